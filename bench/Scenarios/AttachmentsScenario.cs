@@ -96,9 +96,10 @@ internal static class AttachmentsScenario
         await (await node.OpenAsync(id)).WhenSyncedAsync();
         var named = await node.Kept.ListAsync(id);
         Attachment? large = named is [var only] ? only.Attachment : null;
-        using var wish = large is null ? null : node.Kept.Want(large);
-        while ((await node.Kept.OwedAsync(id)).ToFetch > 0) await Task.Delay(200 + named.Count / 2);   // counting holds up the keeper
-        if ((await node.Kept.ListAsync(id)).Any(kept => kept.Here < kept.Attachment.Size)) throw new InvalidOperationException("an attachment is missing");
+        using var wish = large is null ? null : node.Kept.RequestDownload(large);
+        while ((await node.Kept.PendingAsync(id)).ToFetch > 0) await Task.Delay(200 + named.Count / 2);   // counting holds up the keeper
+        if ((await node.Kept.ListAsync(id)).Any(kept => kept.StoredBytes < kept.Attachment.Size))
+            throw new InvalidOperationException("an attachment is missing");
     }
 
     private static PeerAddress Address(string text) => PeerAddress.TryParse(text, out var address, out string why) ? address : throw new FormatException(why);

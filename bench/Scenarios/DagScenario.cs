@@ -44,7 +44,7 @@ public static class DagScenario
 
         var blocks = Enumerable.Range(0, (count + 255) / 256).Select(n => StoredLogs.Block(log, n * 256, Math.Min(256, count - (n * 256)))).ToArray();
         before = GC.GetTotalMemory(forceFullCollection: true);
-        var start = new LogStart([.. Enumerable.Range(0, count).Select(log.HashOf)], blocks);
+        var start = new StoredLogData([.. Enumerable.Range(0, count).Select(log.HashOf)], blocks);
         watch.Restart();
         var restored = new DagLog(start, (_, _) => default);
         double restore = watch.Elapsed.TotalMicroseconds / count;

@@ -79,7 +79,7 @@ public static class JournalScenario
     private static void ReadPayloads(IJournal journal, ContentHash id, StoredLog log)
     {
         for (int number = 0; number < log.Start.Count; number++)
-            if (!journal.TryReadPayload(id, log.Start.Names[number], number, out _)) throw new InvalidDataException();
+            if (!journal.TryReadPayload(id, log.Start.Hashes[number], number, out _)) throw new InvalidDataException();
     }
 
     // Of the processor, since others may use the machine, too.

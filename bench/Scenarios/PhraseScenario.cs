@@ -29,7 +29,7 @@ internal static class PhraseScenario
     {
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = folder });
         for (int i = 0; i < objects; i++) await (await node.CreatePrivateTextAsync()).InsertAsync(0, $"note {i}");
-        await node.Keeper.CompleteAsync();
+        await node.PrivateIndex.UpdateAsync();
         long before = Stored();
         var clock = Stopwatch.StartNew();
         var outcomes = await node.UseNewWordsAsync(await node.NewWordsAsync(), move);

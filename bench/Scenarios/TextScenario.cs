@@ -89,7 +89,7 @@ public static class TextScenario
             var watch = Stopwatch.StartNew();
             using var stored = SqliteJournal.Open(path);
             var id = entries[0].Hash;
-            var loaded = StoredReplica.Read(id, stored, new PayloadStore(id, stored, CachedBytesMax), TypeRegistry.BuiltIn);
+            var loaded = ReplicaStorage.Load(id, stored, new PayloadStore(id, stored, CachedBytesMax), TypeRegistry.BuiltIn);
             var indexed = watch.Elapsed;
             if (TextOf(loaded) != final) throw new InvalidOperationException("the stored text differs");
             print(string.Create(CultureInfo.InvariantCulture,

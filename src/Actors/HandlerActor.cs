@@ -26,7 +26,7 @@ namespace Hhs.Actors;
     });
 
     /// <summary>Registers a handler that returns true if it has handled the message, or false to pass the message to later handlers.</summary>
-    protected void Receive<T>(Func<T, bool> handler) => _handlers.Add(message => message is T one && handler(one));
+    protected void Receive<T>(Func<T, bool> handler) => _handlers.Add(message => message is T typed && handler(typed));
 
     /// <summary>Registers a handler for every message that no earlier handler has handled.</summary>
     protected void ReceiveAny(Action<object> handler) => Receive<object>(handler);
@@ -34,10 +34,10 @@ namespace Hhs.Actors;
     /// <summary>Replaces the current handlers with the handlers that <paramref name="behaviour"/> registers.</summary>
     protected void Become(Action behaviour)
     {
-        var former = _handlers;
+        var previous = _handlers;
         var handlers = _handlers = [];
         behaviour();
-        _handlers = former;
+        _handlers = previous;
         Become(message => Handle(message, handlers));
     }
 

@@ -6,25 +6,25 @@ internal static class RealPath
 {
     /// <summary>Returns the path with all links resolved. The file does not have to exist.</summary>
     /// <exception cref="IOException">The path has too many links, probably because they form a cycle.</exception>
-    public static string Of(string path)
+    public static string Resolve(string path)
     {
-        var ahead = new Stack<string>();
-        string real = Enter(Path.GetFullPath(path), "");
-        for (int links = 0; ahead.TryPop(out string? name);)
+        var remaining = new Stack<string>();
+        string real = PushSegments(Path.GetFullPath(path), "");
+        for (int links = 0; remaining.TryPop(out string? name);)
         {
             string next = name == ".." ? Path.GetDirectoryName(real) ?? real : Path.Join(real, name);
             if (new FileInfo(next).LinkTarget is not { } target) real = next;
             else if (++links > LinksMax) throw new IOException($"{path} leads through more than {LinksMax} symbolic links: they may form a cycle");
-            else real = Enter(target, real);
+            else real = PushSegments(target, real);
         }
         return real;
 
         // Pushes the segments of a path onto the stack, and returns the folder that they are relative to.
-        string Enter(string text, string folder)
+        string PushSegments(string text, string folder)
         {
             string root = Path.GetPathRoot(text) ?? "";
             string[] names = text[root.Length..].Split([Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar], StringSplitOptions.RemoveEmptyEntries);
-            foreach (string name in names.Where(name => name != ".").Reverse()) ahead.Push(name);
+            foreach (string name in names.Where(name => name != ".").Reverse()) remaining.Push(name);
             return root.Length > 0 ? root : folder;
         }
     }

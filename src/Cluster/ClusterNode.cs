@@ -77,8 +77,8 @@ public static class ClusterNode
     /// If the other nodes remove this node, its actor system terminates by itself (<see cref="ActorSystem.WhenTerminated"/>).
     /// </remarks>
     public static Task<HhsNode> StartAsync(HhsSettings settings, Config config) =>
-        HhsNode.StartAsync(Join(settings), Configure(RememberedEntities.Below(config, settings.Journal)));
+        HhsNode.StartAsync(Join(settings), Configure(RememberedEntities.AddAsFallback(config, settings.Journal)));
 
     /// <summary>Returns true if a configuration sets <c>hhs.cluster.listen</c>, which makes the node part of a cluster.</summary>
-    public static bool IsConfigured(Config config) => ClusterSettings.Names(config.WithFallback(Reference));
+    public static bool IsConfigured(Config config) => ClusterSettings.IsConfigured(config.WithFallback(Reference));
 }

@@ -49,8 +49,8 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
     public static async Task<IReadOnlyList<ContentHash>> ObjectsHereAsync(ActorSystem system)
     {
         var region = ClusterSharding.Get(system).ShardRegion(ClusterObjectsActor.ShardType);
-        var here = await region.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, AnswerWithin).ConfigureAwait(false);
-        return [.. here.Shards.SelectMany(s => s.EntityIds).Select(ObjectMessageExtractor.IdOf).Order()];
+        var regionState = await region.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, ResponseTimeout).ConfigureAwait(false);
+        return [.. regionState.Shards.SelectMany(s => s.EntityIds).Select(ObjectMessageExtractor.IdOf).Order()];
     }
 
     // Queries each node's shard region directly, because the coordinator would wait for the slowest node and is sometimes unavailable.
@@ -59,9 +59,9 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
         string region = ClusterSharding.Get(system).ShardRegion(ClusterObjectsActor.ShardType).Path.ToStringWithoutAddress();
         try
         {
-            var there = system.ActorSelection($"{node}{region}");
-            var answer = await there.Ask<ShardRegionStats>(GetShardRegionStats.Instance, AnswerWithin).ConfigureAwait(false);
-            return answer.Stats;
+            var remoteRegion = system.ActorSelection($"{node}{region}");
+            var response = await remoteRegion.Ask<ShardRegionStats>(GetShardRegionStats.Instance, ResponseTimeout).ConfigureAwait(false);
+            return response.Stats;
         }
         catch (AskTimeoutException)
         {
@@ -69,5 +69,5 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
         }
     }
 
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
 }

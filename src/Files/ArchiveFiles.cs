@@ -51,9 +51,9 @@ public static class ArchiveFiles
         bool withAttachments,
         IProgress<long>? progress,
         Action<ArchiveReport>? check,
-        CancellationToken cancel) => Task.Run(() => WholeFile.WriteAsync(path, isSecret: true, async file =>
+        CancellationToken cancel) => Task.Run(() => AtomicFile.WriteAsync(path, isSecret: true, async file =>
     {
-        var ids = Given.Items(objects);
+        var ids = ArgumentChecks.CopyNotNull(objects);
         var report = await new ArchiveExport(node.Journal, file, progress, cancel)
             .WriteAsync(ids, withAttachments ? () => ArchivedAttachments.OfAsync(node, ids, cancel) : null).ConfigureAwait(false);
         check?.Invoke(report);
@@ -83,9 +83,9 @@ public static class ArchiveFiles
     {
         try
         {
-            using var packed = new GZipStream(File.OpenRead(path), CompressionMode.Decompress);
-            byte[] start = new byte[Beginning.Length];
-            return packed.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) == start.Length && start.AsSpan().SequenceEqual(Beginning);
+            using var gzip = new GZipStream(File.OpenRead(path), CompressionMode.Decompress);
+            byte[] start = new byte[Signature.Length];
+            return gzip.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) == start.Length && start.AsSpan().SequenceEqual(Signature);
         }
         catch (InvalidDataException)
         {
@@ -93,5 +93,5 @@ public static class ArchiveFiles
         }
     }
 
-    private static readonly byte[] Beginning = Encoding.ASCII.GetBytes($"{{\"{ArchiveExport.Head}\":");
+    private static readonly byte[] Signature = Encoding.ASCII.GetBytes($"{{\"{ArchiveExport.Head}\":");
 }

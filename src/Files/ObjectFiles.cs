@@ -85,11 +85,11 @@ public static class ObjectFiles
     /// <summary>Exports to a file, and calls <paramref name="check"/> after the last row. If the check throws, no file is written or replaced.</summary>
     internal static async Task<int> ExportCheckedAsync(ObjectHandle source, string path, ExportOptions? options, Action? check, CancellationToken cancel)
     {
-        var format = FormatOf(Given.NotNull(path), options);
+        var format = FormatOf(ArgumentChecks.NotNull(path), options);
         // Without a byte order mark, spreadsheets read the file in a legacy code page.
         var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: format is FileFormat.Csv or FileFormat.Tsv && source.TypeId != TextType.Id);
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);
-        return await WholeFile.WriteAsync(path, isSecret: status.IsPrivate, async file =>
+        return await AtomicFile.WriteAsync(path, isSecret: status.IsPrivate, async file =>
         {
             var text = new StreamWriter(file, encoding);
             await using (text.ConfigureAwait(false))
@@ -136,7 +136,7 @@ public static class ObjectFiles
 
     private static char SeparatorOf(ExportOptions options, char decimalMark)
     {
-        if (options.Separator is { } asked) return asked;
+        if (options.Separator is { } requested) return requested;
         if (options.Format == FileFormat.Tsv) return '\t';
         return decimalMark == ',' ? ';' : ',';
     }
@@ -162,12 +162,12 @@ public static class ObjectFiles
 
     /// <summary>Imports the rows of a file. All public overloads call this method.</summary>
     /// <remarks>
-    /// If <paramref name="target"/> is null, <paramref name="make"/> creates a map after the file has passed its checks.
+    /// If <paramref name="target"/> is null, <paramref name="createMap"/> creates a map after the file has passed its checks.
     /// <paramref name="type"/> is the app's item type, or null if that is unknown.
     /// </remarks>
     internal static Task<ImportReport> ImportAsync(
         ObjectHandle? target,
-        Func<Task<ObjectHandle>>? make,
+        Func<Task<ObjectHandle>>? createMap,
         ItemType? type,
         SourceFile file,
         ImportOptions options,
@@ -181,28 +181,28 @@ public static class ObjectFiles
             LogType.Id => new LogWriter(target, type, options.Name ?? file.Name, options),
             _ => throw new HhsException(new(RejectCode.InvalidOperation, $"rows go into a map, a set or a log, and not into a {KindOf(target)}")),
         };
-        var source = file.Look(options, writer.ValueName, cancel, type is null ? null : type.KindOf);
+        var source = file.Scan(options, writer.ValueName, cancel, type is null ? null : type.KindOf);
         await writer.BeginAsync(source, cancel).ConfigureAwait(false);
-        if (target is null && !options.DryRun) ((MapWriter)writer).Map = await make!().ConfigureAwait(false);
+        if (target is null && !options.DryRun) ((MapWriter)writer).Map = await createMap!().ConfigureAwait(false);
         int count = 0;
         try
         {
-            foreach (var rows in source.Rows().Chunk(RowsAtOnce))
+            foreach (var rows in source.Rows().Chunk(RowsPerBatch))
             {
                 cancel.ThrowIfCancellationRequested();
-                await writer.TakeAsync(rows, cancel).ConfigureAwait(false);
+                await writer.ImportAsync(rows, cancel).ConfigureAwait(false);
                 progress?.Report(count += rows.Length);
             }
-            await writer.Writes.EndAllAsync().ConfigureAwait(false);
+            await writer.Writes.WaitForAllAsync().ConfigureAwait(false);
         }
         catch (Exception cause)   // After any failure, the caller needs to know which rows are stored.
         {
-            await writer.Writes.SettleAsync(LastWrites).ConfigureAwait(false);
+            await writer.Writes.DrainAsync(PendingWritesTimeout).ConfigureAwait(false);
             throw new ImportStoppedException(writer.Report(source), cause);
         }
         return writer.Report(source);
     }, cancel);
 
-    private const int RowsAtOnce = 1024;
-    private static readonly TimeSpan LastWrites = TimeSpan.FromSeconds(4);
+    private const int RowsPerBatch = 1024;
+    private static readonly TimeSpan PendingWritesTimeout = TimeSpan.FromSeconds(4);
 }

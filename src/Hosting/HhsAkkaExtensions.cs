@@ -8,7 +8,7 @@ public static class HhsAkkaExtensions
     /// <summary>Runs the node of <c>services.AddHhs(...)</c> in this actor system, as the actor <c>/user/hhs</c>, instead of in a separate system.</summary>
     /// <remarks>The injected services stay the same. The node uses this system's logging, and stops with this system.</remarks>
     public static AkkaConfigurationBuilder WithHhs(this AkkaConfigurationBuilder akka) => akka
-        .AddSetup(new NodeIsHere())
+        .AddSetup(new HostsNodeSetup())
         .AddHocon(EndedByHost, HoconAddMode.Append)
         .WithActors(async (_, _, services) =>
         {

@@ -112,61 +112,61 @@ public sealed class HhsBuilder
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The prefix is not a valid name, or it overlaps with the name of another collection.</exception>
     public HhsBuilder AddMaps<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedMaps<T>>(
-        family, "map", (host, objects) => new Maps<T>(family, host, name => new ReplicatedMap<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        family, "map", (host, objects) => new MapFamily<T>(family, host, name => new ReplicatedMap<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
     /// <summary>Registers a family of lists, injected as <see cref="IReplicatedLists{T}"/>.</summary>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLists<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLists<T>>(
-        family, "list", (host, objects) => new Lists<T>(family, host, name => new ReplicatedList<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        family, "list", (host, objects) => new ListFamily<T>(family, host, name => new ReplicatedList<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
     /// <summary>Registers a family of logs, injected as <see cref="IReplicatedLogs{T}"/>.</summary>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLogs<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLogs<T>>(
-        family, "log", (host, objects) => new Logs<T>(family, host, name => new ReplicatedLog<T>(name, objects, new(ItemOptions.ForWeb(type)))));
+        family, "log", (host, objects) => new LogFamily<T>(family, host, name => new ReplicatedLog<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
     /// <summary>Registers a family of shared texts, injected as <see cref="IReplicatedTexts"/>. Web pages open each text as <c>FAMILY/KEY</c>.</summary>
-    public HhsBuilder AddTexts(string family) => AddFamily<IReplicatedTexts>(family, "text", (host, objects) => new Texts(family, host, objects));
+    public HhsBuilder AddTexts(string family) => AddFamily<IReplicatedTexts>(family, "text", (host, objects) => new TextFamily(family, host, objects));
 
     // Helpers
 
     private HhsBuilder Add<TCollection>(
-        string name, Func<INamedObjects, TCollection> make, Func<TCollection, CancellationToken, Task> open, bool isPrivate = false)
+        string name, Func<INamedObjects, TCollection> create, Func<TCollection, CancellationToken, Task> open, bool isPrivate = false)
         where TCollection : class =>
-        Register(name, services => make(services.GetRequiredService<INamedObjects>()), open, isPrivate);
+        Register(name, services => create(services.GetRequiredService<INamedObjects>()), open, isPrivate);
 
     private HhsBuilder Register<TCollection>(
-        string name, Func<IServiceProvider, TCollection> make, Func<TCollection, CancellationToken, Task> open, bool isPrivate) where TCollection : class
+        string name, Func<IServiceProvider, TCollection> create, Func<TCollection, CancellationToken, Task> open, bool isPrivate) where TCollection : class
     {
-        if (LocalNames.WhyNot(name) is { } why) throw new ArgumentException(why, nameof(name));
-        var namesakes = Services.Where(service => IsCollection(service) && Accents.AreSame((string)service.ServiceKey!, name));
-        if (namesakes.FirstOrDefault(service => service.ServiceType != typeof(TCollection)) is { ServiceType: var other })
+        if (LocalNames.WhyInvalid(name) is { } why) throw new ArgumentException(why, nameof(name));
+        var sameName = Services.Where(service => IsCollection(service) && NameNormalizer.AreSame((string)service.ServiceKey!, name));
+        if (sameName.FirstOrDefault(service => service.ServiceType != typeof(TCollection)) is { ServiceType: var other })
         {
             throw new ArgumentException(
                 $"'{name}' is a {Describe(other)} already, and cannot be a {Describe(typeof(TCollection))}, too: give one of them another name",
                 nameof(name));
         }
-        var others = Services.Where(service => !service.IsKeyedService).Select(service => service.ImplementationInstance).OfType<CollectionReaders>();
-        if (others.Any(other => Accents.AreSame(other.Name, name) && other.IsPrivate != isPrivate))
+        var others = Services.Where(service => !service.IsKeyedService).Select(service => service.ImplementationInstance).OfType<CollectionPrivacy>();
+        if (others.Any(other => NameNormalizer.AreSame(other.Name, name) && other.IsPrivate != isPrivate))
             throw new ArgumentException($"'{name}' cannot be both private and not private: give one of them another name", nameof(name));
-        Services.AddSingleton(new CollectionReaders(name, isPrivate));
-        Services.AddKeyedSingleton(name, (services, _) => make(services));
+        Services.AddSingleton(new CollectionPrivacy(name, isPrivate));
+        Services.AddKeyedSingleton(name, (services, _) => create(services));
         Services.AddSingleton(services => services.GetRequiredKeyedService<TCollection>(name));
         Services.AddSingleton(services => new OpenedCollection(cancel => open(services.GetRequiredKeyedService<TCollection>(name), cancel)));
         return this;
     }
 
-    private HhsBuilder AddFamily<TFamily>(string family, string kind, Func<HostedNode, INamedObjects, TFamily> make) where TFamily : class
+    private HhsBuilder AddFamily<TFamily>(string family, string kind, Func<HostedNode, INamedObjects, TFamily> create) where TFamily : class
     {
-        if (LocalNames.WhyNot(family) is { } why) throw new ArgumentException(why, nameof(family));
+        if (LocalNames.WhyInvalid(family) is { } why) throw new ArgumentException(why, nameof(family));
         Serve(family, kind, isFamily: true);
-        Services.AddKeyedSingleton(family, (services, _) => make(services.GetRequiredService<HostedNode>(), services.GetRequiredService<INamedObjects>()));
+        Services.AddKeyedSingleton(family, (services, _) => create(services.GetRequiredService<HostedNode>(), services.GetRequiredService<INamedObjects>()));
         Services.AddSingleton(services => services.GetRequiredKeyedService<TFamily>(family));
         return this;
     }
 
     private HhsBuilder Serve(string name, string kind, bool isFamily = false)
     {
-        var served = new ServedName(Accents.Composed(name), kind, isFamily);
+        var served = new ServedName(NameNormalizer.Composed(name), kind, isFamily);
         var others = Services.Where(service => !service.IsKeyedService).Select(service => service.ImplementationInstance).OfType<ServedName>();
         if (others.FirstOrDefault(other => Overlaps(served, other) || Overlaps(other, served)) is { } taken)
             throw new ArgumentException($"'{name}' overlaps with '{taken.Name}': give one of them another name", nameof(name));
@@ -190,4 +190,4 @@ public sealed class HhsBuilder
 }
 
 /// <summary>Records whether a registered collection is private, so that one name cannot be registered as both private and not private.</summary>
-internal sealed record CollectionReaders(string Name, bool IsPrivate);
+internal sealed record CollectionPrivacy(string Name, bool IsPrivate);

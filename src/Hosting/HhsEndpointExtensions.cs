@@ -27,7 +27,7 @@ public static class HhsEndpointExtensions
         served.Callback = new(access, services, options);
         WebFiles.Map(endpoints, pattern, options.WebFolder);
         var pipeline = endpoints.CreateApplicationBuilder().UseWebSockets();
-        pipeline.Run(ActivatorUtilities.CreateInstance<LoginEndpoint>(services).AnswerAsync);
+        pipeline.Run(ActivatorUtilities.CreateInstance<LoginEndpoint>(services).HandleAsync);
         return endpoints.Map(pattern, pipeline.Build()).DisableRequestTimeout();
     }
 

@@ -22,7 +22,7 @@ internal static class HostConfiguration
         var known = reference is not null && reference.IsObject() ? reference.GetObject().Items : [];
         foreach (var child in section.GetChildren())
         {
-            string key = known.Keys.FirstOrDefault(k => Bare(k) == Bare(child.Key)) ?? child.Key;
+            string key = known.Keys.FirstOrDefault(k => Normalize(k) == Normalize(child.Key)) ?? child.Key;
             if (ElementOf(child, known.GetValueOrDefault(key), $"{path}.{key}") is { } element) result.Items[key] = Value(element);
         }
         return result;
@@ -56,5 +56,5 @@ internal static class HostConfiguration
         return value;
     }
 
-    private static string Bare(string key) => key.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
+    private static string Normalize(string key) => key.Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
 }

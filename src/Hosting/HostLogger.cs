@@ -15,7 +15,8 @@ internal sealed class HostLogger : HandlerActor
     {
         var loggers = Context.System.Settings.Setup.Get<Setup>().Value.Loggers;
         Receive<InitializeLogger>(_ => Sender.Tell(new LoggerInitialized()));
-        Receive<LogEvent>(e => loggers.CreateLogger(e.LogClass).Log(LevelOf(e), default, StderrLogger.Visible($"{e.Message}"), e.Cause, (text, _) => text));
+        Receive<LogEvent>(e =>
+            loggers.CreateLogger(e.LogClass).Log(LevelOf(e), default, StderrLogger.EscapeControls($"{e.Message}"), e.Cause, (text, _) => text));
     }
 
     /// <summary>The actor system setup that carries the host's logger factory.</summary>

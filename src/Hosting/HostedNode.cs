@@ -37,7 +37,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     }
 
     // These methods wait for the node, because collections are injected before the node runs.
-    public async Task<NamedTarget> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
+    public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
         await (await NodeAsync(cancel).ConfigureAwait(false)).Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
 
     public async Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
@@ -82,7 +82,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     {
         var settings = options.Value.Settings;
         var log = ActorSystemSetup.Create(new HostLogger.Setup(loggers));
-        var node = HostsSystem() is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
+        var node = FindHostActorSystem() is { } system ? await HhsNode.StartInAsync(system, settings, _ending.Token).ConfigureAwait(false)
             : await HhsNode.StartAsync(settings, HostLogger.Config, log, _ending.Token).ConfigureAwait(false);
         if (settings is { DataDirectory: null, Store: null, Journal.Provider: JournalProvider.Sqlite }) LogInMemory();
         else if (settings.DataDirectory is { } folder) LogFolder(Path.GetFullPath(folder));
@@ -91,11 +91,11 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     }
 
     // Returns the host's actor system if WithHhs was called, and otherwise null. Akka.Hosting calls WithHhs only when it creates the system.
-    private ActorSystem? HostsSystem()
+    private ActorSystem? FindHostActorSystem()
     {
         if (services.GetService<AkkaConfigurationBuilder>() is null) return null;
         var system = services.GetRequiredService<ActorSystem>();
-        return system.Settings.Setup.Get<NodeIsHere>().HasValue ? system : null;
+        return system.Settings.Setup.Get<HostsNodeSetup>().HasValue ? system : null;
     }
 
     private async Task EndAsync()
@@ -119,4 +119,4 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
 }
 
 /// <summary>Marks the actor system in which the node must run.</summary>
-internal sealed class NodeIsHere : Setup;
+internal sealed class HostsNodeSetup : Setup;

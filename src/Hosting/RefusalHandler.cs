@@ -11,8 +11,8 @@ internal sealed class RefusalHandler : IExceptionHandler
     public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
     {
         if (exception is not HhsException refused) return false;
-        bool mayPass = refused.Why.Code is RejectCode.Declined or RejectCode.NotStored or RejectCode.TimedOut;
-        int status = mayPass ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status400BadRequest;
+        bool isTransient = refused.Why.Code is RejectCode.Declined or RejectCode.NotStored or RejectCode.TimedOut;
+        int status = isTransient ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status400BadRequest;
         await Results.Problem(refused.Message, statusCode: status).ExecuteAsync(httpContext).ConfigureAwait(false);
         return true;
     }

@@ -8,7 +8,7 @@ namespace Hhs.Model;
     /// <summary>Decodes the bytes. Drops one leading byte order mark, and replaces invalid bytes with U+FFFD. Never throws.</summary>
     /// <remarks>Source: WHATWG Encoding "UTF-8 decode"; docs/protocol/topics.md#frames.</remarks>
     public static string Decode(ReadOnlySpan<byte> bytes) =>
-        Encoding.UTF8.GetString(bytes.StartsWith(Mark) ? bytes[Mark.Length..] : bytes);
+        Encoding.UTF8.GetString(bytes.StartsWith(ByteOrderMark) ? bytes[ByteOrderMark.Length..] : bytes);
 
-    private static ReadOnlySpan<byte> Mark => [0xEF, 0xBB, 0xBF];
+    private static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
 }

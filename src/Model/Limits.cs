@@ -9,12 +9,12 @@ namespace Hhs.Model;
     public const int JsonDepthMax = 64;
 
     /// <summary>The maximum nesting depth of a payload in an object that follows the rules of a newer TypeScript version.</summary>
-    internal const int OriginalDepthMax = 128;
+    internal const int TypeScriptDepthMax = 128;
 
     /// <summary>
     /// The maximum nesting depth of JSON text, which allows for a message around a payload. Deeper text is refused as <see cref="RejectCode.OverLimit"/>.
     /// </summary>
-    internal const int JsonTextDepthMax = OriginalDepthMax + 8;
+    internal const int JsonTextDepthMax = TypeScriptDepthMax + 8;
 
     /// <summary>The maximum length of one payload's JSON text, in UTF-8 bytes. A longer payload is refused as <see cref="RejectCode.OverLimit"/>.</summary>
     /// <remarks>

@@ -10,8 +10,8 @@ internal sealed class CommandCall
     private CommandCall(string[] arguments, ParseResult parsed)
     {
         (Arguments, Parsed) = (arguments, parsed);
-        Words = WordsOf(parsed);
-        OnStore = KindOnStore();
+        CommandNames = CommandNamesOf(parsed);
+        ForwardableKind = FindForwardableKind();
     }
 
     /// <summary>The arguments in the form in which they are forwarded to a running node.</summary>
@@ -20,15 +20,15 @@ internal sealed class CommandCall
     public ParseResult Parsed { get; }
 
     /// <summary>The names of the executable, the command and the subcommand.</summary>
-    public IReadOnlyList<string> Words { get; }
+    public IReadOnlyList<string> CommandNames { get; }
 
     /// <summary>The command's table entry if a running node can execute the command; otherwise null.</summary>
-    public CommandKind? OnStore { get; }
+    public CommandKind? ForwardableKind { get; }
 
     public bool IsJson => Parsed.GetValue(GlobalOptions.Json);
 
     /// <summary>Parses the arguments against the complete command tree.</summary>
-    public static CommandCall Of(string[] arguments) => Parse(Root.Value, InputText.Plain(arguments));
+    public static CommandCall Of(string[] arguments) => Parse(Root.Value, InputText.NormalizeArguments(arguments));
 
     /// <summary>
     /// Parses the arguments of this process, and builds only the command that they name, because building all commands takes longer than most commands run.
@@ -36,14 +36,14 @@ internal sealed class CommandCall
     /// <remarks>Parse errors, help and directives such as [suggest] fall back to the complete command tree.</remarks>
     public static CommandCall OfProcess(string[] arguments)
     {
-        bool mayNameOne = arguments is [[not '[', ..], ..];
-        if (!mayNameOne || arguments.FirstOrDefault(CommandTable.All.ContainsKey) is not { } name) return Of(arguments);
+        bool mayNameCommand = arguments is [[not '[', ..], ..];
+        if (!mayNameCommand || arguments.FirstOrDefault(CommandTable.All.ContainsKey) is not { } name) return Of(arguments);
 
-        var root = WithCommands(new Command(RootCommand.ExecutableName) { Helps }, [CommandTable.All[name]]);
-        string[] plain = InputText.Plain(arguments);
+        var root = WithCommands(new Command(RootCommand.ExecutableName) { HelpOptionStub }, [CommandTable.All[name]]);
+        string[] plain = InputText.NormalizeArguments(arguments);
         var parsed = root.Parse(plain, NoResponseFiles);
-        bool isThatCommand = parsed.Errors.Count == 0 && parsed.CommandResult.Command != root;
-        return isThatCommand && parsed.GetResult(Helps) is null ? new(plain, parsed) : Of(arguments);
+        bool isNamedCommand = parsed.Errors.Count == 0 && parsed.CommandResult.Command != root;
+        return isNamedCommand && parsed.GetResult(HelpOptionStub) is null ? new(plain, parsed) : Of(arguments);
     }
 
     /// <summary>Returns the call for the arguments that a <see cref="PreparedCommand"/> has completed. Unchanged arguments are not parsed again.</summary>
@@ -51,22 +51,22 @@ internal sealed class CommandCall
 
     private static CommandCall Parse(Command root, string[] arguments) => new(arguments, root.Parse(arguments, NoResponseFiles));
 
-    private CommandKind? KindOnStore()
+    private CommandKind? FindForwardableKind()
     {
         bool isOwnAction = Parsed.Action == Parsed.CommandResult.Command.Action;   // Any other action is --help, --version or a parse error.
-        if (!isOwnAction || Words is not [_, var name, ..]) return null;
+        if (!isOwnAction || CommandNames is not [_, var name, ..]) return null;
         var kind = CommandTable.All[name];
-        return kind.Store != StoreUse.Own && kind.When(Parsed) ? kind : null;
+        return kind.Store != StoreUse.Own && kind.CanForward(Parsed) ? kind : null;
     }
 
-    private static List<string> WordsOf(ParseResult parsed)
+    private static List<string> CommandNamesOf(ParseResult parsed)
     {
         var words = new List<string>();
         for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult) words.Insert(0, result.Command.Name);
         return words;
     }
 
-    private static RootCommand MakeRoot()
+    private static RootCommand BuildRoot()
     {
         var root = new RootCommand();
         var help = root.Options.OfType<HelpOption>().Single();
@@ -83,10 +83,10 @@ internal sealed class CommandCall
     }
 
     /// <summary>The complete command tree. It is built once per process, because an option holds a reference to every command that it was added to.</summary>
-    public static readonly Lazy<RootCommand> Root = new(MakeRoot);
+    public static readonly Lazy<RootCommand> Root = new(BuildRoot);
 
     /// <summary>A replacement for the parser's built-in help option, which would load its text resources at startup.</summary>
-    public static readonly Option<string> Helps = new("--help", "-h", "/h", "-?", "/?") { Arity = ArgumentArity.Zero, Recursive = true };
+    public static readonly Option<string> HelpOptionStub = new("--help", "-h", "/h", "-?", "/?") { Arity = ArgumentArity.Zero, Recursive = true };
 
     // Response files are disabled, because a value such as a set element may start with '@'.
     private static readonly ParserConfiguration NoResponseFiles = new() { ResponseFileTokenReplacer = null };

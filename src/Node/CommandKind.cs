@@ -41,14 +41,14 @@ internal enum HelpGroup
 internal sealed record CommandKind(Func<Command> Make, StoreUse Store, HelpGroup Group)
 {
     /// <summary>Returns whether a running node can execute the command with the given options.</summary>
-    public Func<ParseResult, bool> When { get; init; } = _ => true;
+    public Func<ParseResult, bool> CanForward { get; init; } = _ => true;
 
     /// <summary>
     /// Returns whether the command draws a live display with the given options.
     /// Such a command stays in the caller's process, and queries the node from there.
     /// </summary>
-    public Func<ParseResult, bool> DrawsHere { get; init; } = _ => false;
+    public Func<ParseResult, bool> DrawsLocally { get; init; } = _ => false;
 
     /// <summary>Whether the command handles Ctrl-C by itself. If so, the shutdown watchdog does not end the process.</summary>
-    public bool EndsItself { get; init; }
+    public bool HandlesCancellation { get; init; }
 }

@@ -20,16 +20,16 @@ internal static class CommandTable
         ["add"] = new(ElementCommands.Add, StoreUse.Served, HelpGroup.Basics),
         ["remove"] = new(ElementCommands.Remove, StoreUse.Served, HelpGroup.Basics),
         ["show"] = new(ShowCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
-        ["serve"] = new(() => ServeCommand.Make(Program.Served), StoreUse.Own, HelpGroup.Basics),
+        ["serve"] = new(() => ServeCommand.Make(Program.ResolveForwarded), StoreUse.Own, HelpGroup.Basics),
         ["share"] = new(ShareCommand.Make, StoreUse.Served, HelpGroup.Basics),
-        ["join"] = new(() => JoinCommand.Make(Program.Served), StoreUse.Served, HelpGroup.Basics) { EndsItself = true },
-        ["sync"] = new(() => SyncCommand.Make(Program.Served), StoreUse.Served, HelpGroup.Basics) { EndsItself = true },
+        ["join"] = new(() => JoinCommand.Make(Program.ResolveForwarded), StoreUse.Served, HelpGroup.Basics) { HandlesCancellation = true },
+        ["sync"] = new(() => SyncCommand.Make(Program.ResolveForwarded), StoreUse.Served, HelpGroup.Basics) { HandlesCancellation = true },
         ["list"] = new(ListCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["history"] = new(HistoryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["log"] = new(LogCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["peers"] = new(PeersCommand.Make, StoreUse.Served, HelpGroup.Basics),
         ["query"] = new(QueryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
-        ["export"] = new(ExportCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics) { EndsItself = true },
+        ["export"] = new(ExportCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics) { HandlesCancellation = true },
 
         ["set"] = new(EditCommands.Set, StoreUse.Served, HelpGroup.Edit),
         ["clear"] = new(EditCommands.Clear, StoreUse.Served, HelpGroup.Edit),
@@ -44,15 +44,15 @@ internal static class CommandTable
         ["rename"] = new(RenameCommand.Make, StoreUse.Served, HelpGroup.Edit),
         ["drop"] = new(DropCommand.Make, StoreUse.Served, HelpGroup.Edit),
 
-        ["import"] = new(ImportCommand.Make, StoreUse.Served, HelpGroup.Files) { EndsItself = true },
+        ["import"] = new(ImportCommand.Make, StoreUse.Served, HelpGroup.Files) { HandlesCancellation = true },
         ["attachments"] = new(AttachmentsCommand.Make, StoreUse.Served, HelpGroup.Files),
-        ["fetch"] = new(() => FetchCommand.Make(Program.Served), StoreUse.Served, HelpGroup.Files) { EndsItself = true },
+        ["fetch"] = new(() => FetchCommand.Make(Program.ResolveForwarded), StoreUse.Served, HelpGroup.Files) { HandlesCancellation = true },
         ["tables"] = new(TablesCommand.Make, StoreUse.Served, HelpGroup.Files),
         ["backup"] = new(BackupCommands.Backup, StoreUse.Own, HelpGroup.Files),
         ["restore"] = new(BackupCommands.Restore, StoreUse.Own, HelpGroup.Files),
         ["verify"] = new(VerifyCommand.Make, StoreUse.Own, HelpGroup.Files),
 
-        ["id"] = new(IdCommand.Make, StoreUse.Served, HelpGroup.Private) { When = IdCommand.IsOnStore },
+        ["id"] = new(IdCommand.Make, StoreUse.Served, HelpGroup.Private) { CanForward = IdCommand.NeedsStore },
         ["members"] = new(MembersCommand.Make, StoreUse.Served, HelpGroup.Private),
         ["device"] = new(DeviceCommand.Make, StoreUse.Served, HelpGroup.Private),
 
@@ -75,10 +75,11 @@ internal static class CommandTable
         ["claim"] = new(ClaimCommand.Make, StoreUse.Served, HelpGroup.Network),
         ["original"] = new(OriginalCommand.Make, StoreUse.Served, HelpGroup.Network),
 
-        ["relay"] = new(() => RelayCommand.Make(Program.Served), StoreUse.ServedOrCopy, HelpGroup.Servers) { When = RelayListCommand.IsAsked },
+        ["relay"] = new(() =>
+            RelayCommand.Make(Program.ResolveForwarded), StoreUse.ServedOrCopy, HelpGroup.Servers) { CanForward = RelayListCommand.IsRequested },
         ["tracker"] = new(TrackerCommand.Make, StoreUse.Own, HelpGroup.Servers),
         ["cluster"] = new(ClusterCommands.Make, StoreUse.Served, HelpGroup.Servers),
-        ["top"] = new(TopCommand.Make, StoreUse.Served, HelpGroup.Servers) { EndsItself = true, DrawsHere = TopCommand.IsLive },
+        ["top"] = new(TopCommand.Make, StoreUse.Served, HelpGroup.Servers) { HandlesCancellation = true, DrawsLocally = TopCommand.IsLive },
         ["actors"] = new(ActorsCommand.Make, StoreUse.Served, HelpGroup.Servers),
 
         ["demo"] = new(DemoCommand.Make, StoreUse.Own, HelpGroup.Demos),
@@ -86,6 +87,6 @@ internal static class CommandTable
 
         ["help"] = new(HelpScreens.Make, StoreUse.Own, HelpGroup.None),
         [DemoNodeCommand.Name] = new(() => DemoNodeCommand.Make(Program.ExecuteAsync), StoreUse.Own, HelpGroup.None),
-        [DemoOrders.Name] = new(DemoOrders.Make, StoreUse.Served, HelpGroup.None),
+        [DemoHelperCommand.Name] = new(DemoHelperCommand.Make, StoreUse.Served, HelpGroup.None),
     };
 }

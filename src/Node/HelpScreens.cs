@@ -23,20 +23,20 @@ internal static class HelpScreens
 
     private static int Show(string[] topic)
     {
-        if (topic is [var name, ..] && Groups.FirstOrDefault(group => NameOf(group) == name) is not HelpGroup.None and var asked)
+        if (topic is [var name, ..] && Groups.FirstOrDefault(group => NameOf(group) == name) is not HelpGroup.None and var requested)
         {
-            WriteGroup(asked, Console.Out);
+            WriteGroup(requested, Console.Out);
             return ExitCode.Ok;
         }
         Command command = CommandCall.Root.Value;
-        foreach (string word in topic) command = Within(command, word);
+        foreach (string word in topic) command = FindSubcommand(command, word);
         return CommandCall.Of([.. topic, "--help"]).Parsed.Invoke();
     }
 
-    private static Command Within(Command parent, string word)
+    private static Command FindSubcommand(Command parent, string word)
     {
-        var shown = parent.Subcommands.Where(command => !command.Hidden).ToList();
-        if (shown.Find(command => command.Name == word || command.Aliases.Contains(word)) is { } found) return found;
+        var visible = parent.Subcommands.Where(command => !command.Hidden).ToList();
+        if (visible.Find(command => command.Name == word || command.Aliases.Contains(word)) is { } found) return found;
         string unknown = Values.Excerpt(word);
         throw CommandException.BadInput(parent is RootCommand
             ? $"'{unknown}' is not a command or a group. The groups are: {string.Join(", ", Groups.Select(NameOf))}"
@@ -66,12 +66,12 @@ internal static class HelpScreens
         output.WriteLine("'hhs help COMMAND' shows the arguments and options of a command.");
     }
 
-    private static void WriteList(TextWriter output, string head, string[] items) =>
-        WriteWrapped(output, head, [.. items[..^1].Select(item => $"{item},"), items[^1]]);
+    private static void WriteList(TextWriter output, string heading, string[] items) =>
+        WriteWrapped(output, heading, [.. items[..^1].Select(item => $"{item},"), items[^1]]);
 
-    private static void WriteWrapped(TextWriter output, string head, string[] pieces)
+    private static void WriteWrapped(TextWriter output, string heading, string[] pieces)
     {
-        string line = head.PadRight(NameColumns + 1);
+        string line = heading.PadRight(NameColumns + 1);
         foreach (string piece in pieces)
         {
             if (line.Length + 1 + piece.Length > ColumnsMax)
@@ -106,7 +106,7 @@ internal static class HelpScreens
     };
 
     /// <summary>The action of <c>--help</c>. It prints the first screen, or for a command the parser's help followed by the exit codes.</summary>
-    public sealed class OptionAction(HelpAction ofCommand) : SynchronousCommandLineAction
+    public sealed class OptionAction(HelpAction commandHelp) : SynchronousCommandLineAction
     {
         public override bool ClearsParseErrors => true;
 
@@ -118,7 +118,7 @@ internal static class HelpScreens
                 WriteFirstScreen(output);
                 return ExitCode.Ok;
             }
-            int code = ofCommand.Invoke(parseResult);
+            int code = commandHelp.Invoke(parseResult);
             output.WriteLine("Exit codes:");
             foreach (var exit in ExitCode.All) output.WriteLine($"  {exit.Code,-5}{exit.Meaning}");
             return code;

@@ -45,18 +45,18 @@ namespace Hhs.Peer;
 /// If a commit fails, the affected objects are reloaded from the journal, and the calls that wrote to them fail.
 /// </para>
 /// <para>
-/// <see cref="LoopObjects"/> holds the open objects, and <see cref="CallRunner"/> delays results until the commit.
+/// <see cref="OpenObjects"/> holds the open objects, and <see cref="CallRunner"/> delays results until the commit.
 /// <see cref="Connections"/> holds the sessions, and <see cref="LoginClient"/> talks to an app's server.
 /// <see cref="Device"/> provides names, invitations and background work, and uses this class as its host.
 /// </para>
 /// </remarks>
 internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 {
-    private readonly LoopObjects _objects;
+    private readonly OpenObjects _objects;
     private readonly Connections _connections;
-    private readonly LoopBlindRelays _doors;
+    private readonly LoopBlindRelays _blindRelays;
     private readonly CallRunner _calls;
-    private readonly CancellationTokenSource _closed = new();
+    private readonly CancellationTokenSource _closing = new();
     private LoginClient? _login;
 
     /// <summary>Starts a peer. Its key is read from the journal, or generated and stored there, unless the environment supplies a key.</summary>
@@ -72,31 +72,31 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         TypeRegistry? types = null,
         PeerEnvironment? environment = null)
     {
-        environment ??= PeerEnvironment.OfSystem;
+        environment ??= PeerEnvironment.Default;
         (Journal, Types) = (journal, types ?? TypeRegistry.BuiltIn);
-        Identity = environment.Identity ?? IdentityIn(journal, environment.Random);
-        Loop = new(() => _objects!.Commit(), failure => Noted?.Invoke($"a step failed: {failure}"), environment);
+        Identity = environment.Identity ?? LoadOrCreateIdentity(journal, environment.Random);
+        Loop = new(() => _objects!.Commit(), failure => Logged?.Invoke($"a step failed: {failure}"), environment);
         _objects = new(
             journal, Identity, Types, Loop, environment, verify,
-            opened => _connections!.Offer(opened.Id), why => Noted?.Invoke(why));
-        _calls = new(Loop, _objects, environment.AnswerAfter);
-        var clock = environment is { IsAlone: false, IsStepped: false } ? environment.Time : null;
-        Task<IFrames> DialAsync(Uri address) => _login?.ConnectAsync(connect, address) ?? connect(address);
-        PeersChanged += () => _login?.Changed();
+            opened => _connections!.OnObjectChanged(opened.Id), error => Logged?.Invoke(error));
+        _calls = new(Loop, _objects, environment.ResultDelay);
+        var clock = environment is { IsOffline: false, IsStepped: false } ? environment.Time : null;
+        Task<IFrameTransport> DialAsync(Uri address) => _login?.ConnectAsync(connect, address) ?? connect(address);
+        PeersChanged += () => _login?.RefreshStates();
         if (environment.WakeUp is { } wakeUp) PeersChanged += wakeUp.Signal;
         _connections = new(_objects, DialAsync, environment.Dialling, clock, () => PeersChanged?.Invoke());
-        _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
+        _blindRelays = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);
         AttachmentPeers = new LoopTransfers(this, _connections, environment.Time);
-        Device = NewDevice(environment);
-        if (!environment.IsAlone) BeginToKeep();
-        _objects.Refused += why => _connections.Rest(why);
-        if (environment.IsAlone) return;
+        Device = CreateDevice(environment);
+        if (!environment.IsOffline) StartAttachments();
+        _objects.Refused += error => _connections.Pause(error);
+        if (environment.IsOffline) return;
         // Create the login client now, because it chooses the signing key, and a write may precede the login.
         if (journal.Settings(StoreKeys.Login).Count > 0) _ = Login;
-        Names.DialKept();
-        Loop.Post(_objects.OpenOwed);
-        if (!environment.IsStepped) Device.Begin(isOnline: true, _closed.Token);
+        Names.DialStoredPeers();
+        Loop.Post(_objects.OpenUnfinished);
+        if (!environment.IsStepped) Device.Start(isOnline: true, _closing.Token);
     }
 
     /// <summary>Manages local names, joins objects, and runs the background work.</summary>
@@ -107,7 +107,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public IJournal Journal { get; }
 
     /// <summary>Maintains the keys of private objects that are not open, and closes their invitations.</summary>
-    public KeyMaintenance Owed => Device.Owed;
+    public KeyMaintenance KeyUpkeep => Device.Maintenance;
 
     /// <summary>The data types that this peer knows.</summary>
     public TypeRegistry Types { get; }
@@ -116,13 +116,13 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public IAttachmentPeers AttachmentPeers { get; }
 
     /// <summary>The local names of a page's objects, and the stored addresses of its peers.</summary>
-    public LoopNames Names { get; }
+    public PageNames Names { get; }
 
     /// <summary>The client for the login at an app's server, created on first use. Use it on the event loop.</summary>
     public LoginClient Login => _login ??= new(_objects, _connections, Device);
 
     /// <summary>The version that each page last wrote in a text or list, keyed by the id that the page chose. The most recent writer is last.</summary>
-    public OrderedDictionary<string, Position> WrittenByPages { get; } = new(StringComparer.Ordinal);
+    public OrderedDictionary<string, Position> LastWriteByPage { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The key of this peer, which signs its writes.</summary>
     public SecretKey Identity { get; }
@@ -134,7 +134,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public event Action? PeersChanged;
 
     /// <summary>Raised with a diagnostic message, such as the error of a background task. Usually raised on the event loop.</summary>
-    public event Action<string>? Noted;
+    public event Action<string>? Logged;
 
     /// <summary>A summary of each stored object. Read it on the event loop.</summary>
     public IReadOnlyList<ObjectSummary> Objects
@@ -147,19 +147,19 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     }
 
     /// <summary>The objects that are open in memory. Use them on the event loop.</summary>
-    public LoopObjects Replicas => _objects;
+    public OpenObjects Replicas => _objects;
 
     /// <summary>Keeps the index of the user's private objects up to date.</summary>
-    public PrivateIndexSync Keeper => Device.Keeper;
+    public PrivateIndexSync PrivateIndex => Device.PrivateIndex;
 
     /// <summary>The error message for an invitation that names no reachable peer; null for the default message, which is written for pages.</summary>
-    public string? WhyNobody { get; init; }
+    public string? NoPeerMessage { get; init; }
 
     /// <summary>Cancelled when the disposal begins.</summary>
-    public CancellationToken Closing => _closed.Token;
+    public CancellationToken Closing => _closing.Token;
 
     /// <inheritdoc/>
-    public IOwnNotes Notes => Owed.Notes;
+    public IOwnNotes Notes => KeyUpkeep.Notes;
 
     /// <inheritdoc/>
     public TimeProvider Time => Loop.Time;
@@ -167,12 +167,12 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <summary>Stops the peer: closes the connections, commits pending writes, fails waiting calls, and disposes of the journal.</summary>
     public async ValueTask DisposeAsync()
     {
-        _closed.Cancel();
-        await Device.EndAsync().ConfigureAwait(false);
-        if (!_objects.AreAlone) SetOnline(false);
+        _closing.Cancel();
+        await Device.StopAsync().ConfigureAwait(false);
+        if (!_objects.IsOffline) SetOnline(false);
         Loop.End(() =>
         {
-            if (!_objects.AreAlone) SetOnline(false);   // A sync on another thread may have gone online again.
+            if (!_objects.IsOffline) SetOnline(false);   // A sync on another thread may have gone online again.
             _objects.Commit();
             _calls.End();
             _objects.End(CallRunner.StoreClosed);
@@ -184,66 +184,66 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     // Connections
 
     /// <summary>The current sessions, including those that are still in their handshake. Read them on the event loop.</summary>
-    public IReadOnlyList<Session> Sessions => _connections.Sessions;
+    public IReadOnlyList<SessionDriver> Sessions => _connections.Sessions;
 
     /// <summary>The connection state of each peer that this peer stays connected to.</summary>
     public IReadOnlyList<PeerState> Peers => _connections.States;
 
     /// <summary>Returns the addresses of the connected peers that sync an object.</summary>
     /// <remarks>It waits for peers that are being dialled. It also gives a relay a few seconds to fetch an object that is new to the relay.</remarks>
-    public async Task<IReadOnlyList<PeerAddress>> WhoHasAsync(ContentHash id)
+    public async Task<IReadOnlyList<PeerAddress>> FindPeersWithAsync(ContentHash id)
     {
         IReadOnlyList<PeerAddress> found = [];
-        var (until, isDialling) = (Loop.Now + RelayWithin, false);
-        var kept = Peers.Select(peer => PeerAddress.TryParse(peer.Address, out var address, out _) ? address.KeyId : default);
-        var wait = new SyncWait(SyncGoal.PeerHasOurs) { Keys = [.. kept], EndsAsync = _ => IsKnownAsync() };
-        if (await wait.ForAsync(new(this, id)).ConfigureAwait(false)) await IsKnownAsync().ConfigureAwait(false);
+        var (deadline, isDialling) = (Loop.Now + RelayTimeout, false);
+        var peerKeys = Peers.Select(peer => PeerAddress.TryParse(peer.Address, out var address, out _) ? address.KeyId : default);
+        var wait = new SyncWait(SyncGoal.PeerHasOurs) { Keys = [.. peerKeys], ShouldStopAsync = _ => IsKnownAsync() };
+        if (await wait.WaitAsync(new(this, id)).ConfigureAwait(false)) await IsKnownAsync().ConfigureAwait(false);
         return found;
 
         async Task<bool> IsKnownAsync()
         {
-            await Loop.DoAsync(() => (found, isDialling) = (_connections.WhoHas(id), _connections.IsDialling)).ConfigureAwait(false);
-            if (isDialling) until = Loop.Now + RelayWithin;
+            await Loop.InvokeAsync(() => (found, isDialling) = (_connections.PeersWith(id), _connections.IsDialling)).ConfigureAwait(false);
+            if (isDialling) deadline = Loop.Now + RelayTimeout;
             if (found.Count > 0) return true;
             if (isDialling) return false;
-            return Loop.Now > until || !Peers.Any(peer => peer.IsConnected);
+            return Loop.Now > deadline || !Peers.Any(peer => peer.IsConnected);
         }
     }
 
     /// <summary>Returns this peer's addresses at blind relays, after waiting until each address is known to be reachable or not.</summary>
-    public async Task<IReadOnlyList<BlindRelayState>> DoorsAsync()
+    public async Task<IReadOnlyList<BlindRelayState>> GetBlindRelaysAsync()
     {
-        for (bool areOpening = false; ; await Task.Delay(RelayWithin / 50).ConfigureAwait(false))
+        for (bool areOpening = false; ; await Task.Delay(RelayTimeout / 50).ConfigureAwait(false))
         {
-            await Loop.DoAsync(() => areOpening = _doors.AreOpening).ConfigureAwait(false);
-            if (!areOpening) return _doors.States;
+            await Loop.InvokeAsync(() => areOpening = _blindRelays.IsRegistering).ConfigureAwait(false);
+            if (!areOpening) return _blindRelays.States;
         }
     }
 
     /// <summary>Registers at a blind relay and stays connected to it, so that other peers can reach this peer through the relay.</summary>
-    public void StandBy(PeerAddress relay) => Now(() => _doors.Add(relay));
+    public void AddBlindRelay(PeerAddress relay) => RunOnLoop(() => _blindRelays.Add(relay));
 
-    public void AddPeer(PeerAddress address) => Now(() => _connections.Add(address));
+    public void AddPeer(PeerAddress address) => RunOnLoop(() => _connections.Add(address));
 
-    public void RemovePeer(PeerAddress address) => Now(() => _connections.Remove(address));
+    public void RemovePeer(PeerAddress address) => RunOnLoop(() => _connections.Remove(address));
 
     /// <summary>Starts a session on a connection that the caller has opened.</summary>
     /// <param name="frames">The connection.</param>
-    /// <param name="dialled">The expected key of the other peer if this side starts the handshake; null if this side responds.</param>
-    public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() => _connections.Take(frames, new(dialled)));
+    /// <param name="expectedKey">The expected key of the other peer if this side starts the handshake; null if this side responds.</param>
+    public void Accept(IFrameTransport frames, KeyId? expectedKey) => Loop.Post(() => _connections.Accept(frames, new(expectedKey)));
 
     /// <summary>Goes offline, which closes all connections, or goes online, which dials the peers again.</summary>
-    public void SetOnline(bool isOnline) => Now(() =>
+    public void SetOnline(bool isOnline) => RunOnLoop(() =>
     {
         _connections.SetOnline(isOnline);
-        _doors.FollowOnline();
+        _blindRelays.UpdateOnline();
     });
 
     /// <summary>Dials without waiting for the back-off. Call it when the network may be available again.</summary>
-    public void DialNow() => Now(() =>
+    public void DialNow() => RunOnLoop(() =>
     {
         _connections.DialNow();
-        _doors.DialNow();
+        _blindRelays.DialNow();
     });
 
     // Objects
@@ -255,14 +255,14 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public async Task<ObjectHandle> CreateAsync(Literal.Map createPayload, RuleSet? rules = null, bool isPrivate = false)
     {
         string typeId = createPayload.Text("type") ?? "";
-        if (isPrivate && PrivateObjects.WhyNot(createPayload, Types) is { } why) throw new HhsException(why);
-        if (isPrivate) createPayload = new OwnPerson(Journal, Identity).Seal(createPayload);
+        if (isPrivate && PrivateObjects.WhyNotPrivate(createPayload, Types) is { } error) throw new HhsException(error);
+        if (isPrivate) createPayload = new DeviceUser(Journal, Identity).Seal(createPayload);
         var create = Types.CreateEntry(createPayload, Types.RulesOf(createPayload, rules, _objects.Has));
         var message = new ObjectProtocol.CreateWith(create) { Rules = rules };
-        void Say(TaskCompletionSource<object> answer) => _objects.Begin(create).Say(message, answer);
-        await InOneGoAsync(() => _calls.SayAsync<ObjectProtocol.Applied>(create.Hash, Say, AnswerWithin, default))
+        void Send(TaskCompletionSource<object> response) => _objects.OpenNew(create).Handle(message, response);
+        await RunAndCommitAsync(() => _calls.RequestAsync<ObjectProtocol.Applied>(create.Hash, Send, RequestTimeout, default))
             .ConfigureAwait(false);
-        if (isPrivate) Keeper.Look();
+        if (isPrivate) PrivateIndex.RequestUpdate();
         return new(this, create.Hash) { TypeId = typeId };
     }
 
@@ -270,32 +270,32 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public async Task<ObjectHandle> FollowAsync(ContentHash id)
     {
         object status = await Loop.GetAsync(() => _objects.Follow(id).Machine.Status).ConfigureAwait(false);
-        return new(this, id) { Followed = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
+        return new(this, id) { ExpectedTypeId = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 
     /// <summary>Requests a partial copy of an object, and keeps the copy in sync. Source: docs/partial-sync.md.</summary>
     /// <exception cref="HhsException">A full copy is already stored, or is being fetched.</exception>
-    public async Task<ObjectHandle> TakePartAsync(ContentHash id, PartTerms terms)
+    public async Task<ObjectHandle> FollowPartialCopyAsync(ContentHash id, PartTerms terms)
     {
-        var why = await Loop.GetAsync(() => _objects.Take(id, terms)).ConfigureAwait(false);
-        return why is { } refused ? throw new HhsException(refused) : await FollowAsync(id).ConfigureAwait(false);
+        var error = await Loop.GetAsync(() => _objects.FollowPartialCopy(id, terms)).ConfigureAwait(false);
+        return error is { } refused ? throw new HhsException(refused) : await FollowAsync(id).ConfigureAwait(false);
     }
 
     /// <summary>Sets the allow list of an object to the given peers and the peers that invited this device. Null allows all peers.</summary>
-    public Task OfferAsync(ContentHash id, IReadOnlyCollection<KeyId>? to) => Loop.DoAsync(() =>
+    public Task SetAllowListAsync(ContentHash id, IReadOnlyCollection<KeyId>? allowed) => Loop.InvokeAsync(() =>
     {
-        _objects.Audiences.Set(id, to);
-        _connections.Offer(id);
+        _objects.AllowLists.Set(id, allowed);
+        _connections.OnObjectChanged(id);
     });
 
     /// <inheritdoc/>
     public Task DropAsync(ContentHash id) => Device.DropAsync(id);
 
     /// <inheritdoc/>
-    public Task DeleteAsync(ContentHash id) => Loop.DoAsync(() =>
+    public Task DeleteAsync(ContentHash id) => Loop.InvokeAsync(() =>
     {
-        if (_objects.Drop(id) is { } why) throw new HhsException(why);
-        _connections.Offer(id);   // The sessions see that the object is gone, and leave its topic.
+        if (_objects.Drop(id) is { } error) throw new HhsException(error);
+        _connections.OnObjectChanged(id);   // The sessions see that the object is gone, and leave its topic.
     });
 
     /// <inheritdoc/>
@@ -308,33 +308,33 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// Inside the function, objects answer at once from memory, unless a request has to wait for other peers or objects.
     /// So calls run in the order in which they were made, each call sees the writes of earlier calls, and many calls share one commit.
     /// </remarks>
-    public Task<T> InOneGoAsync<T>(Func<Task<T>> work) => InOneGoAsync(work, null);
+    public Task<T> RunAndCommitAsync<T>(Func<Task<T>> work) => RunAndCommitAsync(work, null);
 
     /// <summary>
     /// Runs a function like the other overload, with a page's own author name and time settings, because the pages of one site share a peer.
     /// </summary>
-    public Task<T> InOneGoAsync<T>(Func<Task<T>> work, StampSettings? stamps) => _calls.RunAsync(work, stamps);
+    public Task<T> RunAndCommitAsync<T>(Func<Task<T>> work, StampSettings? stamps) => _calls.RunAsync(work, stamps);
 
     /// <summary>Commits all pending writes. Call it before storing something elsewhere that depends on those writes.</summary>
     /// <exception cref="HhsException">The store refused the commit.</exception>
-    public Task StoreAsync() => Loop.DoAsync(() =>
+    public Task CommitAsync() => Loop.InvokeAsync(() =>
     {
-        if (_objects.Commit() is { } why) throw new HhsException(why);
+        if (_objects.Commit() is { } error) throw new HhsException(error);
     });
 
     /// <inheritdoc/>
     public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) =>
-        IfAllowedAsync(() => _calls.SayAsync<T>(id, answer =>
+        RunIfAllowedAsync(() => _calls.RequestAsync<T>(id, response =>
         {
-            if (_objects.Find(id) is { } found) found.Say(message, answer);
-            else answer.TrySetResult(ObjectProtocol.NotHere(id));
-        }, AnswerWithin, cancel));
+            if (_objects.Find(id) is { } found) found.Handle(message, response);
+            else response.TrySetResult(ObjectProtocol.NotHere(id));
+        }, RequestTimeout, cancel));
 
     /// <inheritdoc/>
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
     {
-        void Say(TaskCompletionSource<object> answer) => _objects.Follow(id).Say(ObjectProtocol.Open.Instance, answer);
-        return IfAllowedAsync(() => _calls.SayAsync<ObjectProtocol.Status>(id, Say, Timeout.InfiniteTimeSpan, cancel));
+        void Send(TaskCompletionSource<object> response) => _objects.Follow(id).Handle(ObjectProtocol.Open.Instance, response);
+        return RunIfAllowedAsync(() => _calls.RequestAsync<ObjectProtocol.Status>(id, Send, Timeout.InfiniteTimeSpan, cancel));
     }
 
     /// <inheritdoc/>
@@ -345,12 +345,12 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         [EnumeratorCancellation] CancellationToken cancel)
     {
         CheckCaller?.Invoke();
-        var reader = new ChangeReader(first);
-        using var ending = _calls.Ended.Register(() => reader.Changes.Writer.TryComplete(_calls.ClosedError()));
-        await Loop.DoAsync(() =>
+        var reader = new ChangeSubscription(first);
+        using var registration = _calls.Ended.Register(() => reader.Changes.Writer.TryComplete(_calls.ClosedError()));
+        await Loop.InvokeAsync(() =>
         {
             _objects.Commit();   // Commit first, so that earlier writes are not reported as changes.
-            if (_objects.Find(id) is { } found) found.Say(new ObjectProtocol.Subscribe(delta), reader);
+            if (_objects.Find(id) is { } found) found.Handle(new ObjectProtocol.Subscribe(delta), reader);
             else reader.Changes.Writer.TryComplete(new ObjectNotHereException(id));
         }).ConfigureAwait(false);
         try
@@ -359,57 +359,57 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
         finally
         {
-            Loop.Post(() => _objects.Find(id)?.Machine.Forget(reader));
+            Loop.Post(() => _objects.Find(id)?.Machine.RemoveCaller(reader));
         }
     }
 
     /// <summary>Returns the given entries that this peer has recently written, since it started.</summary>
     /// <remarks>Most entries are not signed, so the entries themselves do not show their author.</remarks>
-    public Task<IReadOnlySet<ContentHash>> WrittenHereAsync(IEnumerable<ContentHash> entries) =>
-        Loop.GetAsync<IReadOnlySet<ContentHash>>(() => entries.Where(_objects.Written.Contains).ToHashSet());
+    public Task<IReadOnlySet<ContentHash>> FilterOwnEntriesAsync(IEnumerable<ContentHash> entries) =>
+        Loop.GetAsync<IReadOnlySet<ContentHash>>(() => entries.Where(_objects.OwnEntries.Contains).ToHashSet());
 
     // Attachments. Source: docs/attachments.md, docs/attachments-storage.md.
 
     /// <summary>Fetches, offers and deletes attachments in the background.</summary>
-    public AttachmentKeeper Kept => Device.Kept;
+    public AttachmentManager Attachments => Device.Attachments;
 
     /// <summary>
-    /// Adds attachments. Use it outside <see cref="InOneGoAsync{T}(Func{Task{T}})"/>, which would hold all pieces in memory for one commit.
+    /// Adds attachments. Use it outside <see cref="RunAndCommitAsync{T}(Func{Task{T}})"/>, which would hold all pieces in memory for one commit.
     /// </summary>
     public AttachmentWriter AttachmentWriter => field ??= new(this, _objects.Random);
 
     public AttachmentReader AttachmentReader => field ??= new(this);
 
-    IAttachmentKeeper IAttachmentHost.Kept => Kept;
+    IAttachmentManager IAttachmentHost.Manager => Attachments;
 
     TimeProvider IAttachmentHost.Time => Loop.Time;
 
-    TimeSpan IAttachmentHost.FetchTimeout => _objects.PieceWithin;
+    TimeSpan IAttachmentHost.FetchTimeout => _objects.PieceTimeout;
 
     Task IAttachmentHost.CreateAsync(Literal.Map create, CancellationToken cancel) => CreateAsync(create);
 
     // Presence
 
     /// <summary>The presence of each listening page, keyed by the id of the page's first presence session. Use it on the event loop.</summary>
-    public Dictionary<string, ObjectPresence> PresenceOfPages => field ??= new(StringComparer.Ordinal);
+    public Dictionary<string, ObjectPresence> PresenceByPage => field ??= new(StringComparer.Ordinal);
 
     // The peer has no name of its own, because each page sets its own name.
     string? IPresenceHost.OwnName => null;
 
-    CancellationToken[] IPresenceHost.PresenceEnds => [_closed.Token];
+    CancellationToken[] IPresenceHost.PresenceStopTokens => [_closing.Token];
 
     void IPresenceHost.RequirePresence()
     {
-        if (_closed.IsCancellationRequested) throw _calls.ClosedError();
+        if (_closing.IsCancellationRequested) throw _calls.ClosedError();
     }
 
-    void IPresenceHost.Tell(PresenceRequest request) => Loop.Post(() => _connections.UsePresence().Asked(request));
+    void IPresenceHost.Post(PresenceRequest request) => Loop.Post(() => _connections.UsePresence().OnRequest(request));
 
     // Services that the device needs from its host
 
     string IPersonHost.DeviceName => OperatingSystem.IsBrowser() ? "browser" : Environment.MachineName;
 
-    TimeSpan IPersonHost.Patience => LookFor;
+    TimeSpan IPersonHost.PeerTimeout => ObjectSearchTimeout;
 
     async Task<bool> IPersonHost.HasPeersAsync() =>
         Peers.Count > 0 || await ((IPersonHost)this).IsConnectedAsync().ConfigureAwait(false);
@@ -421,12 +421,12 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     {
     }
 
-    Task IPersonHost.TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => InOneGoAsync(() =>
+    Task IPersonHost.ImportAsync(ContentHash id, IReadOnlyList<Entry> entries) => RunAndCommitAsync(() =>
     {
         // The response is ignored, because the caller checks the object afterwards.
-        _objects.Follow(id).Say(new ObjectProtocol.Take(entries), new TaskCompletionSource<object>());
+        _objects.Follow(id).Handle(new ObjectProtocol.Take(entries), new TaskCompletionSource<object>());
         // Commit now, so that the caller's next request sees these entries as stored.
-        return _objects.Commit() is { } why ? throw new HhsException(why) : Task.FromResult(true);
+        return _objects.Commit() is { } error ? throw new HhsException(error) : Task.FromResult(true);
     });
 
     Task IPersonHost.NameAsync(string name, ContentHash id) => Device.MoveNameAsync(name, id);
@@ -438,7 +438,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         foreach (var inviter in ObjectInvitations.PeersOf(invitation))
         {
             bool isWebSocket = inviter.Endpoint.Scheme is "ws" or "wss";
-            if (isWebSocket && inviter.KeyId != Identity.KeyId.Hash) Names.Keep(inviter);
+            if (isWebSocket && inviter.KeyId != Identity.KeyId.Hash) Names.AddStoredPeer(inviter);
         }
     }
 
@@ -446,7 +446,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     void IDeviceHost.DialInviters(ObjectInvitation invitation, bool isNew)
     {
         if (!isNew) return;
-        _objects.Audiences.KeepInviters(invitation.Object, invitation.Peers.Select(inviter => new KeyId(inviter.KeyId)));
+        _objects.AllowLists.SaveInviters(invitation.Object, invitation.Peers.Select(inviter => new KeyId(inviter.KeyId)));
         ((IPersonHost)this).Dial(invitation);
     }
 
@@ -455,46 +455,46 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     {
     }
 
-    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Loop.DoAsync(() =>
+    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Loop.InvokeAsync(() =>
     {
         _objects.Commit();
-        if (LoopObjects.TryStore(work) is { } why) throw new HhsException(why);
+        if (OpenObjects.TryStore(work) is { } error) throw new HhsException(error);
     });
 
     async Task<ObjectHandle> IDeviceHost.CreateAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
     {
-        var made = await CreateAsync(create(SystemRandom.NewSeed()), rules, isPrivate).ConfigureAwait(false);
-        await StoreAsync().ConfigureAwait(false);   // Store the object first, so that a crash cannot leave a name without an object.
-        return made;
+        var created = await CreateAsync(create(SystemRandom.NewSeed()), rules, isPrivate).ConfigureAwait(false);
+        await CommitAsync().ConfigureAwait(false);   // Store the object first, so that a crash cannot leave a name without an object.
+        return created;
     }
 
     Task<ObjectHandle> IDeviceHost.FollowAsync(ContentHash id, PartTerms? part, CancellationToken cancel) =>
-        part is null ? FollowAsync(id) : TakePartAsync(id, part);
+        part is null ? FollowAsync(id) : FollowPartialCopyAsync(id, part);
 
     // An invitation names the connected peers that have the object, and this peer's own addresses at blind relays.
     async Task<ObjectSources> IDeviceHost.SourcesAsync(ContentHash id, CancellationToken cancel)
     {
         var status = await new ObjectHandle(this, id).StatusAsync(cancel).ConfigureAwait(false);
-        var (others, doors) = (await WhoHasAsync(id).ConfigureAwait(false), await DoorsAsync().ConfigureAwait(false));
-        bool isReachable = others.Count > 0 || doors.Any(door => door.IsOpen);
-        if (!isReachable) throw new HhsException(new(RejectCode.InvalidOperation, WhyNobody ?? WhyNoPeer(doors)));
-        var ownAddresses = doors.Select(door => door.Address).Take(InvitationCodec.EndpointsMax);
+        var (others, blindRelays) = (await FindPeersWithAsync(id).ConfigureAwait(false), await GetBlindRelaysAsync().ConfigureAwait(false));
+        bool isReachable = others.Count > 0 || blindRelays.Any(blindRelay => blindRelay.IsOpen);
+        if (!isReachable) throw new HhsException(new(RejectCode.InvalidOperation, NoPeerMessage ?? DescribeNoPeer(blindRelays)));
+        var ownAddresses = blindRelays.Select(blindRelay => blindRelay.Address).Take(InvitationCodec.EndpointsMax);
         return new(status.TypeId, [.. others.Take(InvitationCodec.PeersMax - 1), .. ownAddresses], []);
     }
 
-    void IDeviceHost.Note(string what, Exception failure)
+    void IDeviceHost.LogFailure(string what, Exception failure)
     {
-        if (failure is not ObjectDisposedException) Noted?.Invoke($"{what}: {failure.Message}");
+        if (failure is not ObjectDisposedException) Logged?.Invoke($"{what}: {failure.Message}");
     }
 
     // Helpers
 
-    private Device NewDevice(PeerEnvironment environment)
+    private Device CreateDevice(PeerEnvironment environment)
     {
-        void Note(Exception failure) => Noted?.Invoke($"attachment maintenance failed, and will be retried: {failure.Message}");
+        void Log(Exception failure) => Logged?.Invoke($"attachment maintenance failed, and will be retried: {failure.Message}");
         void Post(Action work) => Loop.Post(work);
-        return new(this, new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, Post, DeleteAsync, Note)
+        return new(this, new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, Post, DeleteAsync, Log)
         {
             Settings = environment.Attachments,
             FreeBytes = environment.FreeBytes,
@@ -504,24 +504,24 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }, isInOrder: true, environment.WakeUp);
     }
 
-    private void BeginToKeep()
+    private void StartAttachments()
     {
-        _connections.Sought = Kept.Sought;
-        _objects.MayName += Kept.Notice;
-        _objects.Refused += _ => Kept.Refused();
-        _objects.RefusedPieces += Kept.Refused;
-        if (Journal is FileJournal file) file.CutOff += id => Loop.Post(() => OnCutOff(id));
-        Kept.Begin();
+        _connections.Sought = Attachments.OnPeerRequested;
+        _objects.MayReferenceAttachments += Attachments.OnObjectChanged;
+        _objects.Refused += _ => Attachments.OnWriteRefused();
+        _objects.PiecesRefused += Attachments.OnWriteRefused;
+        if (Journal is FileJournal file) file.AttachmentTruncated += id => Loop.Post(() => OnAttachmentTruncated(id));
+        Attachments.Start();
     }
 
-    private void OnCutOff(ContentHash id)
+    private void OnAttachmentTruncated(ContentHash id)
     {
-        _objects.CutOff(id);
-        foreach (var session in Sessions.ToArray()) if (session.Has(id.ToString())) session.Reopen(id.ToString());
-        Kept.LostPieces();
+        _objects.OnAttachmentTruncated(id);
+        foreach (var session in Sessions.ToArray()) if (session.HasJoined(id.ToString())) session.Reopen(id.ToString());
+        Attachments.OnPiecesLost();
     }
 
-    private Task<T> IfAllowedAsync<T>(Func<Task<T>> work)
+    private Task<T> RunIfAllowedAsync<T>(Func<Task<T>> work)
     {
         try
         {
@@ -531,31 +531,35 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         {
             return Task.FromException<T>(refused);
         }
-        return InOneGoAsync(work);
+        return RunAndCommitAsync(work);
     }
 
-    private void Now(Action work)
+    private void RunOnLoop(Action work)
     {
-        if (Loop.IsHere) work();
+        if (Loop.IsOnLoop) work();
         else Loop.Post(work);
     }
 
-    private static SecretKey IdentityIn(IJournal journal, IRandomSource random)
+    private static SecretKey LoadOrCreateIdentity(IJournal journal, IRandomSource random)
     {
         if (journal.TryGetSetting(StoreKeys.Identity, out var seed)) return SecretKey.FromSeed(seed.Span);
-        var made = SecretKey.Generate(random);
+        var created = SecretKey.Generate(random);
         byte[] bytes = new byte[SecretKey.SeedBytes];
-        made.CopySeedTo(bytes);
+        created.CopySeedTo(bytes);
         journal.PutSetting(StoreKeys.Identity, bytes);
-        return made;
+        return created;
     }
 
-    private static string WhyNoPeer(IReadOnlyList<BlindRelayState> doors) =>
-        $"an invitation would not work: no connected peer has the object, and {(doors.Count == 0
+    private static string DescribeNoPeer(IReadOnlyList<BlindRelayState> blindRelays)
+    {
+        string errors = string.Join("; ", blindRelays.Select(blindRelay => blindRelay.Error));
+        string cause = blindRelays.Count == 0
             ? "this page uses no relay. Name a relay with open({ peers }), or a blind relay with open({ via })"
-            : $"peers cannot reach this page: {string.Join("; ", doors.Select(door => door.Trouble))}. Invite again when hhs.doors() shows one that is open")}";
+            : $"peers cannot reach this page: {errors}. Invite again when hhs.doors() shows one that is open";
+        return $"an invitation would not work: no connected peer has the object, and {cause}";
+    }
 
-    private static readonly TimeSpan RelayWithin = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan LookFor = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ObjectSearchTimeout = TimeSpan.FromSeconds(10);
 }

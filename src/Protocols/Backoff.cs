@@ -6,23 +6,23 @@ namespace Hhs.Protocols;
 internal static class Backoff
 {
     /// <summary>Returns twice the given delay, but at most the maximum.</summary>
-    public static TimeSpan Next(TimeSpan pause, TimeSpan longest) => pause * 2 < longest ? pause * 2 : longest;
+    public static TimeSpan Next(TimeSpan delay, TimeSpan maxDelay) => delay * 2 < maxDelay ? delay * 2 : maxDelay;
 
     /// <summary>Returns the first delay, doubled once for each earlier attempt, but at most the maximum.</summary>
-    public static TimeSpan After(int pauses, TimeSpan first, TimeSpan longest)
+    public static TimeSpan After(int attempts, TimeSpan firstDelay, TimeSpan maxDelay)
     {
-        double times = Math.Pow(2, Math.Min(pauses, DoublingsMax));
-        return times < longest / first ? first * times : longest;
+        double factor = Math.Pow(2, Math.Min(attempts, DoublingsMax));
+        return factor < maxDelay / firstDelay ? firstDelay * factor : maxDelay;
     }
 
     /// <summary>
     /// Adds up to 50 % of jitter in either direction, so that nodes that lose the same peer together do not all reconnect at the same moment.
     /// </summary>
-    public static TimeSpan Spread(TimeSpan pause, IRandomSource random)
+    public static TimeSpan WithJitter(TimeSpan delay, IRandomSource random)
     {
-        Span<byte> chance = stackalloc byte[1];
-        random.Fill(chance);
-        return pause * (0.5 + (chance[0] / (double)byte.MaxValue));
+        Span<byte> randomByte = stackalloc byte[1];
+        random.Fill(randomByte);
+        return delay * (0.5 + (randomByte[0] / (double)byte.MaxValue));
     }
 
     private const int DoublingsMax = 20;

@@ -13,7 +13,7 @@ namespace Hhs.Sql;
 internal sealed class ColumnMigration(TablesDatabase database, TableSources sources, string databaseArgument)
 {
     /// <summary>Returns whether the table already has all columns of the choice, with the same types.</summary>
-    public static bool HasColumns(TableNote table, TableChoice choice)
+    public static bool HasColumns(TableDefinition table, TableChoice choice)
     {
         static string Describe(TableColumn column) => JsonSerializer.Serialize(new { column.Property, column.Type, column.Typed });
 
@@ -25,18 +25,18 @@ internal sealed class ColumnMigration(TablesDatabase database, TableSources sour
     /// <summary>Adds the columns and types of an untyped choice to a table.</summary>
     /// <returns>The table's new columns, with which it must be refilled; null if it already had them.</returns>
     /// <exception cref="HhsException">The table is typed, or a user has added a column with the same name.</exception>
-    public IReadOnlyList<TableColumn>? AddColumns(TableNote table, TableChoice choice)
+    public IReadOnlyList<TableColumn>? AddColumns(TableDefinition table, TableChoice choice)
     {
         if (HasColumns(table, choice)) return null;
         if (table.IsTyped)
             throw EditPlanner.Refusal($"the table '{table.Name}' is typed: use TableChoice.Typed, or 'hhs tables drop {table.Name} --from {databaseArgument}'");
         try
         {
-            using var writer = database.Writer(table.Name, table.Columns);
-            writer.Add(choice.Columns);
+            using var writer = database.CreateWriter(table.Name, table.Columns);
+            writer.AddColumns(choice.Columns);
             return writer.Columns;
         }
-        catch (DbException failure) when (database.WordsOf(failure) is { } reason)
+        catch (DbException failure) when (database.DescribeError(failure) is { } reason)
         {
             throw CannotChange(table, reason);
         }
@@ -49,24 +49,24 @@ internal sealed class ColumnMigration(TablesDatabase database, TableSources sour
     /// <param name="builtIn">The names of the object's built-in columns, such as <c>key</c>.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The database refuses the change, or a user has added a column with the same name.</exception>
-    public async Task<TableNote> RetypeAsync(TableNote before, TableChoice choice, IEnumerable<string> builtIn, CancellationToken cancel)
+    public async Task<TableDefinition> RetypeAsync(TableDefinition before, TableChoice choice, IEnumerable<string> builtIn, CancellationToken cancel)
     {
         var columns = new TableColumns(database.NameOf, before.Columns);
-        columns.Open(builtIn);
-        columns.BeginTyped(choice.TypedColumns!);
-        var table = before with { Columns = columns.All, Owed = Owed.Columns };
-        if (!database.Has(table.Name) || !database.IsOurs(table.Name)) return table;
+        columns.AddBuiltIn(builtIn);
+        columns.DeclareTyped(choice.TypedColumns!);
+        var table = before with { Columns = columns.All, PendingWork = PendingWork.Columns };
+        if (!database.Exists(table.Name) || !database.IsLiveTable(table.Name)) return table;
         try
         {
             RequireNoUserColumn(before, table);
-            database.Declare(table);
-            database.Guard(table);
+            database.DeclareColumns(table);
+            database.CreateTriggers(table);
             if (table.Version is null) return table;
             var update = await sources.OpenGroupAsync([table], cancel).ConfigureAwait(false);
-            await update.CheckAsync(isRepaired: true, cancel).ConfigureAwait(false);
-            return update.Tables[0].Note;
+            await update.CheckAsync(repair: true, cancel).ConfigureAwait(false);
+            return update.Tables[0].Definition;
         }
-        catch (DbException failure) when (database.WordsOf(failure) is { } reason)
+        catch (DbException failure) when (database.DescribeError(failure) is { } reason)
         {
             throw CannotChange(before, reason);
         }
@@ -74,16 +74,16 @@ internal sealed class ColumnMigration(TablesDatabase database, TableSources sour
 
     // A new column must not have the name of a user's column, whose values would be overwritten.
     // The check is skipped if the table has lost its definition, because the library's columns cannot be distinguished from the user's then.
-    private void RequireNoUserColumn(TableNote before, TableNote typed)
+    private void RequireNoUserColumn(TableDefinition before, TableDefinition typed)
     {
         if (before.Version is null) return;
-        using var command = database.Connection.Command($"select * from {SqlText.Quoted(before.Name)} limit 0");
+        using var command = database.Connection.CreateSqlCommand($"select * from {SqlText.Quoted(before.Name)} limit 0");
         using var reader = command.ExecuteReader();
         var added = typed.Columns.Skip(before.Columns.Count).Select(column => column.Name);
         if (Enumerable.Range(0, reader.FieldCount).Select(reader.GetName).Intersect(added, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } name)
             throw CannotChange(before, $"somebody has added a column '{name}': rename it");
     }
 
-    private static HhsException CannotChange(TableNote table, string reason) =>
+    private static HhsException CannotChange(TableDefinition table, string reason) =>
         EditPlanner.Refusal($"the table '{table.Name}' cannot get the columns of its type: {reason}");
 }

@@ -12,14 +12,14 @@ internal sealed class EditOutcomes
     private readonly ConcurrentDictionary<string, string?> _refusals = new(StringComparer.Ordinal);
 
     /// <summary>Returns the outcomes that are published from this call on, until <paramref name="stopping"/> is cancelled.</summary>
-    public IAsyncEnumerable<TableEdit> Subscribe(CancellationToken stopping, CancellationToken cancel) => _listeners.Listen(stopping, cancel);
+    public IAsyncEnumerable<TableEdit> Subscribe(CancellationToken stopping, CancellationToken cancel) => _listeners.Subscribe(stopping, cancel);
 
     /// <summary>Publishes the outcomes of a round that has committed.</summary>
-    public void Publish(IReadOnlyList<Fate> outcomes)
+    public void Publish(IReadOnlyList<EditOutcome> outcomes)
     {
-        foreach (var (edit, transaction) in outcomes.Where(outcome => outcome.Together is not null))
+        foreach (var (edit, transaction) in outcomes.Where(outcome => outcome.TransactionId is not null))
             _refusals.TryUpdate(transaction!, edit.Reason, null);
-        _listeners.Tell([.. outcomes.Select(outcome => outcome.Edit)]);
+        _listeners.Publish([.. outcomes.Select(outcome => outcome.Edit)]);
     }
 
     /// <summary>Starts to record the first refusal of a transaction.</summary>

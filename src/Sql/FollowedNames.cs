@@ -29,7 +29,7 @@ internal sealed class FollowedNames(HhsNode node)
 
     /// <summary>Returns whether the table still shows an object whose name now belongs to another object.</summary>
     /// <remarks>The edits of such a table must stay pending, because no user would see them in the old object.</remarks>
-    public bool HasLostName(TableNote table) =>
+    public bool HasLostName(TableDefinition table) =>
         _byTable.TryGetValue(table.Name, out var followed) && followed.Object == table.Object && NewObjectOf(followed) is not null;
 
     /// <summary>The error of a table for which <see cref="HasLostName"/> is true.</summary>

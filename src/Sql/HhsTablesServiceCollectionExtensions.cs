@@ -23,9 +23,9 @@ public static class HhsTablesServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentException.ThrowIfNullOrWhiteSpace(target);
-        TableChoice[] chosen = [.. Given.Items(objects)];
+        TableChoice[] chosen = [.. ArgumentChecks.CopyNotNull(objects)];
         if (services.Any(service => service.ServiceType == typeof(HostedTables) && target.Equals(service.ServiceKey)))
-            throw new ArgumentException($"{PostgresAddress.Shown(target)} has been added before: name all its tables in one call", nameof(target));
+            throw new ArgumentException($"{PostgresAddress.Redact(target)} has been added before: name all its tables in one call", nameof(target));
         services.AddKeyedSingleton(target, (provider, _) => new HostedTables(provider, target, chosen, takeEdits));
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<HostedTables>(target));
         // Block until the tables are filled, because dependency injection cannot await.

@@ -11,7 +11,7 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
     : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private readonly Lock _lock = new();
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _stopping = new();
     private Task<ObjectTables>? _tables;
 
     /// <summary>A task that completes when the tables are filled. The first access starts filling them.</summary>
@@ -19,7 +19,7 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
     {
         get
         {
-            lock (_lock) return _tables ??= Task.Run(FillAsync, _ending.Token);
+            lock (_lock) return _tables ??= Task.Run(FillAsync, _stopping.Token);
         }
     }
 
@@ -32,26 +32,26 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     // The tables stop in this phase, because the node stops in the next phase.
-    public Task StopAsync(CancellationToken cancellationToken) => EndAsync();
+    public Task StopAsync(CancellationToken cancellationToken) => StopTablesAsync();
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Stops the tables if the host was disposed of without being stopped.</summary>
-    public async ValueTask DisposeAsync() => await EndAsync().ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await StopTablesAsync().ConfigureAwait(false);
 
-    public void Dispose() => EndAsync().GetAwaiter().GetResult();
+    public void Dispose() => StopTablesAsync().GetAwaiter().GetResult();
 
     private async Task<ObjectTables> FillAsync()
     {
         var node = services.GetRequiredService<HhsNode>();
         // Open the collections first, because opening gives them their names. A service's constructor can request the tables before the host has opened them.
-        foreach (var collection in services.GetServices<OpenedCollection>()) await collection.OpenAsync(_ending.Token).ConfigureAwait(false);
-        return await node.TablesAsync(target, objects, takeEdits, _ending.Token).ConfigureAwait(false);
+        foreach (var collection in services.GetServices<OpenedCollection>()) await collection.OpenAsync(_stopping.Token).ConfigureAwait(false);
+        return await node.TablesAsync(target, objects, takeEdits, _stopping.Token).ConfigureAwait(false);
     }
 
-    private async Task EndAsync()
+    private async Task StopTablesAsync()
     {
-        await _ending.CancelAsync().ConfigureAwait(false);
+        await _stopping.CancelAsync().ConfigureAwait(false);
         var tables = Tables;
         // Ignore a failure, because the host's start has already reported it.
         await ((Task)tables).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

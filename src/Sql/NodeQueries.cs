@@ -21,7 +21,7 @@ public static class NodeQueries
     public static Task<DbDataReader> QueryAsync(this HhsNode node, FormattableString sql, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(sql);
-        return QueryRawAsync(node, TextOf(sql), sql.GetArguments(), cancel);
+        return QueryRawAsync(node, ParameterizedSql(sql), sql.GetArguments(), cancel);
     }
 
     /// <summary>
@@ -33,7 +33,7 @@ public static class NodeQueries
     {
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(sql);
-        return AskAsync(node, _ => Task.FromResult(sql), parameters ?? [], cancel);
+        return ExecuteAsync(node, _ => Task.FromResult(sql), parameters ?? [], cancel);
     }
 
     /// <summary>Returns the items of a map that match an SQL condition, in the requested order: <c>$"city = {city} order by name limit 20"</c>.</summary>
@@ -54,12 +54,12 @@ public static class NodeQueries
         ArgumentNullException.ThrowIfNull(condition);
         var record = (await map.RecordAsync(cancel).ConfigureAwait(false)).Object;
         var items = await map.ToDictionaryAsync(cancel).ConfigureAwait(false);
-        string rest = TextOf(condition).TrimStart();
-        if (!Clauses.Contains(rest.Split((char[]?)null, 2)[0], StringComparer.OrdinalIgnoreCase)) rest = "where " + rest;
+        string clauses = ParameterizedSql(condition).TrimStart();
+        if (!Clauses.Contains(clauses.Split((char[]?)null, 2)[0], StringComparer.OrdinalIgnoreCase)) clauses = "where " + clauses;
         var format = (map as ReplicatedMap<T>)?.Format ?? new();
         var rows = items.Select(item => RowOf.Value(format.ToLiteral(item.Value), ("key", item.Key)));
-        await using var keys = await AskAsync(((NodeLink)record.Host).Facade!, async tables =>
-            $"select key from {await tables.AddAsync(record.Id, TableChoice.ColumnsOf(format), rows, cancel).ConfigureAwait(false)} {rest}",
+        await using var keys = await ExecuteAsync(((NodeClient)record.Host).Facade!, async tables =>
+            $"select key from {await tables.AddAsync(record.Id, TableChoice.ColumnsOf(format), rows, cancel).ConfigureAwait(false)} {clauses}",
             condition.GetArguments(), cancel).ConfigureAwait(false);
         var found = new OrderedDictionary<string, T>(StringComparer.Ordinal);
         try
@@ -67,35 +67,36 @@ public static class NodeQueries
             while (await keys.ReadAsync(cancel).ConfigureAwait(false)) found.Add(keys.GetString(0), items[keys.GetString(0)]);
             return found;
         }
-        catch (SqliteException wrong)   // The condition can fail on a later item, after the first rows were read.
+        catch (SqliteException sqliteError)   // The condition can fail on a later item, after the first rows were read.
         {
-            throw HhsException.Invalid(MemoryTables.WordsOf(wrong));
+            throw HhsException.Invalid(MemoryTables.DescribeError(sqliteError));
         }
     }
 
     /// <summary>Runs a query, and passes the name and status of each object that it reads to a callback.</summary>
-    internal static Task<DbDataReader> QueryTellingAsync(HhsNode node, string sql, Action<string, ObjectProtocol.Status> reads, CancellationToken cancel) =>
-        AskAsync(node, tables =>
+    internal static Task<DbDataReader> QueryWithCallbackAsync(HhsNode node, string sql, Action<string,
+        ObjectProtocol.Status> onObjectRead, CancellationToken cancel) =>
+        ExecuteAsync(node, tables =>
         {
-            tables.Reads = reads;
+            tables.OnObjectRead = onObjectRead;
             return Task.FromResult(sql);
         }, [], cancel);
 
-    private static string TextOf(FormattableString sql) => string.Format(null, sql.Format, [.. sql.GetArguments().Select((_, i) => $"@p{i}")]);
+    private static string ParameterizedSql(FormattableString sql) => string.Format(null, sql.Format, [.. sql.GetArguments().Select((_, i) => $"@p{i}")]);
 
-    private static async Task<DbDataReader> AskAsync(
+    private static async Task<DbDataReader> ExecuteAsync(
         HhsNode node, Func<MemoryTables, Task<string>> sql, IReadOnlyList<object?> parameters, CancellationToken cancel)
     {
         var tables = await MemoryTables.OpenAsync(node).ConfigureAwait(false);
         try
         {
-            return await tables.AskAsync(await sql(tables).ConfigureAwait(false), parameters, cancel).ConfigureAwait(false);
+            return await tables.QueryAsync(await sql(tables).ConfigureAwait(false), parameters, cancel).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
-            string? why = failure is SqliteException wrong ? tables.WhyNot(wrong) : null;
+            string? error = failure is SqliteException sqliteError ? tables.DescribeQueryError(sqliteError) : null;
             await tables.DisposeAsync().ConfigureAwait(false);
-            if (why is not null) throw HhsException.Invalid(why);
+            if (error is not null) throw HhsException.Invalid(error);
             throw;
         }
     }

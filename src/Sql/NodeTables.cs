@@ -33,23 +33,23 @@ public static class NodeTables
         this HhsNode node, string target, IEnumerable<TableChoice> objects, bool takeEdits = false, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(node);
-        var chosen = Given.Items(objects);
+        var chosen = ArgumentChecks.CopyNotNull(objects);
         cancel.ThrowIfCancellationRequested();
         var tables = Open(node, target);
         try
         {
             foreach (var choice in chosen)
             {
-                await tables.TakeOverAsync(isSure: false, cancel).ConfigureAwait(false);
-                await tables.ChooseAsync(choice, takeEdits, cancel).ConfigureAwait(false);
+                await tables.TakeOverAsync(force: false, cancel).ConfigureAwait(false);
+                await tables.AddByNameAsync(choice, takeEdits, cancel).ConfigureAwait(false);
             }
-            tables.Begin();
+            tables.Start();
             await tables.WhenFilledAsync(cancel).ConfigureAwait(false);
             return tables;
         }
         catch
         {
-            await tables.LeaveAsync().ConfigureAwait(false);
+            await tables.CloseAndCleanUpAsync().ConfigureAwait(false);
             throw;
         }
     }
@@ -62,29 +62,31 @@ public static class NodeTables
     {
         try
         {
-            if (!PostgresAddress.IsOne(target)) GuardedFiles.RequireNoNodeFile(target);
-            TablesDatabase database = PostgresAddress.IsOne(target) ? PostgresTables.Open(PostgresAddress.Read(target)) : SqliteTables.Open(target);
+            if (!PostgresAddress.IsAddress(target)) GuardedFiles.RequireNoNodeFile(target);
+            TablesDatabase database = PostgresAddress.IsAddress(target)
+                ? PostgresTables.Open(PostgresAddress.ToConnectionString(target))
+                : SqliteTables.Open(target);
             return new(node, database, PostgresAddress.Argument(target));
         }
         catch (Exception failure) when (failure is DbException or ArgumentException or IOException)
         {
-            throw new HhsException(new(Model.RejectCode.InvalidOperation, $"{PostgresAddress.Shown(target)}{CannotHave}{WordsOf(target, failure)}"));
+            throw new HhsException(new(Model.RejectCode.InvalidOperation, $"{PostgresAddress.Redact(target)}{OpenErrorInfix}{DescribeError(target, failure)}"));
         }
     }
 
     /// <summary>Returns a readable message for an error from the database.</summary>
-    internal static string WordsOf(string target, Exception failure) => failure switch
+    internal static string DescribeError(string target, Exception failure) => failure switch
     {
         SqliteException { SqliteErrorCode: CannotOpen } when Directory.Exists(target) => "that is a folder: name a file in it",
         SqliteException { SqliteErrorCode: CannotOpen } when Path.GetDirectoryName(Path.GetFullPath(target)) is { } folder && !Directory.Exists(folder) =>
             $"there is no folder {folder}",
-        SqliteException sqlite => MemoryTables.WordsOf(sqlite),
-        DbException postgres => PostgresTrouble.WordsOf(postgres, target),
+        SqliteException sqlite => MemoryTables.DescribeError(sqlite),
+        DbException postgres => PostgresErrors.Describe(postgres, target),
         GuardedFileException guarded => $"it is {guarded.Kind}: name another file",
-        HhsException => failure.Message.Split(CannotHave)[^1],
+        HhsException => failure.Message.Split(OpenErrorInfix)[^1],
         _ => failure.Message,
     };
 
-    private const string CannotHave = " cannot have tables: ";
+    private const string OpenErrorInfix = " cannot have tables: ";
     private const int CannotOpen = 14;
 }

@@ -27,7 +27,7 @@ public sealed class ObjectTables : IAsyncDisposable
     private readonly Lazy<Task> _disposal;
     private Task _running = Task.CompletedTask, _watching = Task.CompletedTask;
 
-    /// <summary>Creates the tables without updating them in the background. <see cref="Begin"/> starts the updates.</summary>
+    /// <summary>Creates the tables without updating them in the background. <see cref="Start"/> starts the updates.</summary>
     /// <param name="node">The local node.</param>
     /// <param name="database">The database, which this instance disposes of.</param>
     /// <param name="databaseArgument">The database as a command-line argument, for error messages that suggest a command.</param>
@@ -53,10 +53,10 @@ public sealed class ObjectTables : IAsyncDisposable
         var (all, ownershipError) = (new List<TableStatus>(), _catalog.OwnershipError);
         foreach (var table in _catalog.Tables)
         {
-            all.Add(new(table.Name, table.Object, table.Version, ownershipError ?? table.Trouble)
+            all.Add(new(table.Name, table.Object, table.Version, ownershipError ?? table.Error)
             {
-                Refused = Edits.RefusedOf(_database.Connection, table.Name),
-                Waiting = Edits.Count(_database.Connection, table.Name),
+                Refused = EditStore.CountRefused(_database.Connection, table.Name),
+                Waiting = EditStore.Count(_database.Connection, table.Name),
                 IsCurrent = ownershipError is null && await _sources.AreCurrentAsync([table], cancel).ConfigureAwait(false),
             });
         }
@@ -76,7 +76,7 @@ public sealed class ObjectTables : IAsyncDisposable
 
     /// <summary>Synchronizes all tables with their objects, and retries the failed tables. Returns true if no table has an error.</summary>
     /// <exception cref="HhsException">Another node owns the tables.</exception>
-    internal Task<bool> FollowAsync(CancellationToken cancel) => _synchronizer.SyncAsync(retryFailed: true, cancel);
+    internal Task<bool> SyncAsync(CancellationToken cancel) => _synchronizer.SyncAsync(retryFailed: true, cancel);
 
     // Subscriptions
 
@@ -99,7 +99,7 @@ public sealed class ObjectTables : IAsyncDisposable
             var nextCommit = _signals.NextCommit;   // Get the task first, so that a commit during the query runs the query again.
             if (_signals.Stopping.IsCancellationRequested) yield break;
             IReadOnlyList<T> result;
-            using (var connection = _database.Another()) result = [.. ask(connection)];
+            using (var connection = _database.OpenConnection()) result = [.. ask(connection)];
             if (previous?.SequenceEqual(result) != true) yield return previous = result;
             await nextCommit.WaitAsync(cancel).ConfigureAwait(false);
         }
@@ -137,35 +137,35 @@ public sealed class ObjectTables : IAsyncDisposable
     // Adding and dropping tables
 
     /// <inheritdoc cref="TableNameResolver.AddAsync"/>
-    internal Task ChooseAsync(TableChoice choice, bool isWritten, CancellationToken cancel) => _resolver.AddAsync(choice, isWritten, cancel);
+    internal Task AddByNameAsync(TableChoice choice, bool isWritable, CancellationToken cancel) => _resolver.AddAsync(choice, isWritable, cancel);
 
     /// <inheritdoc cref="TableBuilder.AddAsync"/>
-    internal Task<IReadOnlyList<TableNote>> AddAsync(TableChoice choice, ContentHash? objectId, bool? isWritten, CancellationToken cancel) =>
-        _builder.AddAsync(choice, objectId, isWritten, cancel);
+    internal Task<IReadOnlyList<TableDefinition>> AddAsync(TableChoice choice, ContentHash? objectId, bool? isWritable, CancellationToken cancel) =>
+        _builder.AddAsync(choice, objectId, isWritable, cancel);
 
     /// <inheritdoc cref="TableBuilder.RequireReferencesAsync"/>
     internal Task RequireReferencesAsync(IEnumerable<(string Table, string Column, string Target)> references, CancellationToken cancel) =>
         _builder.RequireReferencesAsync(references, cancel);
 
     /// <inheritdoc cref="TableCatalog.Restore"/>
-    internal void Restore(TableNote table) => _catalog.Restore(table);
+    internal void Restore(TableDefinition table) => _catalog.Restore(table);
 
     /// <summary>Applies a table's pending edits, and then drops the table, but not its object. Returns false if there is no such table.</summary>
     /// <exception cref="HhsException">Another node owns the tables.</exception>
     internal async Task<bool> DropAsync(string table, CancellationToken cancel)
     {
         if ((await StatusAsync(cancel).ConfigureAwait(false)).Any(status => status.Name == table && status.Waiting > 0))
-            await FollowAsync(cancel).ConfigureAwait(false);
+            await SyncAsync(cancel).ConfigureAwait(false);
         return await _catalog.DropAsync(table, cancel).ConfigureAwait(false);
     }
 
     // Ownership
 
     /// <inheritdoc cref="TableCatalog.TakeOverAsync"/>
-    internal Task TakeOverAsync(bool isSure, CancellationToken cancel) => _catalog.TakeOverAsync(isSure, cancel);
+    internal Task TakeOverAsync(bool force, CancellationToken cancel) => _catalog.TakeOverAsync(force, cancel);
 
     /// <summary>Returns the message that names the other node that owns the tables; null if this node may update them.</summary>
-    internal async Task<string?> WhyNotKeptAsync(CancellationToken cancel)
+    internal async Task<string?> GetOwnershipErrorAsync(CancellationToken cancel)
     {
         using var held = await _catalog.LockAsync(cancel).ConfigureAwait(false);
         return _catalog.OwnershipError;
@@ -182,10 +182,10 @@ public sealed class ObjectTables : IAsyncDisposable
             foreach (var group in TableCatalog.Groups(_catalog.Tables))
             {
                 // If the store lacks the version that the tables show, discard that version. Keep it if pending edits are based on it.
-                bool discardsVersion = _sources.IsStored(group[0].Object) && !group.Any(table => Edits.Any(_database.Connection, table.Name))
+                bool discardsVersion = _sources.IsStored(group[0].Object) && !group.Any(table => EditStore.Any(_database.Connection, table.Name))
                     && await (await _sources.OpenGroupAsync(group, cancel).ConfigureAwait(false)).IsStoreOlderAsync(cancel).ConfigureAwait(false);
                 foreach (var table in group)
-                    (table with { Owed = Owed.Columns, Version = discardsVersion ? null : table.Version }).Write(_database.Connection);
+                    (table with { PendingWork = PendingWork.Columns, Version = discardsVersion ? null : table.Version }).Write(_database.Connection);
             }
         }, cancel).ConfigureAwait(false);
         await WhenCurrentAsync(cancel).ConfigureAwait(false);
@@ -213,14 +213,14 @@ public sealed class ObjectTables : IAsyncDisposable
     // Starting and stopping
 
     /// <inheritdoc cref="TableSignals.MinBackoff"/>
-    internal TimeSpan ShortestPause
+    internal TimeSpan MinBackoff
     {
         get => _signals.MinBackoff;
         set => _signals.MinBackoff = value;
     }
 
     /// <summary>Starts updating the tables in the background, until this instance is disposed of. Returns this instance.</summary>
-    internal ObjectTables Begin()
+    internal ObjectTables Start()
     {
         var loop = new TableSyncLoop(_database, _synchronizer, _signals);
         _sources.StartWatching();
@@ -233,12 +233,12 @@ public sealed class ObjectTables : IAsyncDisposable
     public ValueTask DisposeAsync() => new(_disposal.Value);
 
     /// <summary>Stops the updates and closes the database. If no live table is left, also removes the library's bookkeeping tables.</summary>
-    internal async Task LeaveAsync()
+    internal async Task CloseAndCleanUpAsync()
     {
         await StopAsync().ConfigureAwait(false);
         try
         {
-            _database.Leave();
+            _database.RemoveIfUnused();
         }
         catch (Exception failure) when (failure is DbException or InvalidOperationException)
         {
@@ -251,7 +251,7 @@ public sealed class ObjectTables : IAsyncDisposable
 
     private async Task RequireCurrentAsync(Func<TableStatus, bool> isRequired, CancellationToken cancel)
     {
-        await FollowAsync(cancel).ConfigureAwait(false);
+        await SyncAsync(cancel).ConfigureAwait(false);
         if ((await StatusAsync(cancel).ConfigureAwait(false)).Where(isRequired).FirstOrDefault(table => table.Trouble is not null) is { } failed)
             throw new HhsException(new(RejectCode.Declined, $"table {failed.Name}: {failed.Trouble}"));
     }

@@ -28,12 +28,12 @@ internal sealed class TableBuilder(
     /// <param name="cancel">Cancels the wait.</param>
     /// <returns>The definitions of the tables.</returns>
     /// <exception cref="HhsException">There is no such object, or the database has another table with that name.</exception>
-    public async Task<IReadOnlyList<TableNote>> AddAsync(TableChoice choice, ContentHash? objectId, bool? isWritable, CancellationToken cancel)
+    public async Task<IReadOnlyList<TableDefinition>> AddAsync(TableChoice choice, ContentHash? objectId, bool? isWritable, CancellationToken cancel)
     {
         if (objectId is not { } id)
         {
             var (_, space, member) = await MemberRows.FindAsync(node, SqlText.NameOf(choice.Name), cancel).ConfigureAwait(false)
-                ?? throw new HhsException(new(RejectCode.InvalidOperation, $"no object here has the name '{choice.Name}'. {SqlNames.Advice}"));
+                ?? throw new HhsException(new(RejectCode.InvalidOperation, $"no object here has the name '{choice.Name}'. {SqlNames.NamingAdvice}"));
             return [await AddMemberAsync(choice, space, member, isWritable, cancel).ConfigureAwait(false)];
         }
         var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
@@ -43,10 +43,10 @@ internal sealed class TableBuilder(
             var members = await new SpaceHandle(source, null).MembersAsync(cancel).ConfigureAwait(false);
             if (members.Count == 0)
                 throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is a space without objects, so it has no tables yet"));
-            var added = new List<TableNote>();
+            var added = new List<TableDefinition>();
             foreach (var member in members)
             {
-                var memberChoice = choice.For(MemberRows.TableOf(choice.Name, member.Name));
+                var memberChoice = choice.ForMember(MemberRows.TableOf(choice.Name, member.Name));
                 added.Add(await AddMemberAsync(memberChoice, id, member, isWritable, cancel).ConfigureAwait(false));
             }
             return added;
@@ -55,7 +55,7 @@ internal sealed class TableBuilder(
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is private, so its table must be read-only"));
         var rows = await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false);
         if (rows is null or { Kind: RowKind.Record }) RequireUntyped(choice);
-        return [await AddTableAsync(choice, id, null, rows?.Columns ?? [], isWritable, cancel).ConfigureAwait(false)];
+        return [await AddTableAsync(choice, id, null, rows?.BuiltInColumns ?? [], isWritable, cancel).ConfigureAwait(false)];
     }
 
     /// <summary>Checks that the table, the column and the target table of each reference exist.</summary>
@@ -75,20 +75,20 @@ internal sealed class TableBuilder(
         }
     }
 
-    private Task<TableNote> AddMemberAsync(TableChoice choice, ContentHash space, SpaceMember member, bool? isWritable, CancellationToken cancel)
+    private Task<TableDefinition> AddMemberAsync(TableChoice choice, ContentHash space, SpaceMember member, bool? isWritable, CancellationToken cancel)
     {
         if (member is CounterMember or RegisterMember or TextMember) RequireUntyped(choice);
         string[] builtIn = member is ListMember ? ["key", "place"] : member is LogMember ? ["key", "author"] : ["key"];
         return AddTableAsync(choice, space, member.Id, builtIn, isWritable, cancel);
     }
 
-    private async Task<TableNote> AddTableAsync(
+    private async Task<TableDefinition> AddTableAsync(
         TableChoice choice, ContentHash id, ContentHash? member, IEnumerable<string> builtIn, bool? isWritable, CancellationToken cancel)
     {
         using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);
         string baseName = database.NameOf(choice.Name), name = baseName;
         // Two objects in a space can have the same name, so later tables get a number.
-        for (int i = 2; member is not null && catalog.Tables.Any(other => other.Name == name && other.Object == id && other.Part != member); i++)
+        for (int i = 2; member is not null && catalog.Tables.Any(other => other.Name == name && other.Object == id && other.Member != member); i++)
             name = $"{baseName}_{i}";
         if (choice.TypedColumns is not null) await RetargetAsync(name, id, member, cancel).ConfigureAwait(false);
         // An earlier release stored no column roles. A round fills them in.
@@ -99,39 +99,42 @@ internal sealed class TableBuilder(
         if (table is not null && ReferenceEquals(WithOptions(table), table) && ColumnMigration.HasColumns(table, choice)) return table;
         // Apply pending edits before the types change, because their cells are formatted for the old types.
         bool isRetyped = table is not null && NeedsRetyping(table);
-        for (int round = 0; isRetyped && round < TableSynchronizer.ExtraRoundsMax && Edits.Any(database.Connection, name); round++)
+        for (int round = 0; isRetyped && round < TableSynchronizer.ExtraRoundsMax && EditStore.Any(database.Connection, name); round++)
             await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
         await database.WriteAsync(async () =>
         {
             table = WithOptions(Existing() ?? Create());
             if (NeedsRetyping(table)) table = await _migration.RetypeAsync(table, choice, builtIn, cancel).ConfigureAwait(false);
-            else if (_migration.AddColumns(table, choice) is { } columns) table = table with { Columns = columns, Owed = Owed.Columns };
-            database.Note(table);
+            else if (_migration.AddColumns(table, choice) is { } columns) table = table with { Columns = columns, PendingWork = PendingWork.Columns };
+            database.SaveDefinition(table);
         }).ConfigureAwait(false);
         return table!;
 
-        bool NeedsRetyping(TableNote known) => choice.TypedColumns is not null && !ColumnMigration.HasColumns(known, choice);
+        bool NeedsRetyping(TableDefinition known) => choice.TypedColumns is not null && !ColumnMigration.HasColumns(known, choice);
 
-        TableNote? Existing() => catalog.Tables.FirstOrDefault(other => other.Name == name) is not { } known ? null
-            : (known.Object, known.Part) == (id, member) ? known
+        TableDefinition? Existing() => catalog.Tables.FirstOrDefault(other => other.Name == name) is not { } known ? null
+            : (known.Object, known.Member) == (id, member) ? known
             : throw EditPlanner.Refusal($"the table '{name}' shows another object: 'hhs tables drop {name} --from {databaseArgument}' takes it away");
 
         // Returns the same instance if the options are unchanged.
-        TableNote WithOptions(TableNote known)
+        TableDefinition WithOptions(TableDefinition known)
         {
-            var chosen = known with { IsWritten = isWritable ?? known.IsWritten, Refers = targets.Count > 0 ? targets : known.Refers, Owed = Owed.Columns };
-            return chosen.IsWritten == known.IsWritten && chosen.Refers.ToHashSet().SetEquals(known.Refers) ? known : chosen;
+            var chosen = known with { IsWritable = isWritable ?? known.IsWritable, ReferenceTargets = targets.Count > 0
+                ? targets
+                : known.ReferenceTargets, PendingWork = PendingWork.Columns };
+            return chosen.IsWritable == known.IsWritable && chosen.ReferenceTargets.ToHashSet().SetEquals(known.ReferenceTargets) ? known : chosen;
         }
 
         // A table that exists with the library's triggers has lost its definition. The next round recovers the columns from that table.
-        TableNote Create()
+        TableDefinition Create()
         {
-            bool exists = database.Has(name);
-            if (exists && !database.IsOurs(name)) throw EditPlanner.Refusal($"the database already has another table '{name}': give the object another name");
+            bool exists = database.Exists(name);
+            if (exists && !database.IsLiveTable(name))
+                throw EditPlanner.Refusal($"the database already has another table '{name}': give the object another name");
             var columns = new TableColumns(database.NameOf, []);
-            if (choice.Columns.Count > 0) columns.Open(builtIn);
-            columns.Begin(choice.Columns);
-            return new(name, id) { Part = member, Columns = exists ? [] : columns.All, Keeper = node.KeyId.ToString() };
+            if (choice.Columns.Count > 0) columns.AddBuiltIn(builtIn);
+            columns.Declare(choice.Columns);
+            return new(name, id) { Member = member, Columns = exists ? [] : columns.All, Owner = node.KeyId.ToString() };
         }
     }
 
@@ -139,14 +142,15 @@ internal sealed class TableBuilder(
     // The table is refilled in the same transaction, so no edit of an old row reaches the new object.
     private async Task RetargetAsync(string name, ContentHash id, ContentHash? member, CancellationToken cancel)
     {
-        TableNote? Outdated() => catalog.Tables.FirstOrDefault(table => table.Name == name && table.IsTyped && (table.Object, table.Part) != (id, member));
+        TableDefinition? Outdated() =>
+            catalog.Tables.FirstOrDefault(table => table.Name == name && table.IsTyped && (table.Object, table.Member) != (id, member));
 
         if (Outdated() is not { } before) return;
         if (!names.Contains(name) && !HasNoStoredRows(before))
         {
             // The name moved while no node was updating the table. If the store lacks the table's rows, they may be the last copy, so do not switch.
             await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
-            if (Outdated() is not { Trouble: null }) return;
+            if (Outdated() is not { Error: null }) return;
         }
         await synchronizer.RunRoundAsync(retryFailed: true, Switch, RequireFilled, cancel).ConfigureAwait(false);
 
@@ -155,19 +159,19 @@ internal sealed class TableBuilder(
         {
             if (Outdated() is not { } outdated) return;
             foreach (var table in TableCatalog.Groups(catalog.Tables).First(group => group.Any(each => each.Name == name)))
-                Edits.Refuse(database, table, keepsNewRows: table.Part is null, OldRowError);
-            database.Note(outdated with { Object = id, Part = member, Version = null, Owed = Owed.Columns, Trouble = null });
+                EditStore.Refuse(database, table, keepsNewRows: table.Member is null, OldRowError);
+            database.SaveDefinition(outdated with { Object = id, Member = member, Version = null, PendingWork = PendingWork.Columns, Error = null });
         }
 
         void RequireFilled()
         {
-            if (catalog.Tables.First(table => table.Name == name) is { Version: null, Trouble: var error })
+            if (catalog.Tables.First(table => table.Name == name) is { Version: null, Error: var error })
                 throw EditPlanner.Refusal($"the table '{name}' cannot show the object that has its name now: {error}");
         }
     }
 
     // Returns whether the table would be empty without its pending edits.
-    private bool HasNoStoredRows(TableNote table) => !database.Has(table.Name) || database.Connection.Texts(
+    private bool HasNoStoredRows(TableDefinition table) => !database.Exists(table.Name) || database.Connection.QueryStrings(
         $"select 'row' from {SqlText.Quoted(table.Name)} where key not in (select key from hhs_edits where source = @p0 and what = 'insert') "
         + "union all select 'edit' from hhs_edits where source = @p0 and what = 'delete' limit 1", table.Name) is [];
 

@@ -15,13 +15,13 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
 {
     private readonly SemaphoreSlim _lock = new(1, 1);
     // The last known definition of each table, by name. A table that the database loses is restored from this copy.
-    private readonly ConcurrentDictionary<string, TableNote> _cached = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, TableDefinition> _cached = new(StringComparer.Ordinal);
 
     /// <summary>The definitions of all tables. Each access reads <c>hhs_tables</c> again.</summary>
-    public IReadOnlyList<TableNote> Tables => TableNote.In(database.Connection);
+    public IReadOnlyList<TableDefinition> Tables => TableDefinition.ReadAll(database.Connection);
 
     /// <summary>Whether no table had an error when the definitions were last cached.</summary>
-    public bool HasNoErrors => _cached.Values.All(table => table.Trouble is null);
+    public bool HasNoErrors => _cached.Values.All(table => table.Error is null);
 
     /// <summary>The message that names the other node that owns the tables; null if this node may update them.</summary>
     public string? OwnershipError => OtherOwner is { } owner ? $"the node {owner} keeps these tables: 'hhs tables add' takes them over" : null;
@@ -39,7 +39,7 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
             await database.WriteAsync(() =>
             {
                 foreach (var lost in _cached.Values.ExceptBy(Tables.Select(table => table.Name), table => table.Name))
-                    database.Note(lost with { Version = null, Owed = Owed.Columns, Trouble = null });
+                    database.SaveDefinition(lost with { Version = null, PendingWork = PendingWork.Columns, Error = null });
             }).ConfigureAwait(false);
             return held;
         }
@@ -72,7 +72,7 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
         if (Tables.All(table => !HasOtherOwner(table))) return;
         await database.WriteAsync(() =>
         {
-            if (!force && OtherOwner is { } owner && Edits.Count(database.Connection) > 0)
+            if (!force && OtherOwner is { } owner && EditStore.Count(database.Connection) > 0)
                 throw EditPlanner.Refusal($"the node {owner} keeps these tables, and edits wait for it. {ForceAdvice}");
             database.Connection.Execute("update hhs_tables set keeper = @p0", node.KeyId.ToString());
         }).ConfigureAwait(false);
@@ -86,7 +86,7 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
     }
 
     /// <summary>Reads and returns the definitions of all tables, and updates their cached copies.</summary>
-    public IReadOnlyList<TableNote> RefreshCache()
+    public IReadOnlyList<TableDefinition> RefreshCache()
     {
         var tables = Tables;
         foreach (var table in tables) _cached[table.Name] = table;
@@ -94,7 +94,7 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
     }
 
     /// <summary>Caches a definition, so that the table is created again if the database has lost it.</summary>
-    public void Restore(TableNote table) => _cached.TryAdd(table.Name, table);
+    public void Restore(TableDefinition table) => _cached.TryAdd(table.Name, table);
 
     /// <summary>Drops a table and its definition. Returns false if there is no such table.</summary>
     /// <exception cref="HhsException">Another node owns the tables.</exception>
@@ -111,14 +111,14 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
     }
 
     /// <summary>Groups the tables that must be updated together. The tables of one space form a group, and every other table is its own group.</summary>
-    public static IEnumerable<TableNote[]> Groups(IEnumerable<TableNote> tables) =>
-        tables.GroupBy(table => table.Part is null ? table.Name : table.Object.ToString()).Select(group => group.ToArray());
+    public static IEnumerable<TableDefinition[]> Groups(IEnumerable<TableDefinition> tables) =>
+        tables.GroupBy(table => table.Member is null ? table.Name : table.Object.ToString()).Select(group => group.ToArray());
 
     // Null if all tables are read-only and have no pending edits, because any number of nodes can update such tables.
     private string? OtherOwner => Tables is var tables && tables.FirstOrDefault(HasOtherOwner) is { } owned
-        && tables.Any(table => table.IsWritten || Edits.Any(database.Connection, table.Name)) ? owned.Keeper : null;
+        && tables.Any(table => table.IsWritable || EditStore.Any(database.Connection, table.Name)) ? owned.Owner : null;
 
-    private bool HasOtherOwner(TableNote table) => table.Keeper is not null && table.Keeper != node.KeyId.ToString();
+    private bool HasOtherOwner(TableDefinition table) => table.Owner is not null && table.Owner != node.KeyId.ToString();
 
     private sealed class Releaser(SemaphoreSlim semaphore) : IDisposable
     {

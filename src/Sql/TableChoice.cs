@@ -67,14 +67,14 @@ public sealed class TableChoice
     /// <inheritdoc cref="Refers{T, TValue}"/>
     public TableChoice Refers(string property, string table) => Refers(null, property, table);
 
-    internal TableChoice Refers(string? of, string column, string target) =>
-        new(Name) { Columns = Columns, TypedColumns = TypedColumns, References = [.. References, (of, column, target)] };
+    internal TableChoice Refers(string? sourceTable, string column, string target) =>
+        new(Name) { Columns = Columns, TypedColumns = TypedColumns, References = [.. References, (sourceTable, column, target)] };
 
     /// <summary>Returns a copy of this choice with another name.</summary>
-    internal TableChoice Called(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };
+    internal TableChoice WithName(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };
 
     /// <summary>Returns the choice for one object in the chosen space.</summary>
-    internal TableChoice For(string member) => new(member) { References = References };
+    internal TableChoice ForMember(string member) => new(member) { References = References };
 
     /// <inheritdoc cref="Of(string)"/>
     public static implicit operator TableChoice(string name) => Of(name);

@@ -22,14 +22,14 @@ internal sealed class TableNameResolver(
     {
         if (ContentHash.TryParse(choice.Name, out var id))
         {
-            string name = SqlNames.In(node.Journal).FirstOrDefault(each => each.Id == id).Name
-                ?? throw EditPlanner.Refusal($"object {id} has no name on this node, and its tables need one. {SqlNames.Advice}");
-            await builder.AddAsync(choice.Called(name), id, isWritable, cancel).ConfigureAwait(false);
+            string name = SqlNames.All(node.Journal).FirstOrDefault(each => each.Id == id).Name
+                ?? throw EditPlanner.Refusal($"object {id} has no name on this node, and its tables need one. {SqlNames.NamingAdvice}");
+            await builder.AddAsync(choice.WithName(name), id, isWritable, cancel).ConfigureAwait(false);
             return;
         }
         var found = SqlNames.Find(node.Journal, choice.Name);
         List<(string Name, ContentHash Id)> candidates = found is { } exact ? [(choice.Name, exact)]
-            : [.. new LocalNames(node.Journal).All.Where(each => MemberRows.CanBeIn(SqlText.NameOf(choice.Name), each.Name))];
+            : [.. new LocalNames(node.Journal).All.Where(each => MemberRows.HasSpacePrefix(SqlText.NameOf(choice.Name), each.Name))];
         if (choice.TypedColumns is not null && candidates is [var only] && !sources.IsStored(only.Id)
             && await FindPreviousTableAsync(choice, cancel).ConfigureAwait(false) is { } previous)
         {
@@ -75,7 +75,7 @@ internal sealed class TableNameResolver(
     }
 
     // Returns the typed table from before a join. The app starts with that table, because the peer with the joined object can be offline for days.
-    private async Task<TableNote?> FindPreviousTableAsync(TableChoice choice, CancellationToken cancel)
+    private async Task<TableDefinition?> FindPreviousTableAsync(TableChoice choice, CancellationToken cancel)
     {
         using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);
         return catalog.Tables.FirstOrDefault(table => table.Name == database.NameOf(choice.Name) && table.IsTyped && sources.IsStored(table.Object));

@@ -32,17 +32,17 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
 
     /// <summary>Opens the object of a group of tables, and returns the helper that updates these tables in one round.</summary>
     /// <exception cref="HhsException">The object is not stored locally.</exception>
-    public async Task<KeptTables> OpenGroupAsync(TableNote[] group, CancellationToken cancel)
+    public async Task<TableGroupUpdate> OpenGroupAsync(TableDefinition[] group, CancellationToken cancel)
     {
         var source = await OpenAsync(group[0].Object, cancel).ConfigureAwait(false);
-        return group[0].Part is null ? new KeptObject(database, group[0], source) : new KeptSpace(database, group, source, node.KeyId);
+        return group[0].Member is null ? new ObjectTableUpdate(database, group[0], source) : new SpaceTableUpdate(database, group, source, node.KeyId);
     }
 
     /// <summary>Returns whether the tables show their object's latest version, have all their triggers, and have no errors or pending work.</summary>
-    public async Task<bool> AreCurrentAsync(TableNote[] group, CancellationToken cancel)
+    public async Task<bool> AreCurrentAsync(TableDefinition[] group, CancellationToken cancel)
     {
-        bool IsClean(TableNote table) =>
-            table is { Trouble: null, Owed: Owed.Nothing } && !Edits.Any(database.Connection, table.Name) && database.IsGuarded(table);
+        bool IsClean(TableDefinition table) =>
+            table is { Error: null, PendingWork: PendingWork.Nothing } && !EditStore.Any(database.Connection, table.Name) && database.HasAllTriggers(table);
 
         if (!group.All(IsClean)) return false;
         try

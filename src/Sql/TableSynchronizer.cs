@@ -33,16 +33,16 @@ internal sealed class TableSynchronizer(
             using (await catalog.LockAsync(cancel).ConfigureAwait(false))
             {
                 catalog.RequireOwnership();
-                if (round == 0) editsLeft = Edits.Count(database.Connection);
+                if (round == 0) editsLeft = EditStore.Count(database.Connection);
                 bool retries = retryFailed && round < 2;
                 bool isDue = (await DueGroupsAsync(retries, cancel).ConfigureAwait(false)).Count > 0;
                 bool hasMore = isDue && await RunRoundAsync(retries, cancel).ConfigureAwait(false);
-                if ((editsLeft -= Math.Max(database.Settled.Count, 1)) < 0) extraRounds--;
+                if ((editsLeft -= Math.Max(database.Outcomes.Count, 1)) < 0) extraRounds--;
                 if (hasMore && extraRounds == 0) signals.RequestRound();
                 if (!hasMore || extraRounds == 0) return catalog.HasNoErrors;
             }
             // Pause after a large round, so that other programs can get the database's write lock.
-            if (database.Settled.Count >= LargeRoundEdits) await Task.Delay(BatchDelay, cancel).ConfigureAwait(false);
+            if (database.Outcomes.Count >= LargeRoundEdits) await Task.Delay(BatchDelay, cancel).ConfigureAwait(false);
         }
     }
 
@@ -54,52 +54,52 @@ internal sealed class TableSynchronizer(
     public async Task<bool> RunRoundAsync(bool retryFailed, Action? first, Action? last, CancellationToken cancel)
     {
         bool hasMore = false;
-        database.Settled.Clear();
+        database.Outcomes.Clear();
         await database.WriteAsync(async () =>
         {
-            database.Stepped?.Invoke(RoundStep.Locked);
+            database.OnStep?.Invoke(RoundStep.Locked);
             catalog.RequireOwnership();
             first?.Invoke();
             var before = catalog.Tables;
-            TableNote[] withoutTriggers = [.. before.Where(table => table.Owed == Owed.Nothing && !database.IsGuarded(table))];
-            foreach (var table in withoutTriggers) (table with { Owed = Owed.Rows }).Write(database.Connection);
-            if (Edits.Count(database.Connection) > 0) database.Flush();
+            TableDefinition[] withoutTriggers = [.. before.Where(table => table.PendingWork == PendingWork.Nothing && !database.HasAllTriggers(table))];
+            foreach (var table in withoutTriggers) (table with { PendingWork = PendingWork.Rows }).Write(database.Connection);
+            if (EditStore.Count(database.Connection) > 0) database.Flush();
             // Apply all edits before writing any row. A written row can cause an edit in another table, and that edit is not durable yet.
-            var applied = new List<(TableNote[] Group, KeptTables Update)>();
+            var applied = new List<(TableDefinition[] Group, TableGroupUpdate Update)>();
             foreach (var group in await DueGroupsAsync(retryFailed, cancel).ConfigureAwait(false))
             {
                 await RunIsolatedAsync(group, async () =>
                 {
                     if (group.Any(names.HasLostName)) throw EditPlanner.Refusal(FollowedNames.LostNameError);
                     var update = await sources.OpenGroupAsync(group, cancel).ConfigureAwait(false);
-                    await update.TakeAsync(withoutTriggers.Select(table => table.Name).ToHashSet(), cancel).ConfigureAwait(false);
+                    await update.ApplyEditsAsync(withoutTriggers.Select(table => table.Name).ToHashSet(), cancel).ConfigureAwait(false);
                     applied.Add((group, update));
                 }).ConfigureAwait(false);
             }
             foreach (var (group, update) in applied)
             {
-                await RunIsolatedAsync(group, () => update.ShowAsync(node.KeyId.ToString(), cancel)).ConfigureAwait(false);
-                database.Stepped?.Invoke(RoundStep.Shown);
+                await RunIsolatedAsync(group, () => update.UpdateRowsAsync(node.KeyId.ToString(), cancel)).ConfigureAwait(false);
+                database.OnStep?.Invoke(RoundStep.Shown);
             }
-            database.ShowDangling(Dangling.In(before));
+            database.UpdateDanglingView(DanglingReferences.QueryFor(before));
             last?.Invoke();
             var after = catalog.RefreshCache();
             // A new error gets another round, because a foreign key can reject a row until a later table has been written.
-            bool hasNewError = applied.Count > 1 && after.Zip(before).Any(pair => pair is ({ Trouble: not null }, { Trouble: null }));
-            hasMore = hasNewError || TableCatalog.Groups(after).Any(group => group.Any(table => HasNewEdit(table, group[0].Trouble is not null)));
+            bool hasNewError = applied.Count > 1 && after.Zip(before).Any(pair => pair is ({ Error: not null }, { Error: null }));
+            hasMore = hasNewError || TableCatalog.Groups(after).Any(group => group.Any(table => HasNewEdit(table, group[0].Error is not null)));
         }).ConfigureAwait(false);
-        outcomes.Publish(database.Settled);
+        outcomes.Publish(database.Outcomes);
         signals.SignalCommit();
-        database.Stepped?.Invoke(RoundStep.Committed);
+        database.OnStep?.Invoke(RoundStep.Committed);
         return hasMore;
     }
 
     /// <summary>Returns whether the table has a pending edit. For a failed table, only an edit that was made after the failure counts.</summary>
-    public bool HasNewEdit(TableNote table, bool hasFailed) =>
-        Edits.Last(database.Connection, table.Name) is { Length: > 0 } last && !(hasFailed && last == _lastTriedEdit.GetValueOrDefault(table.Name));
+    public bool HasNewEdit(TableDefinition table, bool hasFailed) =>
+        EditStore.LastId(database.Connection, table.Name) is { Length: > 0 } last && !(hasFailed && last == _lastTriedEdit.GetValueOrDefault(table.Name));
 
     // If the work fails, only its own changes are rolled back, and the error is stored with each table of the group.
-    private async Task RunIsolatedAsync(TableNote[] group, Func<Task> work)
+    private async Task RunIsolatedAsync(TableDefinition[] group, Func<Task> work)
     {
         string? error = await database.TryAsync(work).ConfigureAwait(false);
         foreach (var table in group)
@@ -110,16 +110,16 @@ internal sealed class TableSynchronizer(
                 continue;
             }
             database.Connection.Execute("update hhs_tables set trouble = @p0 where name = @p1", error, table.Name);
-            _lastTriedEdit[table.Name] = Edits.Last(database.Connection, table.Name);
+            _lastTriedEdit[table.Name] = EditStore.LastId(database.Connection, table.Name);
         }
     }
 
-    private async Task<List<TableNote[]>> DueGroupsAsync(bool retryFailed, CancellationToken cancel)
+    private async Task<List<TableDefinition[]>> DueGroupsAsync(bool retryFailed, CancellationToken cancel)
     {
-        var due = new List<TableNote[]>();
+        var due = new List<TableDefinition[]>();
         foreach (var group in TableCatalog.Groups(catalog.Tables))
         {
-            bool isDue = group.Any(table => table.Trouble is not null)
+            bool isDue = group.Any(table => table.Error is not null)
                 ? retryFailed || group.Any(table => HasNewEdit(table, hasFailed: true))
                 : !await sources.AreCurrentAsync(group, cancel).ConfigureAwait(false);
             if (isDue) due.Add(group);

@@ -44,14 +44,14 @@ internal sealed class TableTransactions(
             {
                 await synchronizer.SyncAsync(retryFailed: false, linked.Token).ConfigureAwait(false);
                 using var held = await catalog.LockAsync(linked.Token).ConfigureAwait(false);
-                var pending = database.Connection.Texts("select distinct source from hhs_edits where together = @p0", transaction);
-                bool IsStuck(TableNote table) =>
-                    pending.Contains(table.Name) && table.Trouble is not null && !synchronizer.HasNewEdit(table, hasFailed: true);
+                var pending = database.Connection.QueryStrings("select distinct source from hhs_edits where together = @p0", transaction);
+                bool IsStuck(TableDefinition table) =>
+                    pending.Contains(table.Name) && table.Error is not null && !synchronizer.HasNewEdit(table, hasFailed: true);
 
                 if (catalog.Tables.FirstOrDefault(IsStuck) is { } stuck)
-                    throw new HhsException(new(RejectCode.TimedOut, $"table {stuck.Name}: {stuck.Trouble}{StillPending}"));
+                    throw new HhsException(new(RejectCode.TimedOut, $"table {stuck.Name}: {stuck.Error}{StillPending}"));
                 isDone = !catalog.Tables.Any(table => pending.Contains(table.Name));
-                var refused = database.Connection.Texts("select reason from hhs_refused where together = @p0 order by number", transaction);
+                var refused = database.Connection.QueryStrings("select reason from hhs_refused where together = @p0 order by number", transaction);
                 if (isDone && (outcomes.RefusalOf(transaction) ?? (refused is [var first, ..] ? first : null)) is { } reason)
                     throw new HhsException(new(RejectCode.Declined, reason));
             }

@@ -19,14 +19,14 @@ namespace Hhs.Tab;
 /// <summary>The interface between the worker's JavaScript and the peer. Arguments and results of calls are passed as JSON.</summary>
 internal static partial class Page
 {
-    private static readonly Dictionary<int, CancellationTokenSource> Listening = [];
+    private static readonly Dictionary<int, CancellationTokenSource> Listeners = [];
     private static FileJournal? _store;
     private static LoopPeer? _peer;
 
     /// <summary>Loads the store from its files. Without this call, the peer uses memory only, and loses its data when the page closes.</summary>
     /// <returns>Whether the script must create a key file for the recovery phrase.</returns>
     [JSExport]
-    internal static bool Load() => new PersonSetting(_store = new(WorkerFile.Records, WorkerFile.Pieces, SpareBytes)).NeedsKey;
+    internal static bool Load() => new UserSetting(_store = new(WorkerFile.Records, WorkerFile.Pieces, ReservedBytes)).NeedsKey;
 
     /// <summary>Starts the peer.</summary>
     /// <param name="hasKeyFile">Whether the script could read or create the key file.</param>
@@ -37,16 +37,16 @@ internal static partial class Page
         HostCrypto.Installed = new ScriptCrypto();
         if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
         var journal = _store ?? (IJournal)new MemoryJournal();
-        new PersonSetting(journal).Tidy(Note);
+        new UserSetting(journal).Recover(Note);
         _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync);
         _peer.PeersChanged += () => Tell(PeersChanged, "{}");
-        _peer.Noted += Note;
+        _peer.Logged += Note;
         return string.Join(' ', CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name));
     }
 
     /// <summary>Runs a call from the page. Returns '+' followed by the JSON result, or '-' followed by an error code and a message.</summary>
     [JSExport]
-    internal static Task<string> Call(string name, string arguments) => AnswerAsync(() => CallTable.DoAsync(_peer!, name, Read(arguments)));
+    internal static Task<string> Call(string name, string arguments) => ToResponseAsync(() => CallTable.InvokeAsync(_peer!, name, Read(arguments)));
 
     /// <summary>
     /// Starts a listener for the changes of an object, or an attachment transfer. Its messages carry the given number, until <see cref="Ignore"/>.
@@ -54,16 +54,16 @@ internal static partial class Page
     [JSExport]
     internal static void Listen(int number, string arguments)
     {
-        var end = new CancellationTokenSource();
-        Listening[number] = end;
-        _peer!.Loop.Post(() => _ = ListenAsync(number, arguments, end.Token));   // Post it, so that it starts after all earlier calls.
+        var cancellation = new CancellationTokenSource();
+        Listeners[number] = cancellation;
+        _peer!.Loop.Post(() => _ = ListenAsync(number, arguments, cancellation.Token));   // Post it, so that it starts after all earlier calls.
     }
 
     /// <summary>Cancels the listener or transfer that <see cref="Listen"/> started.</summary>
     [JSExport]
     internal static void Ignore(int number)
     {
-        if (Listening.Remove(number, out var end)) end.Cancel();
+        if (Listeners.Remove(number, out var cancellation)) cancellation.Cancel();
     }
 
     /// <summary>Commits pending writes, and closes the store.</summary>
@@ -78,7 +78,7 @@ internal static partial class Page
     /// <param name="port">The number of the port.</param>
     /// <param name="dialled">The expected key id of the other peer if this side starts the handshake; empty if this side responds.</param>
     [JSExport]
-    internal static void Connect(int port, string dialled) => _peer!.Take(new PortFrames(port), KeyId.TryParse(dialled, out var key) ? key : null);
+    internal static void Connect(int port, string dialled) => _peer!.Accept(new PortFrames(port), KeyId.TryParse(dialled, out var key) ? key : null);
 
     /// <summary>Delivers a frame from a WebSocket or a message port. Null means that the connection has closed.</summary>
     [JSExport]
@@ -103,7 +103,7 @@ internal static partial class Page
     [JSImport("read", "blobs")]
     private static partial Task<string> ReadBlob(int number, double at, [JSMarshalAs<JSType.MemoryView>] ArraySegment<byte> to);
 
-    private static async Task<string> AnswerAsync(Func<Task<Literal>> work)
+    private static async Task<string> ToResponseAsync(Func<Task<Literal>> work)
     {
         try
         {
@@ -127,9 +127,9 @@ internal static partial class Page
     {
         try
         {
-            var asked = Read(arguments);
-            if (asked.Text("as") is "attach" or "bytes") await TransferAsync(number, asked, cancel).ConfigureAwait(false);
-            else await foreach (var change in Changes.Of(_peer!, asked, cancel).ConfigureAwait(false)) Tell(number, "+" + Write(change));
+            var request = Read(arguments);
+            if (request.Text("as") is "attach" or "bytes") await TransferAsync(number, request, cancel).ConfigureAwait(false);
+            else await foreach (var change in PageChanges.WatchAsync(_peer!, request, cancel).ConfigureAwait(false)) Tell(number, "+" + Write(change));
         }
         catch (OperationCanceledException)
         {
@@ -143,7 +143,7 @@ internal static partial class Page
 
     private static async Task TransferAsync(int number, Literal.Map arguments, CancellationToken cancel)
     {
-        var call = new Call(_peer!, arguments);
+        var call = new CallArguments(_peer!, arguments);
         void Progress(double part) => Tell(number, "+" + Write(Literal.Map.Of(("part", part))));
         async Task<Literal> AddAsync()
         {
@@ -151,7 +151,7 @@ internal static partial class Page
             return await AttachmentCalls.AddAsync(call, file, Progress, cancel).ConfigureAwait(false);
         }
         Task<Literal> ReadAsync() => AttachmentCalls.ReadAsync(call, bytes => Collect(number, bytes.ToArray()), Progress, cancel);
-        Finish(number, await AnswerAsync(arguments.Text("as") == "attach" ? AddAsync : ReadAsync).ConfigureAwait(false));
+        Finish(number, await ToResponseAsync(arguments.Text("as") == "attach" ? AddAsync : ReadAsync).ConfigureAwait(false));
     }
 
     private static Literal.Map Read(string json) =>
@@ -159,14 +159,14 @@ internal static partial class Page
             ? (Literal.Map)literal
             : throw new HhsException(new(RejectCode.Malformed, why.Detail));
 
-    private static string Write(Literal literal) => Encoding.UTF8.GetString(CanonicalJson.InScratch(literal, CanonicalJson.Form.Stored));
+    private static string Write(Literal literal) => Encoding.UTF8.GetString(CanonicalJson.WriteToScratch(literal, CanonicalJson.Form.Stored));
 
     private const int PeersChanged = 0;
-    private const long SpareBytes = 2 << 20;   // Attachments leave this much of the browser's quota free for other objects.
+    private const long ReservedBytes = 2 << 20;   // Attachments leave this much of the browser's quota free for other objects.
 
     private sealed class BlobStream(int number) : Stream
     {
-        private byte[] _read = [];
+        private byte[] _buffer = [];
 
         public override bool CanRead => true;
 
@@ -182,11 +182,11 @@ internal static partial class Page
         {
             int count = (int)Math.Clamp(Length - Position, 0, buffer.Length);
             if (count == 0) return 0;
-            if (_read.Length < count) _read = new byte[count];
-            string trouble = await ReadBlob(number, Position, new(_read, 0, count)).ConfigureAwait(false);
+            if (_buffer.Length < count) _buffer = new byte[count];
+            string error = await ReadBlob(number, Position, new(_buffer, 0, count)).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            if (trouble.Length > 0) throw new HhsException(new(RejectCode.InvalidOperation, $"the file cannot be read: {trouble}"));
-            _read.AsSpan(0, count).CopyTo(buffer.Span);
+            if (error.Length > 0) throw new HhsException(new(RejectCode.InvalidOperation, $"the file cannot be read: {error}"));
+            _buffer.AsSpan(0, count).CopyTo(buffer.Span);
             Position += count;
             return count;
         }

@@ -11,67 +11,67 @@ namespace Hhs.Tab;
 /// A browser reads from a socket even if the peer cannot keep up. So the connection is closed when more than 64 MiB are unread.
 /// The frames that have arrived are still processed, and the next connection continues from there.
 /// </remarks>
-internal sealed partial class PortFrames : IFrames
+internal sealed partial class PortFrames : IFrameTransport
 {
-    private static readonly ConcurrentDictionary<int, PortFrames> All = new();
+    private static readonly ConcurrentDictionary<int, PortFrames> ByPort = new();
 
     private readonly int _port;
-    private readonly RoomToSend _room;
-    private readonly Channel<byte[]> _arrived = Channel.CreateUnbounded<byte[]>();
-    private long _unread;
+    private readonly SendBackPressure _backPressure;
+    private readonly Channel<byte[]> _received = Channel.CreateUnbounded<byte[]>();
+    private long _unreadBytes;
 
     /// <summary>Opens a WebSocket connection.</summary>
     /// <exception cref="IOException">The address cannot be reached, or refuses this page.</exception>
-    public static async Task<IFrames> ConnectAsync(Uri address)
+    public static async Task<IFrameTransport> ConnectAsync(Uri address)
     {
         int port = NewNumber();
-        var made = new PortFrames(port);
-        string trouble;
+        var connection = new PortFrames(port);
+        string error;
         // A timeout is needed, because browsers wait for minutes, and open no second connection to the same host meanwhile.
-        using (new Timer(_ => Hang(port, isTimedOut: true), null, DialFor, Timeout.InfiniteTimeSpan))
-            trouble = await Dial(port, address.OriginalString).ConfigureAwait(false);
-        if (trouble.Length == 0) return made;
-        All.TryRemove(port, out _);
-        throw new IOException(trouble);
+        using (new Timer(_ => Hang(port, isTimedOut: true), null, DialTimeout, Timeout.InfiniteTimeSpan))
+            error = await Dial(port, address.OriginalString).ConfigureAwait(false);
+        if (error.Length == 0) return connection;
+        ByPort.TryRemove(port, out _);
+        throw new IOException(error);
     }
 
     public PortFrames(int port)
     {
         _port = port;
-        _room = new(() => Unsent(port), Close);
-        All[port] = this;
+        _backPressure = new(() => Unsent(port), Close);
+        ByPort[port] = this;
     }
 
     public static void Arrived(int port, byte[]? frame)
     {
-        if (!All.TryGetValue(port, out var its)) return;
+        if (!ByPort.TryGetValue(port, out var connection)) return;
         if (frame is null)
         {
-            its._arrived.Writer.TryComplete();
+            connection._received.Writer.TryComplete();
             return;
         }
-        its._arrived.Writer.TryWrite(frame);
+        connection._received.Writer.TryWrite(frame);
         // A browser has no back-pressure for receiving, so close the connection to limit the memory. The buffered frames are still processed.
-        if (Interlocked.Add(ref its._unread, frame.Length) > UnreadBytesMax) its.Close("data arrives faster than it can be processed");
+        if (Interlocked.Add(ref connection._unreadBytes, frame.Length) > UnreadBytesMax) connection.Close("data arrives faster than it can be processed");
     }
 
     public Task SendAsync(ReadOnlyMemory<byte> frame)
     {
         Send(_port, frame.ToArray());
-        return _room.Sent();
+        return _backPressure.WaitForCapacityAsync();
     }
 
     public async Task<byte[]?> ReceiveAsync()
     {
-        if (!await _arrived.Reader.WaitToReadAsync().ConfigureAwait(false) || !_arrived.Reader.TryRead(out byte[]? frame)) return null;
-        Interlocked.Add(ref _unread, -frame.Length);
+        if (!await _received.Reader.WaitToReadAsync().ConfigureAwait(false) || !_received.Reader.TryRead(out byte[]? frame)) return null;
+        Interlocked.Add(ref _unreadBytes, -frame.Length);
         return frame;
     }
 
     public void Close(string why)
     {
-        if (!All.TryRemove(_port, out _)) return;
-        _arrived.Writer.TryComplete();
+        if (!ByPort.TryRemove(_port, out _)) return;
+        _received.Writer.TryComplete();
         Hang(_port, isTimedOut: why.StartsWith($"{RejectCode.TimedOut}:", StringComparison.Ordinal));
     }
 
@@ -87,6 +87,6 @@ internal sealed partial class PortFrames : IFrames
 
     [JSImport("hang", "ports")] private static partial void Hang(int port, bool isTimedOut);
 
-    private static readonly TimeSpan DialFor = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(15);
     private const int UnreadBytesMax = 64 << 20;
 }

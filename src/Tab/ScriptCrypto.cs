@@ -15,10 +15,10 @@ internal sealed partial class ScriptCrypto : HostCrypto
         fixed (byte* from = bytes, to = digest) Sha256((nint)from, bytes.Length, (nint)to);
     }
 
-    public override void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box) =>
+    public override void Encrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box) =>
         Encrypt(View(key), View(nonce), View(message), box);
 
-    public override bool TryOpen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message) =>
+    public override bool TryDecrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message) =>
         Decrypt(View(key), View(nonce), View(box), message);
 
     // JavaScript interop accepts only a writable span. The script copies the span and does not write to it.

@@ -9,7 +9,7 @@ internal static partial class WebCrypto
 {
     public static async Task<IReadOnlyList<SignatureClaim>> VerifyAsync(IReadOnlyList<SignatureClaim> claims)
     {
-        var asked = new List<SignatureClaim>(claims.Count);
+        var submitted = new List<SignatureClaim>(claims.Count);
         using var keys = new MemoryStream();
         using var signatures = new MemoryStream();
         using var messages = new MemoryStream();
@@ -18,14 +18,14 @@ internal static partial class WebCrypto
         {
             if (claim.ReadSignature() is not { Length: 64 } signature || claim.Key.Key.Length != 32) continue;
             byte[] message = claim.Message;
-            asked.Add(claim);
+            submitted.Add(claim);
             keys.Write(claim.Key.Key.Span);
             signatures.Write(signature);
             messages.Write(message);
             lengths.Add(message.Length);
         }
         string verdicts = await VerifyAsync(keys.ToArray(), signatures.ToArray(), messages.ToArray(), [.. lengths]).ConfigureAwait(false);
-        return [.. asked.Where((_, i) => i < verdicts.Length && verdicts[i] == '1')];
+        return [.. submitted.Where((_, i) => i < verdicts.Length && verdicts[i] == '1')];
     }
 
     /// <summary>Returns '1' for each valid signature and '0' for each other signature, or an empty string if the browser lacks Ed25519.</summary>

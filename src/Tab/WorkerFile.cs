@@ -15,18 +15,18 @@ internal sealed partial class WorkerFile(int number) : IStoreFile
 
     public long Length => (long)Size(number);
 
-    public void Read(long at, Span<byte> to) => Guard(Read(number, to, at));
+    public void Read(long at, Span<byte> to) => ThrowIfError(Read(number, to, at));
 
-    public void Write(long at, ReadOnlySpan<byte> bytes) => Guard(Write(number, bytes.ToArray(), at));
+    public void Write(long at, ReadOnlySpan<byte> bytes) => ThrowIfError(Write(number, bytes.ToArray(), at));
 
-    public void Truncate(long length) => Guard(Cut(number, length));
+    public void Truncate(long length) => ThrowIfError(Cut(number, length));
 
     public void Dispose() => Close(number);
 
     // The script returns an error message, or an empty string on success, because a JavaScript exception would lose its name on the way to C#.
-    private static void Guard(string trouble)
+    private static void ThrowIfError(string error)
     {
-        if (trouble.Length > 0) throw new IOException(trouble);
+        if (error.Length > 0) throw new IOException(error);
     }
 
     [JSImport("size", "file")] private static partial double Size(int file);

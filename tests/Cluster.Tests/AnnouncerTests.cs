@@ -47,10 +47,10 @@ public sealed class AnnouncerTests : IAsyncDisposable
     public void An_announcement_has_room_for_some_of_each_node_whatever_their_order()
     {
         string[][] nodes = [[.. Enumerable.Range(0, 9).Select(i => $"ws://a:{i}")], ["ws://b:1", "ws://b:2"], ["ws://c:1"], []];
-        var together = AnnouncerActor.Together(nodes);
+        var together = AnnouncerActor.MergeAddresses(nodes);
         Assert.Equal(8, together.Count);
         Assert.Equal(["ws://a:0", "ws://b:1", "ws://c:1", "ws://a:1", "ws://b:2"], together.Take(5));
-        Assert.Equal(together, AnnouncerActor.Together(nodes.Reverse()));
+        Assert.Equal(together, AnnouncerActor.MergeAddresses(nodes.Reverse()));
     }
 
     private async Task<(IActorRef Tracker, TrackerAddress Address)> TrackAsync()

@@ -11,7 +11,7 @@ public sealed class BundlesTests
     [Fact]
     public void What_is_said_to_all_is_one_bundle()
     {
-        var bundles = new Bundles();
+        var bundles = new MessageBundles();
         for (int route = 1; route <= 300; route++) bundles.Add(new(route, 1, 1), new byte[] { 1, 2, 3 });
         var one = Assert.Single(bundles.All);
         Assert.Equal(Enumerable.Range(1, 300).Select(r => (long)r), one.To.Select(t => t.Route));
@@ -21,7 +21,7 @@ public sealed class BundlesTests
     public void Each_session_has_its_own_in_the_order_in_which_it_was_said() =>
         Check.QuickThrowOnFailure(Prop.ForAll(ArbMap.Default.ArbFor<(byte Route, byte Message)[]>(), said =>
         {
-            var bundles = new Bundles();
+            var bundles = new MessageBundles();
             var expected = new Dictionary<long, List<(long Number, byte Message)>>();
             foreach (var (r, m) in said)
             {
@@ -39,6 +39,6 @@ public sealed class BundlesTests
     public void Long_messages_that_end_alike_do_not_meet_in_the_table()
     {
         var messages = Enumerable.Range(0, 1_000).Select(i => new ReadOnlyMemory<byte>([.. BitConverter.GetBytes(i), .. new byte[1_000]]));
-        Assert.True(messages.Select(Bundles.SameBytes.Instance.GetHashCode).Distinct().Count() > 990);
+        Assert.True(messages.Select(MessageBundles.SameBytes.Instance.GetHashCode).Distinct().Count() > 990);
     }
 }

@@ -65,8 +65,8 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<KeyId>(Here.KeyId);
         Say<Literal>("x");
         var person = new MemberSecret(SecretKey.Generate(SystemRandom.Instance));
-        Say(Card.Make(person, new(SecretKey.Generate(SystemRandom.Instance))));
-        Say<Literal.Array>(new(new Change.Gives(Here.KeyId.ToString(), Right.Read).ToLiteral()));
+        Say(Card.Create(person, new(SecretKey.Generate(SystemRandom.Instance))));
+        Say<Literal.Array>(new(new Change.GrantRight(Here.KeyId.ToString(), Right.Read).ToLiteral()));
         Say<Literal.Map>(CounterPayloads.Create("nested"));
         Say<PublicKey>(SecretKey.Generate(SystemRandom.Instance).PublicKey);
         Say<Requirement>(stock.AtLeast(0));

@@ -45,7 +45,7 @@ public sealed class FencedTests
         entity.Tell(new ObjectsProtocol.Acquired(id));
         entity.Tell(new ObjectsProtocol.Lost(id));
         entity.Tell(new ObjectsProtocol.ToObject(id, ObjectProtocol.GetStatus.Instance));
-        entity.Tell(ObjectEntityActor.GiveUp.Instance);
+        entity.Tell(ObjectEntityActor.StopEntity.Instance);
         Assert.IsType<ObjectsProtocol.Acquire>(await said.Reader.ReadAsync());
         Assert.IsType<ObjectsProtocol.Release>(await said.Reader.ReadAsync());
         await system.Terminate();

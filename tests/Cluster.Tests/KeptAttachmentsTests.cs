@@ -18,7 +18,7 @@ public sealed class KeptAttachmentsTests
         var record = await younger.CreateRecordAsync();
         var copy = new RecordHandle(await phone.OpenAsync(record.Id));
         await ExchangeAsync();
-        Assert.NotEqual(cluster[0].Kept.IsBegun, younger.Kept.IsBegun);
+        Assert.NotEqual(cluster[0].Kept.IsStarted, younger.Kept.IsStarted);
         await cluster.LeaveAsync(cluster[0]);
         await ExchangeAsync();
 
@@ -28,7 +28,7 @@ public sealed class KeptAttachmentsTests
             var large = await phone.Attachments.AddAsync(new MemoryStream(new byte[1001]), "large.jpg", preview: small);
             await copy.SetAsync("of the phone", large.ToLiteral());
             await Eventually.Holds(async () => (await younger.Attachments.StatusAsync(small)).Here == small.Size, "the small one has come unasked");
-            using (younger.Kept.Want(large))
+            using (younger.Kept.RequestDownload(large))
                 await Eventually.Holds(async () => (await younger.Attachments.StatusAsync(large)).Here == large.Size, "the large one has come");
             var own = await younger.Attachments.AddAsync(new MemoryStream(new byte[10]), "own.jpg");
             await record.SetAsync("of the cluster", own.ToLiteral());
@@ -45,12 +45,12 @@ public sealed class KeptAttachmentsTests
         await using var eve = await HhsNode.StartAsync(new() { Peers = [younger.Address()], Attachments = new() { FetchMax = 0 } });
         var board = await younger.CreateRecordAsync();
         await eve.FollowAsync(board.Id);
-        await Eventually.Holds(async () => await eve.AttachmentPeers.TakingPartAsync(board.Id, default) is [_], "Eve has the board");
+        await Eventually.Holds(async () => await eve.AttachmentPeers.SyncingPeersAsync(board.Id, default) is [_], "Eve has the board");
         await younger.OfferToAsync(board.Id, new Audience.Keys([younger.KeyId]));
-        await Eventually.Holds(async () => await eve.AttachmentPeers.TakingPartAsync(board.Id, default) is [], "Eve is removed");
+        await Eventually.Holds(async () => await eve.AttachmentPeers.SyncingPeersAsync(board.Id, default) is [], "Eve is removed");
         var plan = await younger.Attachments.AddAsync(new MemoryStream(new byte[100]), "plan.pdf");
         await board.SetAsync("plan", plan.ToLiteral());
-        await Eventually.Holds(() => new KeptRecords(younger.Journal).Find(plan.Id) is { By: [_] }, "the board names the plan");
+        await Eventually.Holds(() => new AttachmentRecords(younger.Journal).Find(plan.Id) is { Referrers: [_] }, "the board names the plan");
         Assert.Equal(TransferOutcome.No, await FetchAsync());
         await younger.OfferToAsync(board.Id, new Audience.Keys([eve.KeyId]));
         await Eventually.Holds(async () => await FetchAsync() == TransferOutcome.Whole, "Eve has the plan");

@@ -15,7 +15,7 @@ public sealed class LostQuestionTests
     {
         using var system = ActorSystem.Create("lost", Remote);
         var counter = system.ActorOf<LosesTheFirst>();
-        var link = new NodeLink(system, counter, TimeSpan.Zero);
+        var link = new NodeClient(system, counter, TimeSpan.Zero);
         Assert.Equal(2, await link.AskAsync<int>(ContentHash.Of("one"u8), ObjectProtocol.GetProgress.Instance, TestContext.Current.CancellationToken));
         using var enough = new CancellationTokenSource(TimeSpan.FromSeconds(7));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => link.AskAsync<int>(ContentHash.Of("two"u8), new ObjectProtocol.Apply(null!), enough.Token));
@@ -26,7 +26,7 @@ public sealed class LostQuestionTests
     public async Task An_object_whose_opening_was_lost_is_asked_for_again()
     {
         using var system = ActorSystem.Create("lost", Remote);
-        var link = new NodeLink(system, system.ActorOf<LosesTheFirst>(), TimeSpan.Zero);
+        var link = new NodeClient(system, system.ActorOf<LosesTheFirst>(), TimeSpan.Zero);
         Assert.Equal(2, await link.AskAsync<int>(new ObjectsProtocol.Open(ContentHash.Of("one"u8)), Hang.Wait, TestContext.Current.CancellationToken));
     }
 

@@ -49,7 +49,7 @@ internal static class MessageSamples
     public static readonly ISingletonMessage[] OfSingletons =
     [
         new AnnouncerProtocol.Here(["ws://one.example:1", "wss://one.example"], ["wss://tracker.example"]),
-        new Actors.Node.AttachmentNews.Told(Actors.Attachments.KeeperNews.Open, Id, 1L << 30),
+        new Actors.Node.AttachmentNews.Told(Actors.Attachments.AttachmentEvent.Open, Id, 1L << 30),
         new RelayDeskProtocol.Answered(Id, new(Other)), new RelayDeskProtocol.Asked(Id, new(Other)), new RelayDeskProtocol.Follow(Id, Other), new RelayDeskProtocol.Grew(Id, 1L << 40),
         new RelayDeskProtocol.Answered(Id, new(Other), RelayLimit.BytesPerKey),
         new RelayProtocol.Hosted([]) { Refused = [new(new(Id), RelayLimit.Objects, DateTimeOffset.UnixEpoch)] },

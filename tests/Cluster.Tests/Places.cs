@@ -9,8 +9,8 @@ internal static class Places
 {
     private static int _last = 20_000 + (Environment.ProcessId % 100 * 100);
 
-    public static IReadOnlyList<NodePlace> Choose(string folder, int count) =>
-        [.. Enumerable.Range(1, count).Select(node => new NodePlace(Path.Combine(folder, $"node-{node}"), FreePort(), FreePort()))];
+    public static IReadOnlyList<DemoNodeConfig> Choose(string folder, int count) =>
+        [.. Enumerable.Range(1, count).Select(node => new DemoNodeConfig(Path.Combine(folder, $"node-{node}"), FreePort(), FreePort()))];
 
     private static int FreePort()
     {

@@ -74,7 +74,7 @@ public sealed class SessionsTests : IAsyncDisposable
         proxy.Tell(new MeshProtocol.SendOnTopic(Topic, new byte[70]), _channel.Ref);
         await _session.NextAsync<MeshProtocol.SendOnTopic>();
         var next = new Probe(_system, "next");
-        _proxies.Tell(new SessionProxiesActor.ChannelIs(Id, next.Ref));
+        _proxies.Tell(new SessionProxiesActor.ChannelChanged(Id, next.Ref));
         Assert.Equal(next.Ref, (await _channel.NextAsync<MeshProtocol.PeerLeft>()).Next);
         Assert.Equal(_channel.Ref, (await next.NextAsync<MeshProtocol.PeerJoined>()).Before);
         proxy.Tell(new MeshProtocol.SendOnTopic(Topic, new byte[30]), next.Ref);
@@ -88,7 +88,7 @@ public sealed class SessionsTests : IAsyncDisposable
     {
         Join();
         Say(7);
-        _proxies.Tell(new SessionProxiesActor.ChannelIs(Id, _channel.Ref));
+        _proxies.Tell(new SessionProxiesActor.ChannelChanged(Id, _channel.Ref));
         var joined = await _channel.NextAsync<MeshProtocol.PeerJoined>();
         Assert.Equal([7], (await _channel.NextAsync<MeshProtocol.TopicMessage>()).Message.ToArray());
         joined.Session.Tell(new MeshProtocol.Charge(new(RejectCode.Malformed, "noise"), 10), _channel.Ref);
@@ -102,7 +102,7 @@ public sealed class SessionsTests : IAsyncDisposable
         Say(1, 2);
         await _channel.NextAsync<MeshProtocol.TopicMessage>();
         await _channel.NextAsync<MeshProtocol.TopicMessage>();
-        _proxies.Tell(new SessionProxiesActor.ChannelIs(Id, null));
+        _proxies.Tell(new SessionProxiesActor.ChannelChanged(Id, null));
         await Eventually.Holds(() => Volatile.Read(ref _released) == 2, "what the channel took with it is released");
     }
 
@@ -111,21 +111,21 @@ public sealed class SessionsTests : IAsyncDisposable
     {
         _remote = Remote(lostAfter: TimeSpan.FromSeconds(1));
         var (_, proxy) = await JoinedAsync();
-        _proxies.Tell(new SessionProxiesActor.Part(Id));
-        Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.JoinAnew>()).Ids);   // it parts
+        _proxies.Tell(new SessionProxiesActor.ObjectRemoved(Id));
+        Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.RejoinTopics>()).Ids);   // it parts
 
         _remote.Tell(new MeshProtocol.PeerLeft(Topic, Peer), _session.Ref);
         Join();
         await _channel.NextAsync<MeshProtocol.PeerJoined>();
         Say(1);   // the channel never says that it has processed it
-        Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.JoinAnew>()).Ids);
+        Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.RejoinTopics>()).Ids);
 
         _remote.Tell(new MeshProtocol.PeerLeft(Topic, Peer), _session.Ref);
         Join();
         await _channel.NextAsync<MeshProtocol.PeerJoined>();
         _topics.Forget();
         _system.Stop(proxy);
-        Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.JoinAnew>()).Ids);
+        Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.RejoinTopics>()).Ids);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -139,7 +139,7 @@ public sealed class SessionsTests : IAsyncDisposable
             _topics.Forget();   // it may have been told twice
             long said = Stopwatch.GetTimestamp();
             Say(1);
-            Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.JoinAnew>()).Ids);
+            Assert.Equal([Id], (await _topics.NextAsync<TopicsActor.RejoinTopics>()).Ids);
             Assert.True(Stopwatch.GetElapsedTime(said) >= first * times);
             _remote.Tell(new MeshProtocol.PeerLeft(Topic, Peer), _session.Ref);
             Join();
@@ -186,7 +186,7 @@ public sealed class SessionsTests : IAsyncDisposable
 
     private async Task<(MeshProtocol.PeerJoined Joined, IActorRef Proxy)> JoinedAsync()
     {
-        _proxies.Tell(new SessionProxiesActor.ChannelIs(Id, _channel.Ref));
+        _proxies.Tell(new SessionProxiesActor.ChannelChanged(Id, _channel.Ref));
         Join();
         var joined = await _channel.NextAsync<MeshProtocol.PeerJoined>();
         return (joined, joined.Session);

@@ -40,14 +40,14 @@ internal sealed class NetworkNode : IAsyncDisposable
     public async Task ConnectAsync(string address)
     {
         var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var joining = _node.RunAsync($"join shared --peer {address}", heard: _ => opened.TrySetResult());
-        if (await Task.WhenAny(opened.Task, joining) == joining) (await joining).Required();
+        var joining = _node.RunAsync($"join shared --peer {address}", onLine: _ => opened.TrySetResult());
+        if (await Task.WhenAny(opened.Task, joining) == joining) (await joining).EnsureSuccess();
     }
 
     /// <summary>Waits until it has so many entries, and answers the hash of its frontier.</summary>
     public async Task<string> UntilEntriesAsync(int entries)
     {
-        await DemoTeam.HoldsAsync(() => Task.FromResult(_node.State.Entries >= entries), Cancel, withinSeconds: int.MaxValue, pauseMs: 20);
+        await DemoSteps.TryWaitUntilAsync(() => Task.FromResult(_node.State.Entries >= entries), Cancel, withinSeconds: int.MaxValue, pauseMs: 20);
         return _node.State.Frontier;
     }
 

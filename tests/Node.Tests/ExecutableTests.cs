@@ -26,8 +26,8 @@ public sealed class ExecutableTests
     public void One_command_is_asked_for_help_by_the_same_words_as_all()
     {
         var help = new HelpOption();
-        Assert.Equal(help.Name, CommandCall.Helps.Name);
-        Assert.Equal(help.Aliases.Order(StringComparer.Ordinal), CommandCall.Helps.Aliases.Order(StringComparer.Ordinal));
+        Assert.Equal(help.Name, CommandCall.HelpOptionStub.Name);
+        Assert.Equal(help.Aliases.Order(StringComparer.Ordinal), CommandCall.HelpOptionStub.Aliases.Order(StringComparer.Ordinal));
     }
 
     [Fact]

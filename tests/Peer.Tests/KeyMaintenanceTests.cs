@@ -41,9 +41,9 @@ public sealed class KeyMaintenanceTests : IDisposable
         await using var tab = NewTab(file);
         var counter = new CounterHandle(await tab.CreateAsync(CounterPayloads.Create("stock", 0)));
         var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await tab.Loop.DoAsync(() => tab.Replicas.Refused += _ => refused.TrySetResult());
+        await tab.Loop.InvokeAsync(() => tab.Replicas.Refused += _ => refused.TrySetResult());
         file.Quota = file.Length + 10;
-        await RefusedAsync(tab.InOneGoAsync(async () =>
+        await RefusedAsync(tab.RunAndCommitAsync(async () =>
         {
             var entry = await counter.IncrementAsync(1);
             await refused.Task;
@@ -68,8 +68,8 @@ public sealed class KeyMaintenanceTests : IDisposable
             await tab.DropAsync(deleted.Id);
         }
         await using var again = NewTab(new(_path));
-        await again.Loop.DoAsync(() => Assert.Equal([wanted.Id], again.Replicas.Open.Select(open => open.Id)));
-        await Eventually.Holds(() => again.InOneGoAsync(() => Task.FromResult(again.Journal.Contains(wanted.Id, wanted.Id))), "the object has come by itself");
+        await again.Loop.InvokeAsync(() => Assert.Equal([wanted.Id], again.Replicas.Open.Select(open => open.Id)));
+        await Eventually.Holds(() => again.RunAndCommitAsync(() => Task.FromResult(again.Journal.Contains(wanted.Id, wanted.Id))), "the object has come by itself");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -83,13 +83,13 @@ public sealed class KeyMaintenanceTests : IDisposable
             if (address == door) Interlocked.Increment(ref called);
             return WebSocketFrames.ConnectAsync(address);
         });
-        tab.StandBy(relay.Address());
-        var own = Assert.Single(await tab.DoorsAsync()).Address;
+        tab.AddBlindRelay(relay.Address());
+        var own = Assert.Single(await tab.GetBlindRelaysAsync()).Address;
         door = own.Endpoint;
         tab.AddPeer(own);
         await Eventually.Holds(() => tab.Peers is [{ Trouble: "this is the node itself" }], "the page knows whom it has called");
         int before = Volatile.Read(ref called);
-        await tab.Loop.DoAsync(tab.DialNow);
+        await tab.Loop.InvokeAsync(tab.DialNow);
         Assert.Equal(before, Volatile.Read(ref called));
     }
 

@@ -44,7 +44,7 @@ public sealed class LoopPeerTests
         while (!await copy.ContainsAsync("of the node, meanwhile")) await Task.Yield();
 
         var log = await tab.AskAsync<Actors.Objects.ObjectProtocol.Log>(set.Id, new Actors.Objects.ObjectProtocol.GetLog(0, 1000));
-        var own = await tab.WrittenHereAsync(log.Entries.Select(entry => entry.Hash));
+        var own = await tab.FilterOwnEntriesAsync(log.Entries.Select(entry => entry.Hash));
         Assert.Equal(["of the tab, offline"], log.Entries.Where(entry => own.Contains(entry.Hash)).Select(entry => ((Literal.Map)entry.Payload).Text("element")));
     }
 
@@ -54,10 +54,10 @@ public sealed class LoopPeerTests
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var create = RecordPayloads.Create("guarded").With("capabilityRef", ContentHash.Of([1]).ToString()).With("capRequirements", Literal.Map.Of(("set", "write")));
         var guarded = await tab.CreateAsync(create);
-        await tab.Loop.DoAsync(() => tab.Replicas.Get(ContentHash.Of([1])));   // as a session does with a peer that looks for it, too
-        await tab.Loop.DoAsync(() => Assert.Equal(2, tab.Replicas.Open.Count));
+        await tab.Loop.InvokeAsync(() => tab.Replicas.GetOrOpen(ContentHash.Of([1])));   // as a session does with a peer that looks for it, too
+        await tab.Loop.InvokeAsync(() => Assert.Equal(2, tab.Replicas.Open.Count));
         await tab.DropAsync(guarded.Id);
-        await tab.Loop.DoAsync(() => Assert.Empty(tab.Replicas.Open));
+        await tab.Loop.InvokeAsync(() => Assert.Empty(tab.Replicas.Open));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -86,7 +86,7 @@ public sealed class LoopPeerTests
         await using (var tab = new LoopPeer(new FileJournal(new DiskFile(path)), WebSocketFrames.ConnectAsync))
         {
             tab.AddPeer(node.Address());
-            var part = new LogHandle(await tab.TakePartAsync(log.Id, new([last], [node.KeyId])));
+            var part = new LogHandle(await tab.FollowPartialCopyAsync(log.Id, new([last], [node.KeyId])));
             await part.WhenHereAsync().WaitAsync(Hang.Wait);
             Assert.Equal((50, "record 49"), (await part.CountAsync(), ((Literal.String)(await part.RecordsAsync(skip: 49))[0].Value).Value));
             await Assert.ThrowsAsync<HhsException>(() => part.RecordsAsync());
@@ -116,7 +116,7 @@ public sealed class LoopPeerTests
         await using (var tab = new LoopPeer(new FileJournal(file), WebSocketFrames.ConnectAsync))
         {
             tab.AddPeer(node.Address());
-            var part = new LogHandle(await tab.TakePartAsync(log.Id, new([Actors.Parts.PartSelection.All], [node.KeyId])));
+            var part = new LogHandle(await tab.FollowPartialCopyAsync(log.Id, new([Actors.Parts.PartSelection.All], [node.KeyId])));
             await part.WhenHereAsync().WaitAsync(Hang.Wait);
             tab.SetOnline(false);
             file.Quota = file.Length + 10;
@@ -165,7 +165,7 @@ public sealed class LoopPeerTests
         foreach (int count in new[] { 10, 20 })
         {
             Assert.True(Actors.Parts.PartSelection.TryParse($"last {count}", out var last, out _));
-            var part = new LogHandle(await tab.TakePartAsync(log.Id, new([last], [node.KeyId])));
+            var part = new LogHandle(await tab.FollowPartialCopyAsync(log.Id, new([last], [node.KeyId])));
             await part.WhenHereAsync().WaitAsync(Hang.Wait);
             await Eventually.Holds(
                 async () =>
@@ -270,7 +270,7 @@ public sealed class LoopPeerTests
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var hidden = await tab.CreateAsync(Model.Types.Counter.CounterPayloads.Create("hidden", 1));
         var open = await tab.CreateAsync(Model.Types.Counter.CounterPayloads.Create("open", 2));
-        await tab.OfferAsync(hidden.Id, [friend.KeyId]);
+        await tab.SetAllowListAsync(hidden.Id, [friend.KeyId]);
         tab.AddPeer(friend.Address());
         tab.AddPeer(other.Address());
 
@@ -279,7 +279,7 @@ public sealed class LoopPeerTests
         await (await other.FollowCounterAsync(open.Id)).WhenHereAsync().WaitAsync(Hang.Wait);   // asked for later
         await Assert.ThrowsAsync<ObjectNotHereException>(() => asked.ValueAsync());
 
-        await tab.OfferAsync(hidden.Id, null);
+        await tab.SetAllowListAsync(hidden.Id, null);
         await asked.WhenHereAsync().WaitAsync(Hang.Wait);
         Assert.Equal(1, await asked.ValueAsync());
     }
@@ -293,7 +293,7 @@ public sealed class LoopPeerTests
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var copy = new CounterHandle(await tab.Names.JoinAsync(InvitationUri.Write(invitation), "shared"));
         await copy.WhenHereAsync().WaitAsync(Hang.Wait);
-        await tab.OfferAsync(counter.Id, []);
+        await tab.SetAllowListAsync(counter.Id, []);
         await copy.IncrementAsync(10);
         await Eventually.Holds(async () => await counter.ValueAsync() == 11, "who has invited the tab has what it adds");
     }
@@ -316,13 +316,13 @@ public sealed class LoopPeerTests
         made[0].IsAsleep = true;
         await set.AddAsync("while it slept");
         tab.DialNow();
-        await tab.Loop.DoAsync(() => Assert.True(made[0].Unsent > 0));   // a ping, at once
+        await tab.Loop.InvokeAsync(() => Assert.True(made[0].Unsent > 0));   // a ping, at once
         await Eventually.Holds(() => copy.ContainsAsync("while it slept"), "the next connection has brought it");
         Assert.Equal(2, made.Count);
     }
 
     /// <summary>A connection of a device that sleeps: nothing comes through, and nothing says so.</summary>
-    private sealed class SleepingFrames(IFrames inner) : IFrames
+    private sealed class SleepingFrames(IFrameTransport inner) : IFrameTransport
     {
         public bool IsAsleep { get; set; }
 
@@ -346,7 +346,7 @@ public sealed class LoopPeerTests
     }
 
     /// <summary>A connection that dies when so much has come.</summary>
-    private sealed class CutFrames(IFrames inner, long bytes) : IFrames
+    private sealed class CutFrames(IFrameTransport inner, long bytes) : IFrameTransport
     {
         private long _left = bytes;
 

@@ -28,11 +28,11 @@ internal sealed class LyingPeer(Entry @object, Func<int, (ContentHash Name, Head
     public int Lies => Volatile.Read(ref _lies);
 
     /// <summary>For a tab to connect by, wherever it wants to.</summary>
-    public Task<IFrames> ConnectAsync(Uri address)
+    public Task<IFrameTransport> ConnectAsync(Uri address)
     {
         var (theirs, ours) = MemoryFrames.Pair();
         _ = TalkAsync(ours);
-        return Task.FromResult<IFrames>(theirs);
+        return Task.FromResult<IFrameTransport>(theirs);
     }
 
     private async Task TalkAsync(MemoryFrames frames)
@@ -87,7 +87,7 @@ internal sealed class LyingPeer(Entry @object, Func<int, (ContentHash Name, Head
 }
 
 /// <summary>One end of a connection in memory.</summary>
-internal sealed class MemoryFrames(ChannelReader<byte[]> incoming, ChannelWriter<byte[]> outgoing) : IFrames
+internal sealed class MemoryFrames(ChannelReader<byte[]> incoming, ChannelWriter<byte[]> outgoing) : IFrameTransport
 {
     public static (MemoryFrames One, MemoryFrames Other) Pair()
     {

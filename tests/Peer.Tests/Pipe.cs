@@ -4,7 +4,7 @@ using Hhs.Peer.Sessions;
 namespace Hhs.Peer.Tests;
 
 /// <summary>One end of a connection between peers that run on one thread.</summary>
-internal sealed class Pipe(Channel<byte[]> from, Channel<byte[]> to) : IFrames
+internal sealed class Pipe(Channel<byte[]> from, Channel<byte[]> to) : IFrameTransport
 {
     public static Channel<byte[]> New() => Channel.CreateUnbounded<byte[]>(new() { AllowSynchronousContinuations = true });
 

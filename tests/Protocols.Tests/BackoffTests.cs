@@ -21,7 +21,7 @@ public sealed class BackoffTests
     public void Who_lost_the_same_peer_comes_back_at_another_time()
     {
         var random = new TestRandom(1);
-        var pauses = Enumerable.Range(0, 100).Select(_ => Backoff.Spread(TimeSpan.FromSeconds(1), random).TotalSeconds).ToList();
+        var pauses = Enumerable.Range(0, 100).Select(_ => Backoff.WithJitter(TimeSpan.FromSeconds(1), random).TotalSeconds).ToList();
         Assert.All(pauses, pause => Assert.InRange(pause, 0.5, 1.5));
         Assert.InRange(pauses.Distinct().Count(), 50, 100);
     }

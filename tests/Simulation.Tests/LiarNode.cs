@@ -16,7 +16,7 @@ internal sealed class LiarNode(World world, string name, int seed, SyncSettings 
     protected override void Send(PeerId peer, ReadOnlyMemory<byte> message)
     {
         if (_random.Next(3) > 0) { base.Send(peer, message); return; }
-        if (EntriesMessage.IsOne(message.Span)) { SendOthers(peer, message); return; }
+        if (EntriesMessage.IsEntriesMessage(message.Span)) { SendOthers(peer, message); return; }
         if (!SyncMessage.TryDecode(message.Span, out var honest, out _)) return;
         switch (_random.Next(7))
         {
@@ -41,7 +41,7 @@ internal sealed class LiarNode(World world, string name, int seed, SyncSettings 
                 var (_, _, entries) = Traffic.Packed(message)!.Value;
                 var orphan = new Header(CanonicalJson.Hash("orphan"), [Invented()]);
                 _buffer.Clear();
-                EntriesWriter.News([Invented(), orphan.Hash], [new(orphan, JsonText.Write("orphan")), .. entries.Select(e => new EntryText(e.Entry.Header, JsonText.Write(e.Entry.Payload)))], _buffer);
+                EntriesWriter.WriteAnnouncement([Invented(), orphan.Hash], [new(orphan, JsonText.Write("orphan")), .. entries.Select(e => new EntryText(e.Entry.Header, JsonText.Write(e.Entry.Payload)))], _buffer);
                 base.Send(peer, _buffer.Written.ToArray());
                 return;
         }

@@ -16,7 +16,7 @@ public class ManyTipsTests
         var replica = MemoryReplica.Of(LogPayloads.Create("wide"));
         var log = replica.Log;
         for (int i = 0; i < 30_300; i++) log.Append(new Header(ContentHash.Of(BitConverter.GetBytes(i)), [log.HashOf(0)]), []);
-        var durable = new DurableReplica(replica.Replica, null!);
+        var durable = new DurablePrefix(replica.Replica, null!);
         durable.AdvanceTo(30_000);
         ContentHash[] names = [.. Enumerable.Range(1, 30_000).Select(log.HashOf)];
         Assert.InRange(Enumerable.Range(0, 10).Min(_ => TimeOf(() => durable.AdvanceTo(durable.Count + 1)) / TimeOf(() => Position.Of(names))), 0, 0.3);

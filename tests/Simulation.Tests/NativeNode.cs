@@ -106,7 +106,7 @@ internal class NativeNode(World world, string name, int seed, SyncSettings setti
 
     public void Received(PeerId peer, ReadOnlyMemory<byte> message)
     {
-        if (!TakesEntries && EntriesMessage.IsOne(message.Span) && !peer.Text.StartsWith("liar", StringComparison.Ordinal)) throw new InvalidOperationException($"{peer} sends {name} what no older node reads");
+        if (!TakesEntries && EntriesMessage.IsEntriesMessage(message.Span) && !peer.Text.StartsWith("liar", StringComparison.Ordinal)) throw new InvalidOperationException($"{peer} sends {name} what no older node reads");
         OnReceived?.Invoke(peer, message);
         Do(new SyncInput.MessageArrived(peer, message, world.Now));
     }
@@ -146,7 +146,7 @@ internal class NativeNode(World world, string name, int seed, SyncSettings setti
                 }
                 if (!_storing) StoreSoon();
                 break;
-            case SyncEffect.PartAsked(var from, var question): Asked(from, question); break;
+            case SyncEffect.PartRequested(var from, var question): Asked(from, question); break;
             case SyncEffect.Send(var peer, var message):
                 if (world.IsTraced) world.Trace($"{name} -> {peer} {Traffic.Describe(message)}");
                 Send(peer, message);

@@ -90,7 +90,7 @@ public class StrangerTests
             // The last is what was asked for; it stands on what is invented anew, with hundreds beside it.
             var entries = Enumerable.Range(0, 400).Select(i => Make("add", $"{Name} {i}", Position.Of(Invented()))).ToArray();
             var buffer = new JsonBuffer();
-            EntriesWriter.Answer(ask.RequestId, 1_000, entries, buffer);
+            EntriesWriter.WriteResponse(ask.RequestId, 1_000, entries, buffer);
             _send?.Invoke(buffer.Written.ToArray());
         }
 
@@ -118,7 +118,7 @@ public class StrangerTests
         private void Say(ContentHash[] frontier, params EntryText[] entries)
         {
             var buffer = new JsonBuffer();
-            EntriesWriter.News(Position.Of(frontier), entries, buffer);
+            EntriesWriter.WriteAnnouncement(Position.Of(frontier), entries, buffer);
             _send!(buffer.Written.ToArray());
         }
 

@@ -18,7 +18,7 @@ internal static class Traffic
 
     /// <summary>Whether it tells of the sender's frontier, and brings nothing.</summary>
     public static bool IsFrontier(ReadOnlyMemory<byte> message) =>
-        message.Span.StartsWith("{\"type\":\"new-frontier\""u8) || (EntriesMessage.IsNews(message.Span) && Packed(message) is (_, _, { Count: 0 }));
+        message.Span.StartsWith("{\"type\":\"new-frontier\""u8) || (EntriesMessage.IsAnnouncement(message.Span) && Packed(message) is (_, _, { Count: 0 }));
 
     /// <summary>The message with other payloads, so that all its entries are others.</summary>
     public static byte[] WithPayloads(ReadOnlyMemory<byte> message, Func<Literal, Literal> change)
@@ -26,8 +26,8 @@ internal static class Traffic
         var (opened, frontier, entries) = Packed(message)!.Value;
         EntryText[] changed = [.. entries.Select(e => new EntryText(e.Entry.Header, JsonText.Write(change(e.Entry.Payload))))];
         var buffer = new JsonBuffer();
-        if (opened.RequestId is { } id) EntriesWriter.Answer(id, opened.Number, changed, buffer);
-        else EntriesWriter.News(frontier, changed, buffer);
+        if (opened.RequestId is { } id) EntriesWriter.WriteResponse(id, opened.Number, changed, buffer);
+        else EntriesWriter.WriteAnnouncement(frontier, changed, buffer);
         return buffer.Written.ToArray();
     }
 
@@ -39,7 +39,7 @@ internal static class Traffic
         for (int i = 0; i < entries.Count; i++)
         {
             var buffer = new JsonBuffer();
-            EntriesWriter.Answer(id, opened.Number + entries.Count - 1 - i, [new(entries[i].Entry.Header, JsonText.Write(entries[i].Entry.Payload))], buffer);
+            EntriesWriter.WriteResponse(id, opened.Number + entries.Count - 1 - i, [new(entries[i].Entry.Header, JsonText.Write(entries[i].Entry.Payload))], buffer);
             singles.Add(buffer.Written.ToArray());
         }
         return singles;

@@ -54,8 +54,8 @@ public sealed class AddressTests
     [InlineData("my files/host=a.db", "my files/host=a.db")]
     public void An_address_is_shown_without_its_passwords(string address, string shown)
     {
-        Assert.Equal(shown, PostgresAddress.Shown(address));
-        Assert.Equal($"no object '{shown}'. See the help", PostgresAddress.ShownIn($"no object '{address}'. See the help"));
+        Assert.Equal(shown, PostgresAddress.Redact(address));
+        Assert.Equal($"no object '{shown}'. See the help", PostgresAddress.RedactIn($"no object '{address}'. See the help"));
     }
 
     [Theory]
@@ -83,6 +83,6 @@ public sealed class AddressTests
     {
         static string[] Sorted(string settings) => [.. new NpgsqlConnectionStringBuilder(settings).ToString().Split(';').Order(StringComparer.Ordinal)];
 
-        Assert.Equal(Sorted($"GSS Encryption Mode=Disable;{npgsql}"), Sorted(PostgresAddress.Read(address)));
+        Assert.Equal(Sorted($"GSS Encryption Mode=Disable;{npgsql}"), Sorted(PostgresAddress.ToConnectionString(address)));
     }
 }

@@ -126,15 +126,15 @@ public sealed class CellValueTests
     [InlineData("\"a\"", "\"12\"", "\"12\"")]
     [InlineData("\"2024-05-01T08:00:00Z\"", "\"2024-05-01 12:15:00\"", "\"2024-05-01T12:15:00Z\"")]
     public void A_register_keeps_its_kind_where_the_cell_allows(string before, string cell, string stored) =>
-        Assert.Equal(stored, CellValue.Like(Read(before), Read(cell)).ToString());
+        Assert.Equal(stored, CellValue.ConvertLike(Read(before), Read(cell)).ToString());
 
     [Fact]
     public void A_refusal_names_the_column_and_what_it_takes()
     {
         var column = ColumnOf("[5]", value => new("qty", value));
-        Assert.Equal("qty takes a number such as 12.5, and 'many' is none", SqliteCells.Read(column, "many").WhyNot);
-        Assert.InRange(SqliteCells.Read(column, new string('x', 100_000)).WhyNot!.Length, 1, 200);
-        Assert.StartsWith("qty is bytes", SqliteCells.Read(column, new byte[1]).WhyNot, StringComparison.Ordinal);
+        Assert.Equal("qty takes a number such as 12.5, and 'many' is none", SqliteCells.Read(column, "many").Error);
+        Assert.InRange(SqliteCells.Read(column, new string('x', 100_000)).Error!.Length, 1, 200);
+        Assert.StartsWith("qty is bytes", SqliteCells.Read(column, new byte[1]).Error, StringComparison.Ordinal);
     }
 
     private static Literal? Check(TableColumn column, object cell, string? stored)
@@ -152,7 +152,7 @@ public sealed class CellValueTests
     {
         var columns = new TableColumns(name => name, []);
         var empty = cellOf(true);
-        if (empty.Role == ColumnRole.Property) columns.Begin([(empty.Name, null)]);
+        if (empty.Role == ColumnRole.Property) columns.Declare([(empty.Name, null)]);
         foreach (var value in ((Literal.Array)Read(values)).Items) columns.Place([cellOf(value)]);
         columns.Close();
         return columns.All[0];

@@ -60,8 +60,8 @@ public sealed class EditTests : IAsyncLifetime
         await list.AddRangeAsync(["a", "b", "c"]);
         var (set, log) = (await _node.CreateSetAsync(), await _node.CreateLogAsync());
         var names = new LocalNames(_node.Journal);
-        names.Give("shopping", set.Id);
-        names.Give("notes", log.Id);
+        names.Assign("shopping", set.Id);
+        names.Assign("notes", log.Id);
         await set.AddAsync("bread");
         await log.AppendAsync("first");
         await using var tables = await _node.TablesAsync(File, ["list", "shopping", "notes"], takeEdits: true);
@@ -110,9 +110,9 @@ public sealed class EditTests : IAsyncLifetime
     {
         var (set, log, map) = (await _node.CreateSetAsync(), await _node.CreateLogAsync(), await _node.MapAsync<string>("names"));
         var (names, late) = (new LocalNames(_node.Journal), await _node.CreateLogAsync());
-        names.Give("shopping", set.Id);
-        names.Give("notes", log.Id);
-        names.Give("late", late.Id);
+        names.Assign("shopping", set.Id);
+        names.Assign("notes", log.Id);
+        names.Assign("late", late.Id);
         await using var tables = await _node.TablesAsync(File, ["shopping", "notes", "names", "late"], takeEdits: true);
         Write("insert into shopping (value) values ('milk'); insert into notes (value) values ('first'); insert into names values ('a', 'Ann')");
         await tables.WhenCurrentAsync();
@@ -133,8 +133,8 @@ public sealed class EditTests : IAsyncLifetime
     public async Task Rows_of_a_sequence_are_changed_moved_and_deleted()
     {
         var (steps, tasks) = (await _node.CreateSequenceAsync(), await _node.CreateSequenceAsync());
-        new LocalNames(_node.Journal).Give("steps", steps.Id);
-        new LocalNames(_node.Journal).Give("tasks", tasks.Id);
+        new LocalNames(_node.Journal).Assign("steps", steps.Id);
+        new LocalNames(_node.Journal).Assign("tasks", tasks.Id);
         await steps.InsertAsync(0, "a", "b", "c", "d");
         await tasks.InsertAsync(0, Literal.Map.Of(("text", "mix"), ("done", false)));
         await using var tables = await _node.TablesAsync(File, ["steps", "tasks"], takeEdits: true);
@@ -160,7 +160,7 @@ public sealed class EditTests : IAsyncLifetime
         var record = await _node.CreateRecordAsync();
         await record.SetAsync("legs", 4);
         await record.SetAsync("name", "zebra");
-        new LocalNames(_node.Journal).Give("animal", record.Id);
+        new LocalNames(_node.Journal).Assign("animal", record.Id);
         await using var tables = await _node.TablesAsync(File, ["animal"], takeEdits: true);
         Assert.Equal(["legs 4", "name zebra"], Read("select * from animal order by key"));
         Write("update animal set value = 3 where key = 'legs'; delete from animal where key = 'name'; insert into animal values ('stripes', 'many')");
@@ -173,7 +173,7 @@ public sealed class EditTests : IAsyncLifetime
     public async Task What_the_object_refuses_goes_back_with_the_reason_and_the_rest_is_written()
     {
         var record = await _node.CreateRecordAsync(schema: new Dictionary<string, FieldRule> { ["a/Hours"] = new("number", Max: 8) }, isOpen: true);
-        new LocalNames(_node.Journal).Give("todos", record.Id);
+        new LocalNames(_node.Journal).Assign("todos", record.Id);
         var map = await _node.MapAsync<Todo>("todos");
         await map.PutAsync("a", new("milk", false, 1));
         await map.PutAsync("b", new("bread", false, 1));
@@ -192,9 +192,9 @@ public sealed class EditTests : IAsyncLifetime
         var list = await _node.ListAsync<string>("list");
         var (counter, text) = (await _node.CreateCounterAsync(), await _node.CreateTextAsync());
         var names = new LocalNames(_node.Journal);
-        names.Give("notes", log.Id);
-        names.Give("seats", counter.Id);
-        names.Give("diary", text.Id);
+        names.Assign("notes", log.Id);
+        names.Assign("seats", counter.Id);
+        names.Assign("diary", text.Id);
         await log.AppendAsync("first");
         await list.AddAsync("first");
         await text.InsertAsync(0, "a day");
@@ -263,7 +263,7 @@ public sealed class EditTests : IAsyncLifetime
         var (big, read) = (await _node.CreateTextAsync("big"), await _node.CreateCounterAsync("read"));
         var names = new LocalNames(_node.Journal);
         foreach (var (name, id) in (ReadOnlySpan<(string, Model.Hashing.ContentHash)>)[("seats", counter.Id), ("diary", text.Id), ("open", register.Id), ("big", big.Id), ("read", read.Id)])
-            names.Give(name, id);
+            names.Assign(name, id);
         await counter.IncrementAsync(10);
         await text.InsertAsync(0, "a 😀 day");
         await register.SetAsync(true);
@@ -303,7 +303,7 @@ public sealed class EditTests : IAsyncLifetime
     public async Task What_becomes_of_each_edit_is_told_live()
     {
         var (map, seats) = (await _node.MapAsync<Todo>("todos"), await _node.CreateCounterAsync());
-        new LocalNames(_node.Journal).Give("seats", seats.Id);
+        new LocalNames(_node.Journal).Assign("seats", seats.Id);
         await map.PutAsync("a", new("milk", false));
         await using var tables = await _node.TablesAsync(File, ["todos", "seats"], takeEdits: true);
         var edits = tables.EditsAsync();
@@ -324,8 +324,8 @@ public sealed class EditTests : IAsyncLifetime
     public async Task Who_listens_and_never_reads_is_ended_with_the_reason()
     {
         var listeners = new EditListeners();
-        var told = listeners.Listen(CancellationToken.None, CancellationToken.None);
-        for (int i = 0; i < 2; i++) listeners.Tell([.. Enumerable.Repeat(new TableEdit("todos", "a", "update", EditFate.Taken, null), 100_001)]);
+        var told = listeners.Subscribe(CancellationToken.None, CancellationToken.None);
+        for (int i = 0; i < 2; i++) listeners.Publish([.. Enumerable.Repeat(new TableEdit("todos", "a", "update", EditFate.Taken, null), 100_001)]);
         int heard = 0;
         var ended = await Assert.ThrowsAsync<HhsException>(async () => { await foreach (var _ in told) heard++; });
         Assert.Equal((100_001, RejectCode.OverLimit), (heard, ended.Why.Code));

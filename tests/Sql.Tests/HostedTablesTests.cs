@@ -25,7 +25,7 @@ public sealed class HostedTablesTests(Databases databases) : IClassFixture<Datab
         await host.Services.GetRequiredService<ObjectTables>().WhenCurrentAsync();
         Assert.Equal(["milk"], other.Ask("select text from todos"));
         await host.StopAsync();
-        Assert.Empty(await tables.WatchAsync(sql => sql.Texts("select key from todos")).ToListAsync());
+        Assert.Empty(await tables.WatchAsync(sql => sql.QueryStrings("select key from todos")).ToListAsync());
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -43,7 +43,7 @@ public sealed class LettersTests
     {
         using var database = new SqliteConnection("Data Source=:memory:");
         database.Open();
-        Letters.Teach(database);
+        UnicodeCasing.Register(database);
         using var command = database.CreateCommand();
         command.CommandText = $"select {expression}";
         return $"{command.ExecuteScalar()}";

@@ -75,6 +75,6 @@ public sealed class LibpqEnvironmentTests : IDisposable
     {
         var set = variables.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(each => each.Split('=')).ToDictionary(each => each[0], each => each[1]);
         set["HOME"] = set["APPDATA"] = _home.FullName;
-        return ConnectionText.Read(address, environment: new(set.GetValueOrDefault));
+        return PostgresAddressParser.Read(address, environment: new(set.GetValueOrDefault));
     }
 }

@@ -47,7 +47,7 @@ public sealed class QueryTests : IAsyncLifetime
     [Fact]
     public async Task An_object_without_items_answers_with_no_rows()
     {
-        new LocalNames(_node.Journal).Give("shopping", (await _node.CreateSetAsync()).Id);
+        new LocalNames(_node.Journal).Assign("shopping", (await _node.CreateSetAsync()).Id);
         Assert.Empty(await AskAsync($"select value from shopping"));
     }
 
@@ -88,8 +88,8 @@ public sealed class QueryTests : IAsyncLifetime
         var counter = await _node.CreateCounterAsync("c");
         await counter.IncrementAsync(3);
         var names = new LocalNames(_node.Journal);
-        names.Give("shopping", set.Id);
-        names.Give("visitors", counter.Id);
+        names.Assign("shopping", set.Id);
+        names.Assign("visitors", counter.Id);
         Assert.Equal(["bread"], await AskAsync($"select value from shopping"));
         Assert.Equal(["3"], await AskAsync($"select value from hhs_values where name = 'visitors'"));
         Assert.Contains("hhs_values", await WhyNotAsync("select * from visitors"), StringComparison.Ordinal);
@@ -99,7 +99,7 @@ public sealed class QueryTests : IAsyncLifetime
     public async Task Letters_of_all_languages_are_found_and_sorted()
     {
         var names = await _node.CreateSetAsync(new SetOptions { Seed = "names" });
-        new LocalNames(_node.Journal).Give("names", names.Id);
+        new LocalNames(_node.Journal).Assign("names", names.Id);
         foreach (string name in (string[])["Élodie", "E\u0301tienne", "zoe", "Öz", "anna", "Elsa", "elodie", "100%", "😀!"]) await names.AddAsync(name);
         Assert.Equal(["Élodie"], await AskAsync($"select value from names where value like 'é%' and value not like 'éT_E%'"));
         Assert.Equal(["zoe", "Öz"], await AskAsync($"select value from names where value like '%Z%' order by value"));
@@ -116,7 +116,7 @@ public sealed class QueryTests : IAsyncLifetime
     public async Task Members_of_a_space_are_tables_by_its_name_and_theirs()
     {
         var space = await _node.CreateSpaceAsync("theatre");
-        new LocalNames(_node.Journal).Give("theatre", space.Id);
+        new LocalNames(_node.Journal).Assign("theatre", space.Id);
         var guests = await space.AddMapAsync<Person>("guests");
         var (seats, queue, sold) = (await space.AddRecordAsync("seats"), await space.AddListAsync("queue"), await space.AddCounterAsync("sold"));
         await space.TransactAsync(tx => tx.Put(guests, "ann", new("Ann", "Genk", "")).Set(seats, "12", "ann").Insert(queue, 0, "bob", "eve").Increment(sold, 1));
@@ -175,7 +175,7 @@ public sealed class QueryTests : IAsyncLifetime
         tables.BytesMax = 8 << 20;
         var refused = await Assert.ThrowsAsync<HhsException>(async () =>
         {
-            await using var rows = await tables.AskAsync($"{Endless} {sql}", [], default);
+            await using var rows = await tables.QueryAsync($"{Endless} {sql}", [], default);
             while (await rows.ReadAsync()) Assert.NotNull(rows.GetValue(0));
         });
         Assert.Contains("more than 8 MiB of memory", refused.Message, StringComparison.Ordinal);
@@ -189,7 +189,7 @@ public sealed class QueryTests : IAsyncLifetime
     {
         var log = await _node.CreateLogAsync("books");
         var entry = await log.AppendAsync(Literal.Map.Of(("author", "Lispector"), ("key", "A 12"), ("title", "Agua viva")));
-        new LocalNames(_node.Journal).Give("books", log.Id);
+        new LocalNames(_node.Journal).Assign("books", log.Id);
         Assert.Equal([$"{entry} A 12 Lispector Agua viva"], await AskAsync($"select key, key_, author_, title from books"));
     }
 

@@ -26,7 +26,7 @@ public sealed class SpaceTests : IAsyncLifetime
     {
         _node = await HhsNode.StartAsync(new());
         _theatre = await _node.CreateSpaceAsync();
-        new LocalNames(_node.Journal).Give("theatre", _theatre.Id);
+        new LocalNames(_node.Journal).Assign("theatre", _theatre.Id);
     }
 
     public async ValueTask DisposeAsync()
@@ -121,12 +121,12 @@ public sealed class SpaceTests : IAsyncLifetime
         await using var ann = await HhsNode.StartAsync(here);
         var theatre = await ann.CreateSpaceAsync();
         var seats = await theatre.AddRecordAsync("seats");
-        new LocalNames(ann.Journal).Give("theatre", theatre.Id);
+        new LocalNames(ann.Journal).Assign("theatre", theatre.Id);
         await using var tables = await ann.TablesAsync(File, ["theatre"], takeEdits: true);
         await using (var bob = await HhsNode.StartAsync(there with { Peers = [ann.Address()] }))
         {
             await (await bob.FollowSpaceAsync(theatre.Id)).Object.WhenSyncedAsync();
-            new LocalNames(bob.Journal).Give("theatre", theatre.Id);
+            new LocalNames(bob.Journal).Assign("theatre", theatre.Id);
             await using var _ = await bob.TablesAsync(bobs, ["theatre"], takeEdits: true);
         }
         await using (var alone = await HhsNode.StartAsync(there))
@@ -336,7 +336,7 @@ public sealed class SpaceTests : IAsyncLifetime
         var (seats, guests, notes) = (await theatre.AddRecordAsync("seats"), await theatre.AddSetAsync("guests"), await theatre.AddLogAsync("notes"));
         var (plays, queue) = (await theatre.AddMapAsync<Play>("plays"), await theatre.AddListAsync("queue"));
         await theatre.TransactAsync(tx => tx.Put(plays, "stays", new("first", 1)).Set(seats, "stays", "x").Add(guests, "stays").Insert(queue, -1, "x").Append(notes, "0"));
-        new LocalNames(ann.Journal).Give("theatre", theatre.Id);
+        new LocalNames(ann.Journal).Assign("theatre", theatre.Id);
         await using var annsTables = await ann.TablesAsync(File, ["theatre"], takeEdits: true);
         int noted = 0;
         for (int round = 0; round < 5; round++)
@@ -345,7 +345,7 @@ public sealed class SpaceTests : IAsyncLifetime
             {
                 var copy = await bob.FollowSpaceAsync(theatre.Id);
                 await copy.Object.WhenSyncedAsync();
-                new LocalNames(bob.Journal).Give("theatre", theatre.Id);
+                new LocalNames(bob.Journal).Assign("theatre", theatre.Id);
                 await using var bobsTables = await bob.TablesAsync(bobs, ["theatre"], takeEdits: true);
                 await Eventually.Holds(async () => (await copy.Object.StatusAsync()).Frontier.SequenceEqual((await theatre.Object.StatusAsync()).Frontier), "both know the same");
                 await annsTables.WhenCurrentAsync();

@@ -35,9 +35,9 @@ public sealed class TablesTests : IAsyncLifetime
         await todo.AddAsync("second");
         var (set, log, counter) = (await _node.CreateSetAsync(), await _node.CreateLogAsync(), await _node.CreateCounterAsync());
         var names = new LocalNames(_node.Journal);
-        names.Give("shopping", set.Id);
-        names.Give("order", log.Id);
-        names.Give("visitors", counter.Id);
+        names.Assign("shopping", set.Id);
+        names.Assign("order", log.Id);
+        names.Assign("visitors", counter.Id);
         await set.AddAsync("bread");
         await log.AppendAsync(Literal.Map.Of(("what", "bread"), ("price", "1.10")));
 
@@ -76,7 +76,7 @@ public sealed class TablesTests : IAsyncLifetime
 
         async Task NotesAsync(IReplicatedMap<Person> map)
         {
-            new LocalNames(_node.Journal).Give("notes", (await map.RecordAsync()).Id);
+            new LocalNames(_node.Journal).Assign("notes", (await map.RecordAsync()).Id);
             await using var never = await _node.TablesAsync(Path, ["notes"]);
         }
     }
@@ -117,10 +117,10 @@ public sealed class TablesTests : IAsyncLifetime
         await people.PutAsync("ann", new("Ann", "Genk"));
         await places.PutAsync("a", new("a", ""));
         await using var tables = NodeTables.Open(_node, Path);
-        tables.ShortestPause = TimeSpan.FromMilliseconds(Hang.Test);
+        tables.MinBackoff = TimeSpan.FromMilliseconds(Hang.Test);
         foreach (var map in (IReplicatedMap<Person>[])[people, places])
-            await tables.AddAsync(map == people ? "people" : "places", (await map.RecordAsync()).Id, isWritten: true, default);
-        tables.Begin();
+            await tables.AddAsync(map == people ? "people" : "places", (await map.RecordAsync()).Id, isWritable: true, default);
+        tables.Start();
         await tables.WhenCurrentAsync();
         Read("create unique index one_a_city on people(city)");
         await people.PutAsync("bob", new("Bob", "Genk"));

@@ -13,7 +13,7 @@ internal sealed class StandingNode(SecureSocket link, Uri relay, string door) : 
     public static async Task<StandingNode> StandAsync(KeyId relay, Uri at, CancellationToken cancel)
     {
         var (key, secret) = (SecretKey.Generate(SystemRandom.Instance), new byte[RelayedAddress.SecretBytes]);
-        var link = await SecureSocket.ConnectAsync(RelayedAddress.At(at, RelayedAddress.StandPath), relay, cancel, key);
+        var link = await SecureSocket.ConnectAsync(RelayedAddress.At(at, RelayedAddress.RegisterPath), relay, cancel, key);
         var node = new StandingNode(link, at, RelayedAddress.NameOf(key.KeyId, secret));
         await node.SayAsync(new BlindRelayMessage.Stand(secret), cancel);
         return node;

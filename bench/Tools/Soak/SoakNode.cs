@@ -25,7 +25,7 @@ internal static class SoakNode
             DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")], Objects = new() { PassivateAfter = TimeSpan.FromSeconds(1) },
         };
         await using var node = await HhsNode.StartAsync(settings);
-        await using var control = ControlServer.Start(node, settings, Hhs.Node.Program.Served)
+        await using var control = ControlServer.Start(node, settings, Hhs.Node.Program.ResolveForwarded)
             ?? throw new InvalidOperationException($"no control socket can be in {folder}");
         Console.WriteLine($"{node.KeyId} {node.Listening[0]}");
         while (await Console.In.ReadLineAsync() is { } question)

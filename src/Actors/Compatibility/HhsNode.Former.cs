@@ -41,9 +41,9 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task<SetHandle> CreateSetAsync(SetOptions options, CancellationToken cancel = default) =>
         CreateSetAsync(options, forOriginals: true, cancel);
     [EditorBrowsable(Never)] public async Task<SetHandle> CreateSetAsync(SetOptions options, bool forOriginals, CancellationToken cancel = default) =>
-        new(await CreateAsync(SetPayloads.Create(Given.NotNull(options), forOriginals), cancel).ConfigureAwait(false));
+        new(await CreateAsync(SetPayloads.Create(ArgumentChecks.NotNull(options), forOriginals), cancel).ConfigureAwait(false));
     [EditorBrowsable(Never)] public async Task<SetHandle> CreateSetAsync(SetOptions options, string original, CancellationToken cancel = default) =>
-        new(await CreateAsync(SetPayloads.Create(Given.NotNull(options), forOriginals: true), original, cancel).ConfigureAwait(false));
+        new(await CreateAsync(SetPayloads.Create(ArgumentChecks.NotNull(options), forOriginals: true), original, cancel).ConfigureAwait(false));
     [EditorBrowsable(Never)] public Task<CounterHandle> CreateCounterAsync(
         [Optional] long initial, [Optional] AuthorityRules? authority, CancellationToken cancel) => CreateCounterAsync(NewSeed(), initial, authority, cancel);
     [EditorBrowsable(Never)]
@@ -87,17 +87,17 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public async Task<CapabilitiesHandle> CreateCapabilitiesAsync(
         string seed, IReadOnlyDictionary<string, string[]> capabilities, [Optional] bool forOriginals, CancellationToken cancel) =>
         new(await CreateAsync(CapabilityPayloads.Create(forOriginals ? CapabilityType.Original : CapabilityType.Ours,
-            seed, [PublicKey], Given.NotNull(capabilities)), cancel).ConfigureAwait(false));
+            seed, [PublicKey], ArgumentChecks.NotNull(capabilities)), cancel).ConfigureAwait(false));
     [EditorBrowsable(Never)] public async Task<CapabilitiesHandle> CreateCapabilitiesAsync(
         string seed, IReadOnlyDictionary<string, string[]> capabilities, string original, CancellationToken cancel = default) =>
         new(await CreateAsync(CapabilityPayloads.Create(CapabilityType.Original,
-            seed, [PublicKey], Given.NotNull(capabilities)), original, cancel).ConfigureAwait(false));
+            seed, [PublicKey], ArgumentChecks.NotNull(capabilities)), original, cancel).ConfigureAwait(false));
     [EditorBrowsable(Never)] public Task<SpaceHandle> CreateSpaceAsync(CancellationToken cancel = default) =>
-        MakeSpaceAsync(new() { Seed = NewSeed(), Creators = [PublicKey] }, keepsSeed: false, cancel);
+        MakeSpaceAsync(new() { Seed = NewSeed(), Creators = [PublicKey] }, storesSeed: false, cancel);
     [EditorBrowsable(Never)] public Task<SpaceHandle> CreateSpaceAsync(string seed, CancellationToken cancel = default) =>
         CreateSpaceAsync(new SpaceOptions { Seed = seed, Creators = [PublicKey] }, cancel);
     [EditorBrowsable(Never)] public Task<SpaceHandle> CreateSpaceAsync(SpaceOptions options, CancellationToken cancel = default) =>
-        MakeSpaceAsync(Given.NotNull(options), keepsSeed: true, cancel);
+        MakeSpaceAsync(ArgumentChecks.NotNull(options), storesSeed: true, cancel);
     [EditorBrowsable(Never)] public Task<ObjectHandle> CreatePrivateAsync(Literal.Map createPayload, CancellationToken cancel = default) =>
         Objects.CreateAsync(createPayload, isPrivate: true, null, cancel);
     [EditorBrowsable(Never)] public async Task<SetHandle> CreatePrivateSetAsync(CancellationToken cancel = default) =>
@@ -171,7 +171,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, CancellationToken cancel = default) =>
         Objects.CreateAsync(createPayload, isPrivate: false, null, cancel);
     [EditorBrowsable(Never)] public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, string original, CancellationToken cancel) =>
-        Objects.CreateAsync(createPayload, isPrivate: false, Given.NotNull(original), cancel);
+        Objects.CreateAsync(createPayload, isPrivate: false, ArgumentChecks.NotNull(original), cancel);
     [EditorBrowsable(Never)] public void Unfollow(ContentHash id) => Objects.Unfollow(id);
     [EditorBrowsable(Never)] public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => Objects.NameAsync(id, name, cancel);
     [EditorBrowsable(Never)] public Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default) => Objects.IdOfAsync(name, cancel);
@@ -319,21 +319,21 @@ public sealed partial class HhsNode
         CreateAsync(createPayload, CancellationToken.None);
     [EditorBrowsable(Never), OverloadResolutionPriority(-1)] public Task<ObjectHandle> FollowAsync(ContentHash id) => FollowAsync(id, CancellationToken.None);
 
-    private async Task<SpaceHandle> MakeSpaceAsync(SpaceOptions options, bool keepsSeed, CancellationToken cancel)
+    private async Task<SpaceHandle> MakeSpaceAsync(SpaceOptions options, bool storesSeed, CancellationToken cancel)
     {
-        var made = await CreateAsync(SpacePayloads.Create(options), cancel).ConfigureAwait(false);
-        if (keepsSeed) KeepSeed(options.Seed, made.Id);
-        return await TypedHandles.OfAsync<SpaceHandle>(made, CancellationToken.None).ConfigureAwait(false);
+        var created = await CreateAsync(SpacePayloads.Create(options), cancel).ConfigureAwait(false);
+        if (storesSeed) StoreSeed(options.Seed, created.Id);
+        return await TypedHandles.OfAsync<SpaceHandle>(created, CancellationToken.None).ConfigureAwait(false);
     }
 
     // Lets a space be found by its seed. Only seeds from local code are recorded, because an untrusted peer chooses the seed of a synced space.
-    private void KeepSeed(string seed, ContentHash space)
+    private void StoreSeed(string seed, ContentHash space)
     {
-        if (LocalNames.WhyNot(seed) is not null) return;
+        if (LocalNames.WhyInvalid(seed) is not null) return;
         try
         {
             var seeds = LocalNames.OfSeeds(Journal);
-            if (!seeds.TryFind(seed, out var first) || !Journal.Contains(first, first)) seeds.Give(seed, space);
+            if (!seeds.TryFind(seed, out var first) || !Journal.Contains(first, first)) seeds.Assign(seed, space);
         }
         catch (JournalException)   // An existing space must open even if the disk is full.
         {

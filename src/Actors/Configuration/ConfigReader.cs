@@ -6,19 +6,19 @@ namespace Hhs.Actors.Configuration;
 /// <summary>Reads and validates HOCON values. An invalid value throws a <see cref="ConfigurationException"/> that names the key.</summary>
 internal class ConfigReader(Config config)
 {
-    public int Count(string key) => (int)Positive(key, Read(key, "a whole number", () => config.GetLong(key)));
+    public int Count(string key) => (int)RequirePositive(key, Read(key, "a whole number", () => config.GetLong(key)));
 
     /// <summary>Reads a count for which zero means no limit.</summary>
-    public int CountOrNone(string key) => Read(key, "a whole number", () => config.GetLong(key)) is 0 ? 0 : Count(key);
+    public int CountOrZero(string key) => Read(key, "a whole number", () => config.GetLong(key)) is 0 ? 0 : Count(key);
 
-    public int Bytes(string key) => (int)Positive(key, Read(key, "a size, such as 8 MiB", () => config.GetByteSize(key) ?? 0));
+    public int Bytes(string key) => (int)RequirePositive(key, Read(key, "a size, such as 8 MiB", () => config.GetByteSize(key) ?? 0));
 
     /// <summary>Reads a positive size in bytes that may exceed 2 GiB.</summary>
     public long LongBytes(string key) => Read(key, "a size, such as 8 GiB", () => config.GetByteSize(key) ?? 0) is > 0 and <= LongBytesMax and var size
         ? size : throw new ConfigurationException($"{key} must be above zero and below 8 EiB");
 
     /// <summary>Reads a size in bytes that may be zero or exceed 2 GiB.</summary>
-    public long LongBytesOrNone(string key) => Read(key, "a size, such as 10 MiB", () => config.GetByteSize(key)) is 0 ? 0 : LongBytes(key);
+    public long LongBytesOrZero(string key) => Read(key, "a size, such as 10 MiB", () => config.GetByteSize(key)) is 0 ? 0 : LongBytes(key);
 
     /// <summary>Returns null if the value is <c>auto</c>, and otherwise reads it with the given function.</summary>
     public T? OrAuto<T>(string key, Func<string, T> read) where T : struct => config.GetString(key) == "auto" ? null : read(key);
@@ -34,13 +34,13 @@ internal class ConfigReader(Config config)
     }
 
     /// <summary>Reads a version of the TypeScript implementation, and checks that it is a known one.</summary>
-    public string Original(string key)
+    public string TypeScriptVersion(string key)
     {
         string version = config.GetString(key);
         return OriginalVersion.TryFind(version, out _, out string why) ? version : throw new ConfigurationException($"{key}: {why}");
     }
 
-    public IReadOnlyList<string> Texts(string key) => [.. config.GetStringList(key)];
+    public IReadOnlyList<string> Strings(string key) => [.. config.GetStringList(key)];
 
     public TimeSpan Time(string key)
     {
@@ -67,6 +67,6 @@ internal class ConfigReader(Config config)
         }
     }
 
-    private static long Positive(string key, long value) =>
+    private static long RequirePositive(string key, long value) =>
         value is > 0 and <= int.MaxValue ? value : throw new ConfigurationException($"{key} must be above zero and below 2 GiB");
 }

@@ -12,15 +12,15 @@ internal static class UnknownKeys
     /// <param name="section">The path of the section to check.</param>
     /// <param name="file">The file name of the reference configuration, for the message.</param>
     /// <exception cref="ConfigurationException">A key of the section is not in the reference, or a section was given a plain value.</exception>
-    public static void Refuse(Config given, Config reference, string section = "hhs", string file = "reference.conf")
+    public static void ThrowIfAny(Config given, Config reference, string section = "hhs", string file = "reference.conf")
     {
         if (Section(given, section) is null && given.HasPath(section))
             throw new ConfigurationException($"{section} must be a section: {section} {{ ... }}");
-        if (Section(given, section) is { } mine && Section(reference, section) is { } known) Compare(mine, known, section, file);
+        if (Section(given, section) is { } givenSection && Section(reference, section) is { } known) Compare(givenSection, known, section, file);
     }
 
     // This section is not checked, because Hhs.Cluster reads it if the app uses that package.
-    private const string ReadElsewhere = "hhs.cluster";
+    private const string ClusterSection = "hhs.cluster";
 
     private static HoconObject? Section(Config config, string name)
     {
@@ -34,7 +34,7 @@ internal static class UnknownKeys
         foreach (var (key, value) in given.Items)
         {
             string full = $"{path}.{key}";
-            if (full == ReadElsewhere) continue;
+            if (full == ClusterSection) continue;
             if (!known.Items.TryGetValue(key, out var expected))
             {
                 string settings = string.Join(", ", known.Items.Keys.Order(StringComparer.Ordinal));

@@ -22,28 +22,28 @@ namespace Hhs.Actors.Gossip;
 internal sealed class GossipActor : HandlerActor, IWithTimers
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "syncs the object with its peers");
-    private readonly DurableReplica _replica;
+    private readonly DurablePrefix _replica;
     private readonly GossipSetup _setup;
     private readonly TopicPeers _peers;
     private readonly string _topic;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HandOver _handOver = new();
     private readonly ProgressWaiters _waiters;
-    private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _left = [];   // Messages that peers sent after the Leaving phase began.
-    private readonly HashSet<PeerId> _parts = [];   // The peers that hold or have requested a partial copy.
-    private readonly List<ContentHash> _untold = [];   // Traced entries that have not been announced to any peer yet.
-    private int _traced;   // The number of received entries that got spans since the backlog was last small.
+    private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _lateMessages = [];   // Messages that peers sent after the Leaving phase began.
+    private readonly HashSet<PeerId> _partialPeers = [];   // The peers that hold or have requested a partial copy.
+    private readonly List<ContentHash> _unannounced = [];   // Traced entries that have not been announced to any peer yet.
+    private int _tracedCount;   // The number of received entries that got spans since the backlog was last small.
     private int? _piecesMax;   // The size limit while the object is fetched only as an attachment. Otherwise null.
     private ObjectSync _sync;
     private TopicSync? _machine;   // Null until the object's create entry is stored.
 
-    public static Props Props(DurableReplica replica, GossipSetup setup) => Akka.Actor.Props.Create(() => new GossipActor(replica, setup));
+    public static Props Props(DurablePrefix replica, GossipSetup setup) => Akka.Actor.Props.Create(() => new GossipActor(replica, setup));
 
-    public GossipActor(DurableReplica replica, GossipSetup setup)
+    public GossipActor(DurablePrefix replica, GossipSetup setup)
     {
         (_replica, _setup, _topic) = (replica, setup, replica.Id.ToString());
         (_peers, _sync) = (new(_topic), new(replica.Id));
-        _waiters = new ProgressWaiters(keys => _machine?.ProgressAt(Now, keys) ?? default, (asker, progress) => ((IActorRef)asker).Tell(progress),
+        _waiters = new ProgressWaiters(keys => _machine?.ProgressAt(Now, keys) ?? default, (caller, progress) => ((IActorRef)caller).Tell(progress),
             after => Timers.StartSingleTimer(nameof(WaitersTick), WaitersTick.Instance, after));
         if (replica.Count == 0) Become(_note.Enter(Idle));
         else StartSyncing();
@@ -111,14 +111,14 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private void Idle()
     {
         Receive<Fetch>(StartFetching);
-        ReceiveWhileNotHere();
+        ReceiveWhileMissing();
     }
 
     private void StartFetching(Fetch fetch)
     {
         _piecesMax = fetch.PiecesMax;
         Become(_note.Enter(Fetching));
-        Carry(_sync.Seek(_setup.FetchTimeout, Now));
+        CarryOutAll(_sync.Seek(_setup.FetchTimeout, Now));
         OpenTopic(Self);
     }
 
@@ -128,7 +128,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private void Fetching()
     {
         ReceivePeers();
-        ReceiveWhileNotHere();
+        ReceiveWhileMissing();
         Receive<Fetch>(fetch =>   // A fetch is already running, so only its size limit can change.
         {
             if (_piecesMax is null) return;
@@ -139,7 +139,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<ObjectProtocol.Applied>(_ => { });
     }
 
-    private void ReceiveWhileNotHere()
+    private void ReceiveWhileMissing()
     {
         Receive<Leave>(_ => Context.Parent.Tell(Stays.Instance));
         Receive<ObjectProtocol.Judged>(_ => StartSyncing());
@@ -165,7 +165,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         Become(_note.Enter(Syncing));
         _machine = new TopicSync(_replica, _setup.Random, _setup.Sync, _setup.WaitingRoom);
-        Carry(_sync.Start(_machine.Advance, Now));
+        CarryOutAll(_sync.Start(_machine.Advance, Now));
         OpenTopic(Self);
     }
 
@@ -175,7 +175,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<Leave>(OnLeave);
         Receive<ObjectProtocol.Judged>(OnJudged);
         ReceiveWaiters();
-        Receive<ObjectEffect.TellPart>(tell => Advance(new SyncInput.PartTold(tell.Peer, tell.Message, Now) { Took = tell.Took }));
+        Receive<ObjectEffect.SendToPartialCopy>(tell => Advance(new SyncInput.PartResponse(tell.Peer, tell.Message, Now) { Duration = tell.Took }));
         Receive<Retry>(_ => Advance(new SyncInput.RetryDeferred(Now)));
         Receive<Fetch>(_ => { });   // The object has been found meanwhile.
         Receive<ObjectProtocol.Applied>(_ => { });
@@ -183,15 +183,15 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     private void OnLeave(Leave leave)
     {
-        if (!_machine!.IsIdle || _handOver.IsAwaiting || Now - _machine.LastActive < leave.IdleFor)
+        if (!_machine!.IsIdle || _handOver.HasPending || Now - _machine.LastActive < leave.IdleFor)
         {
             Context.Parent.Tell(Stays.Instance);
             return;
         }
         Timers.CancelAll();
         Become(_note.Enter(Leaving));
-        OpenTopic(_setup.Sleepers);
-        LeaveIfAlone();
+        OpenTopic(_setup.Passivation);
+        LeaveIfNoPeers();
     }
 
     // Each session moves its peer to the passivation actor, and then sends PeerLeft. Messages that arrive before that are handed over with the peer.
@@ -200,23 +200,23 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.PeerJoined>(joined => { _peers.Add(joined, Now); });
         Receive<MeshProtocol.TopicMessage>(message =>
         {
-            if (!_left.TryGetValue(message.Peer, out var messages)) _left.Add(message.Peer, messages = []);
+            if (!_lateMessages.TryGetValue(message.Peer, out var messages)) _lateMessages.Add(message.Peer, messages = []);
             messages.Add(message);
         });
         Receive<MeshProtocol.PeerLeft>(left =>
         {
             _peers.Remove(left.Peer);
-            _left.Remove(left.Peer, out var messages);
-            ReadOnlyMemory<byte>[] agreed = _machine!.AgreedWith(left.Peer) is { } frontier ? [AgreeingPeers.Said(_replica.Id, frontier)] : [];
+            _lateMessages.Remove(left.Peer, out var messages);
+            ReadOnlyMemory<byte>[] agreed = _machine!.AgreedWith(left.Peer) is { } frontier ? [AgreeingPeers.EncodeFrontier(_replica.Id, frontier)] : [];
             left.Next?.Tell(new PassivationProtocol.HandedOver(_topic, left.Peer, [.. agreed, .. (messages ?? []).Select(m => m.Message)]), Self);
             messages?.ForEach(message => message.Release());
-            LeaveIfAlone();
+            LeaveIfNoPeers();
         });
         Receive<ObjectProtocol.AwaitProgress>(_ => Sender.Tell(default(SyncProgress)));
         ReceiveAny(_ => { });   // Syncing is idle, so other messages can be ignored.
     }
 
-    private void LeaveIfAlone()
+    private void LeaveIfNoPeers()
     {
         if (_peers.All.Count == 0) Context.Parent.Tell(Left.Instance);
     }
@@ -231,16 +231,16 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.PeerJoined>(joined =>
         {
             Advance(_peers.Add(joined, Now));
-            if (joined.Before is null || !joined.Before.Equals(_setup.Sleepers)) return;
+            if (joined.Before is null || !joined.Before.Equals(_setup.Passivation)) return;
             Process(joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
-            if (_handOver.IsAwaiting) Timers.StartSingleTimer(nameof(HandOverTick), HandOverTick.Instance, HandOver.Patience);
+            if (_handOver.HasPending) Timers.StartSingleTimer(nameof(HandOverTick), HandOverTick.Instance, HandOver.HandOverTimeout);
         });
         Receive<MeshProtocol.PeerLeft>(left =>
         {
             _peers.Remove(left.Peer);
-            _handOver.Left(left.Topic, left.Peer);
-            if (left.Next is { } next && next.Equals(_setup.Sleepers)) next.Tell(new PassivationProtocol.HandedOver(_topic, left.Peer, []), Self);
-            if (_parts.Remove(left.Peer)) Context.Parent.Tell(new PartLeft(left.Peer));
+            _handOver.TakeMessages(left.Topic, left.Peer);
+            if (left.Next is { } next && next.Equals(_setup.Passivation)) next.Tell(new PassivationProtocol.HandedOver(_topic, left.Peer, []), Self);
+            if (_partialPeers.Remove(left.Peer)) Context.Parent.Tell(new PartLeft(left.Peer));
             Advance(new SyncInput.PeerLeft(left.Peer, Now));
         });
         Receive<MeshProtocol.TopicMessage>(message =>
@@ -251,37 +251,37 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         });
         Receive<MeshProtocol.TopicDrained>(drained => Advance(new SyncInput.Drained(drained.Peer, drained.Bytes, Now)));
         Receive<SyncTimer>(timer => Advance(new SyncInput.TimerFired(timer, Now)));
-        Receive<PassivationProtocol.HandedOver>(handed => Process(handed.Peer, _handOver.Handed(handed, Now)));
+        Receive<PassivationProtocol.HandedOver>(handed => Process(handed.Peer, _handOver.OnHandedOver(handed, Now)));
         Receive<HandOverTick>(_ =>
         {
-            foreach (var (_, peer, messages) in _handOver.Overdue(Now)) Process(peer, messages);
+            foreach (var (_, peer, messages) in _handOver.TakeOverdue(Now)) Process(peer, messages);
         });
     }
 
     private void OnJudged(ObjectProtocol.Judged judged)
     {
-        if (judged.Traced.Count > 0) _untold.AddRange(judged.Traced);
-        if (_untold.Count > UntoldMax) _untold.RemoveRange(0, _untold.Count - UntoldMax);
+        if (judged.Traced.Count > 0) _unannounced.AddRange(judged.Traced);
+        if (_unannounced.Count > UnannouncedMax) _unannounced.RemoveRange(0, _unannounced.Count - UnannouncedMax);
         foreach (var input in judged.Inputs(Now)) Advance(input);
         // Reset below the limit, not only at zero, because deferred entries can wait forever.
-        if (_machine!.PendingEntries < TracedMax) _traced = 0;
+        if (_machine!.PendingEntries < TracedMax) _tracedCount = 0;
     }
 
-    private void Advance(SyncInput input) => Carry(_sync.Advance(input));
+    private void Advance(SyncInput input) => CarryOutAll(_sync.Advance(input));
 
-    private void Carry(IReadOnlyList<SyncEffect> effects)
+    private void CarryOutAll(IReadOnlyList<SyncEffect> effects)
     {
         foreach (var effect in effects) CarryOut(effect);
         _peers.Flush();
         _waiters.Answer(isTimeUp: false);
-        if (_untold.Count > 0) TellAnnounced(effects);
+        if (_unannounced.Count > 0) TraceAnnouncements(effects);
     }
 
-    private void TellAnnounced(IReadOnlyList<SyncEffect> effects)
+    private void TraceAnnouncements(IReadOnlyList<SyncEffect> effects)
     {
-        int told = effects.Count(effect => effect is SyncEffect.Send(_, var message) && ObjectSync.IsFrontier(message.Span));
-        if (told > 0) EntrySpans.Announced(_replica.Id, _untold, told);
-        if (told > 0 || _peers.All.Count == 0) _untold.Clear();
+        int peerCount = effects.Count(effect => effect is SyncEffect.Send(_, var message) && ObjectSync.IsFrontier(message.Span));
+        if (peerCount > 0) EntrySpans.Announced(_replica.Id, _unannounced, peerCount);
+        if (peerCount > 0 || _peers.All.Count == 0) _unannounced.Clear();
     }
 
     private void Offer(PeerId from, IReadOnlyList<Entry> entries)
@@ -290,8 +290,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         if (_peers.KeyOf(from) is { } supplier)
         {
             Context.System.EventStream.Publish(new GossipProtocol.Arrived(_replica.Id, supplier, entries));
-            isTraced = _traced + entries.Count <= TracedMax && EntrySpans.Received(_replica.Id, supplier, entries);
-            if (isTraced) _traced += entries.Count;
+            isTraced = _tracedCount + entries.Count <= TracedMax && EntrySpans.Received(_replica.Id, supplier, entries);
+            if (isTraced) _tracedCount += entries.Count;
         }
         Context.Parent.Tell(new ObjectProtocol.Offered(entries) { IsTraced = isTraced });
     }
@@ -302,14 +302,15 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         {
             case SyncEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
             case SyncEffect.CancelTimer(var timer): Timers.Cancel(timer); break;
-            case SyncEffect.Found(var create) when _piecesMax is { } most && !QuietObjects.Fits(create, most): OnGaveUp(QuietObjects.NoAttachment); break;
+            case SyncEffect.Found(var create)
+                when _piecesMax is { } piecesMax && !AttachmentIndex.Fits(create, piecesMax): OnGaveUp(AttachmentIndex.NotTheAttachment); break;
             case SyncEffect.Found(var create): Context.Parent.Tell(new ObjectProtocol.CreateWith(create)); break;
             case SyncEffect.GaveUp(var why): OnGaveUp(why); break;
-            case SyncEffect.Issue(var what): _log.Warning("Object {0}: {1}", _replica.Id, what); break;
+            case SyncEffect.Issue(var warning): _log.Warning("Object {0}: {1}", _replica.Id, warning); break;
             case SyncEffect.Misbehaved misbehaved: _peers.Charge(misbehaved); break;
             case SyncEffect.Offer(var from, var entries): Offer(from, entries); break;
-            case SyncEffect.PartAsked asked:
-                _parts.Add(asked.From);
+            case SyncEffect.PartRequested asked:
+                _partialPeers.Add(asked.From);
                 Context.Parent.Tell(asked);
                 break;
             case SyncEffect.Send(var peer, var message): _peers.Send(peer, message); break;
@@ -317,15 +318,16 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         }
     }
 
-    private const int UntoldMax = 64;
+    private const int UnannouncedMax = 64;
     private const int TracedMax = 64;   // Limits the traced entries of a large sync, in which the spans would cost more than the entries.
 }
 
 /// <summary>Services and settings of a gossip actor.</summary>
 /// <param name="Mesh">The actor with which topics are registered.</param>
-/// <param name="Sleepers">The passivation actor, which talks to peers on behalf of passivated objects.</param>
+/// <param name="Passivation">The passivation actor, which talks to peers on behalf of passivated objects.</param>
 /// <param name="Random">The source of randomness for the protocol.</param>
 /// <param name="Sync">The limits of the sync protocol.</param>
 /// <param name="WaitingRoom">The memory budget for pending entries, which all objects share.</param>
 /// <param name="FetchTimeout">How long peers are asked for an object that has no local entries.</param>
-internal sealed record GossipSetup(IActorRef Mesh, IActorRef Sleepers, IRandomSource Random, SyncSettings Sync, WaitingRoom WaitingRoom, TimeSpan FetchTimeout);
+internal sealed record GossipSetup(IActorRef Mesh, IActorRef Passivation, IRandomSource Random, SyncSettings Sync,
+    WaitingEntriesBudget WaitingRoom, TimeSpan FetchTimeout);

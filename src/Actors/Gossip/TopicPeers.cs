@@ -13,7 +13,7 @@ internal sealed class TopicPeers(string topic)
 {
     private readonly Dictionary<PeerId, MeshProtocol.PeerJoined> _all = [];
     // Messages for peers on other cluster nodes, held until the next flush.
-    private readonly Dictionary<IActorRef, List<(PeerId Peer, ReadOnlyMemory<byte> Message)>> _forHubs = [];
+    private readonly Dictionary<IActorRef, List<(PeerId Peer, ReadOnlyMemory<byte> Message)>> _pendingByHub = [];
 
     public IReadOnlyCollection<PeerId> All => _all.Keys;
 
@@ -47,22 +47,22 @@ internal sealed class TopicPeers(string topic)
             to.Session.Tell(new MeshProtocol.SendOnTopic(topic, message));
             return;
         }
-        if (!_forHubs.TryGetValue(hub, out var messages)) _forHubs.Add(hub, messages = []);
+        if (!_pendingByHub.TryGetValue(hub, out var messages)) _pendingByHub.Add(hub, messages = []);
         messages.Add((peer, message));
     }
 
     /// <summary>Sends the held messages, as one batch per cluster node.</summary>
     public void Flush()
     {
-        foreach (var (hub, messages) in _forHubs) hub.Tell(new MeshProtocol.SendToMany(topic, messages));
-        _forHubs.Clear();
+        foreach (var (hub, messages) in _pendingByHub) hub.Tell(new MeshProtocol.SendToMany(topic, messages));
+        _pendingByHub.Clear();
     }
 
     public void Charge(SyncEffect.Misbehaved misbehaved)
     {
         var (peer, why, points) = misbehaved;
         SyncMetrics.Misbehaved(why.Code);
-        if (!_all.TryGetValue(peer, out var bad)) return;
-        bad.Session.Tell(new MeshProtocol.Charge(why, points) { IsMisfitIn = why.Code == RejectCode.OtherVersion ? topic : null });
+        if (!_all.TryGetValue(peer, out var offender)) return;
+        offender.Session.Tell(new MeshProtocol.Charge(why, points) { IsMisfitIn = why.Code == RejectCode.OtherVersion ? topic : null });
     }
 }

@@ -46,23 +46,23 @@ public sealed record AkkaPersistenceSettings
         """);
 
     /// <summary>Returns the error in the plugin name or the prefix, or null. This is checked even if another store is used.</summary>
-    internal string? BadNames()
+    internal string? ValidateNames()
     {
-        if (!IsName(Plugin)) return $"plugin: {OfWhat}";
-        if (!IsName(Prefix)) return $"prefix: {OfWhat}";
+        if (!IsName(Plugin)) return $"plugin: {NameRule}";
+        if (!IsName(Prefix)) return $"prefix: {NameRule}";
         return null;
     }
 
-    private static bool IsName(string text) => text.Length is > 0 and <= 100 && text.All(IsOfName);
+    private static bool IsName(string text) => text.Length is > 0 and <= 100 && text.All(IsNameCharacter);
 
-    private static bool IsOfName(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.';
+    private static bool IsNameCharacter(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.';
 
-    private const string OfWhat = "use 1 to 100 letters, digits, '-', '_' and '.'";
+    private const string NameRule = "use 1 to 100 letters, digits, '-', '_' and '.'";
 
     /// <summary>Returns the reason why these settings cannot be used, or null if they are valid.</summary>
-    internal string? Nonsense()
+    internal string? Validate()
     {
-        if (BadNames() is { } why) return why;
+        if (ValidateNames() is { } error) return error;
         if (!Config.HasPath(Plugin)) return $"plugin: there is no section {Plugin}, which says how Akka.Persistence.Sql reaches its database";
         if (ProviderName.Length == 0 || string.IsNullOrEmpty(Config.GetString(Plugin + ".connection-string")))
             return $"plugin: {Plugin} needs connection-string and provider-name";

@@ -14,16 +14,16 @@ internal static class DataFolder
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            string why = $"The data folder {folder} (hhs.data-directory) cannot be made: {failure.Message}";
-            throw failure is IOException ? new IOException(why, failure) : new UnauthorizedAccessException(why, failure);
+            string message = $"The data folder {folder} (hhs.data-directory) cannot be made: {failure.Message}";
+            throw failure is IOException ? new IOException(message, failure) : new UnauthorizedAccessException(message, failure);
         }
-        string list = Path.Combine(folder, ".gitignore");
-        if (File.Exists(list)) return;
+        string gitignore = Path.Combine(folder, ".gitignore");
+        if (File.Exists(gitignore)) return;
         // Other files in the folder may be the user's own work, so git must still see them.
-        string ignored = Directory.EnumerateFileSystemEntries(folder).Any() ? Ours : "*\n";
+        string ignored = Directory.EnumerateFileSystemEntries(folder).Any() ? NodeFilePatterns : "*\n";
         try
         {
-            using var file = new StreamWriter(new FileStream(list, FileMode.CreateNew));
+            using var file = new StreamWriter(new FileStream(gitignore, FileMode.CreateNew));
             file.Write(ignored);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -32,5 +32,5 @@ internal static class DataFolder
         }
     }
 
-    private const string Ours = "identity.json*\nstore.db*\nrecovery.key\ntracker.announcements*\ncontrol.sock\n";
+    private const string NodeFilePatterns = "identity.json*\nstore.db*\nrecovery.key\ntracker.announcements*\ncontrol.sock\n";
 }

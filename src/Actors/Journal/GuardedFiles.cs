@@ -15,7 +15,7 @@ internal static class GuardedFiles
     public static void RequireNoNodeFile(string path)
     {
         // Check both paths, because a store can be a symbolic link. Its lock is then beside the link, and its log is beside the target.
-        if ((KindOf(Path.GetFullPath(path)) ?? KindOf(RealPath.Of(path))) is { } kind) throw new GuardedFileException(path, kind);
+        if ((KindOf(Path.GetFullPath(path)) ?? KindOf(RealPath.Resolve(path))) is { } kind) throw new GuardedFileException(path, kind);
     }
 
     /// <summary>Throws for a node's files and also for any SQLite database, which may hold edited tables or an Akka.Persistence journal.</summary>
@@ -23,67 +23,68 @@ internal static class GuardedFiles
     public static void RequireNoDatabase(string path)
     {
         RequireNoNodeFile(path);
-        if (ApplicationOf(path) is not null) throw new GuardedFileException(path, "a SQLite database");
+        if (ApplicationIdOf(path) is not null) throw new GuardedFileException(path, "a SQLite database");
     }
 
     private static string? KindOf(string path)
     {
-        if (Without(path, LogEndings) is { } database && (IsHeld(database) || ApplicationOf(database) is not null))
+        if (WithoutSuffix(path, LogSuffixes) is { } database && (HasStoreLock(database) || ApplicationIdOf(database) is not null))
             return $"a part of the database {database}";
-        if (Without(path, StoreEndings) is { } store && IsStore(store)) return $"a file that belongs to {store}";
+        if (WithoutSuffix(path, StoreSuffixes) is { } store && IsStore(store)) return $"a file that belongs to {store}";
         if (IsStore(path)) return "the store of a node, or a backup of one";
         if (IsIdentity(path)) return "the identity of a node";
-        bool isOfFolder = FolderNames.Contains(Path.GetFileName(path), StringComparer.OrdinalIgnoreCase);
-        return isOfFolder && IsDataFolder(Path.GetDirectoryName(path)!) ? "a file of a node's data folder" : null;
+        bool isDataFolderName = DataFolderFileNames.Contains(Path.GetFileName(path), StringComparer.OrdinalIgnoreCase);
+        return isDataFolderName && IsDataFolder(Path.GetDirectoryName(path)!) ? "a file of a node's data folder" : null;
     }
 
-    private static string? Without(string path, string[] endings) =>
-        Array.Find(endings, ending => path.EndsWith(ending, StringComparison.OrdinalIgnoreCase)) is { } found ? path[..^found.Length] : null;
+    private static string? WithoutSuffix(string path, string[] suffixes) =>
+        Array.Find(suffixes, suffix => path.EndsWith(suffix, StringComparison.OrdinalIgnoreCase)) is { } found ? path[..^found.Length] : null;
 
     private static bool IsDataFolder(string folder) => IsStore(Path.Join(folder, JournalStore.FileName)) || IsIdentity(Path.Join(folder, IdentityName));
 
-    private static bool IsStore(string path) => IsHeld(path) || ApplicationOf(path) == SqliteSchema.ApplicationId;
+    private static bool IsStore(string path) => HasStoreLock(path) || ApplicationIdOf(path) == SqliteSchema.ApplicationId;
 
     // The lock file remains after a node stops. So it also identifies a store whose first page is damaged, and a tracker's file.
-    private static bool IsHeld(string path) =>
+    private static bool HasStoreLock(string path) =>
         File.Exists(path + StoreLock.Suffix) && (Path.GetFileName(path) == JournalStore.FileName || File.Exists(path + StoreLock.HolderSuffix));
 
     // Returns SQLite's application id, or null if the file is not a database.
     // SQLite itself must read the file, because closing it in any other way releases this process's POSIX locks on it.
-    private static long? ApplicationOf(string path)
+    private static long? ApplicationIdOf(string path)
     {
         if (LengthOf(path) < DatabaseBytesMin) return null;
         try
         {
-            using var database = new SqliteSession(RealPath.Of(path), SqliteOpenMode.ReadOnly, CacheKibibytes, salvage: true, frozen: true);
-            return database.Number("PRAGMA application_id");
+            using var database = new SqliteSession(RealPath.Resolve(path), SqliteOpenMode.ReadOnly, CacheKibibytes, salvage: true, immutable: true);
+            return database.QueryNumber("PRAGMA application_id");
         }
-        catch (JournalException unread)
+        catch (JournalException error)
         {
-            return unread.Fault == JournalFault.Corrupt ? 0 : null;
+            return error.Fault == JournalFault.Corrupt ? 0 : null;
         }
     }
 
     private static bool IsIdentity(string path)
     {
-        if (LengthOf(path) is 0 or > IdentityBytesMax || ApplicationOf(path) is not null) return false;
+        if (LengthOf(path) is 0 or > IdentityBytesMax || ApplicationIdOf(path) is not null) return false;
         try
         {
             return LiteralReader.TryRead(File.ReadAllBytes(path), out var json, out _) && json is Literal.Map fields
                 && fields.Has("suite") && (fields.Has("secretKey") || fields.Has("sealedKey"));
         }
-        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return false;
         }
     }
 
     // Pipes and devices have the length 0, so they are never opened.
-    private static long LengthOf(string path) => new FileInfo(RealPath.Of(path)) is { Exists: true } file ? file.Length : 0;
+    private static long LengthOf(string path) => new FileInfo(RealPath.Resolve(path)) is { Exists: true } file ? file.Length : 0;
 
-    private static readonly string[] LogEndings = ["-wal", "-shm", "-journal"];
-    private static readonly string[] StoreEndings = [StoreLock.Suffix, StoreLock.HolderSuffix, ".key", EmptyStore.NewSuffix, SqliteBackup.RestoringSuffix];
-    private static readonly string[] FolderNames = [IdentityName, KeyFile.FileName, "control.sock"];
+    private static readonly string[] LogSuffixes = ["-wal", "-shm", "-journal"];
+    private static readonly string[] StoreSuffixes = [StoreLock.Suffix, StoreLock.HolderSuffix, ".key",
+        EmptyStoreGuard.NewSuffix, SqliteBackup.RestoringSuffix];
+    private static readonly string[] DataFolderFileNames = [IdentityName, KeyFile.FileName, "control.sock"];
 
     private const string IdentityName = "identity.json";
     private const int DatabaseBytesMin = 512;

@@ -16,8 +16,8 @@ namespace Hhs.Actors.Journal;
 /// After any other failure of the store, all later writes are refused.
 /// </para>
 /// <para>
-/// While no write is pending, the actor lets a store compact itself (<see cref="IFoldsWhenIdle"/>), one block at a time.
-/// Reads do not use this actor, and a single entry can bypass it: see <see cref="IAppendsAlone"/>.
+/// While no write is pending, the actor lets a store compact itself (<see cref="ICompactingJournal"/>), one block at a time.
+/// Reads do not use this actor, and a single entry can bypass it: see <see cref="IInlineAppender"/>.
 /// </para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class JournalActor : HandlerActor
@@ -25,13 +25,13 @@ namespace Hhs.Actors.Journal;
     private readonly ActorNote _note = ActorNote.Begin(Context, "writes the batches of many objects in one go");
     private readonly IJournal _journal;
     private readonly JournalSettings _settings;
-    private readonly Queue<Waiting> _waiting = [];
-    private long _waitingBytes;
+    private readonly Queue<PendingAppend> _pending = [];
+    private long _pendingBytes;
     private JournalProtocol.JournalFailed? _failed;
-    private string? _waitsFor;   // The message of the current transient error, or null while the store accepts writes.
+    private string? _transientError;   // The message of the current transient error, or null while the store accepts writes.
     private IActorRef _watcher = ActorRefs.Nobody;
-    private bool _folds;   // Whether a message for the next compaction step is in the mailbox.
-    private ICancelable? _look;
+    private bool _isCompactionScheduled;   // Whether a message for the next compaction step is in the mailbox.
+    private ICancelable? _probeTimer;
 
     /// <summary>Returns props that give the actor its own thread (dispatcher <c>hhs.journal.dispatcher</c>), because commits block.</summary>
     /// <remarks>The caller still owns the journal, and disposes it after the actor has stopped.</remarks>
@@ -43,13 +43,13 @@ namespace Hhs.Actors.Journal;
     {
         (_journal, _settings) = (journal, settings);
         Become(_note.Enter(Writing));
-        FoldLater();
-        LookLater();
+        ScheduleCompaction();
+        ScheduleProbe();
     }
 
-    private sealed record Look
+    private sealed record Probe
     {
-        internal static readonly Look Instance = new();
+        internal static readonly Probe Instance = new();
     }
 
     private sealed record Flush
@@ -57,57 +57,57 @@ namespace Hhs.Actors.Journal;
         internal static readonly Flush Instance = new();
     }
 
-    private sealed record Fold
+    private sealed record Compact
     {
-        internal static readonly Fold Instance = new();
+        internal static readonly Compact Instance = new();
     }
 
-    private readonly record struct Waiting(IActorRef Sender, JournalProtocol.Append Append, long Bytes);
+    private readonly record struct PendingAppend(IActorRef Sender, JournalProtocol.Append Append, long Bytes);
 
     private void Writing()
     {
-        Receive<JournalProtocol.Append>(Take);
+        Receive<JournalProtocol.Append>(Enqueue);
         Receive<JournalProtocol.Drop>(OnDrop);
         Receive<JournalProtocol.Drain>(drain =>
         {
-            while (_failed is null && _waiting.Count > 0) CommitNext();
+            while (_failed is null && _pending.Count > 0) CommitNext();
             Sender.Tell(new JournalProtocol.Drained(drain.ObjectId));
         });
-        Receive<JournalProtocol.Watch>(_ => _watcher = Sender);
+        Receive<JournalProtocol.WatchSizes>(_ => _watcher = Sender);
         Receive<Flush>(_ =>
         {
             CommitNext();
             if (_failed is not null) return;
-            if (_waiting.Count == 0)
+            if (_pending.Count == 0)
             {
-                FoldLater();
+                ScheduleCompaction();
                 return;
             }
             // Under steady load the queue is never empty, and uncompacted rows would pile up.
-            if (_journal is IFoldsWhenIdle { FoldsLate: true } late) TryFold(late);
+            if (_journal is ICompactingJournal { IsCompactionBehind: true } behind) TryCompact(behind);
             Self.Tell(Flush.Instance);
         });
-        Receive<Fold>(_ =>
+        Receive<Compact>(_ =>
         {
-            _folds = false;
-            if (_waiting.Count == 0 && _journal is IFoldsWhenIdle store && TryFold(store)) FoldLater();
+            _isCompactionScheduled = false;
+            if (_pending.Count == 0 && _journal is ICompactingJournal store && TryCompact(store)) ScheduleCompaction();
         });
-        Receive<Look>(_ => OnLook((ILookedAfter)_journal));
+        Receive<Probe>(_ => OnProbe((IMonitoredJournal)_journal));
     }
 
     // Probes the store, because a disk or server can fail while nothing is written, and the log, health check and metrics should show that.
     // A node that is not ready gets no writes, so only a probe can detect that its store has recovered.
-    private void OnLook(ILookedAfter store)
+    private void OnProbe(IMonitoredJournal store)
     {
         try
         {
-            store.Look(write: _waitsFor is not null);
-            Resumed();
-            LookLater();
+            store.CheckHealth(write: _transientError is not null);
+            ClearTransientError();
+            ScheduleProbe();
         }
-        catch (JournalException e) when (e.MayPass)
+        catch (JournalException e) when (e.IsTransient)
         {
-            Postpone([], e);
+            OnTransientError([], e);
         }
         catch (Exception e)
         {
@@ -116,35 +116,37 @@ namespace Hhs.Actors.Journal;
     }
 
     // Only one probe is scheduled at a time. A probe blocks while the server is unreachable, so queued probes would delay the writes.
-    private void LookLater()
+    private void ScheduleProbe()
     {
-        if (_journal is not ILookedAfter store) return;
-        _look?.Cancel();
-        _look = Context.System.Scheduler.ScheduleTellOnceCancelable(store.WhyAway is null ? LookEvery : LookWhileAway, Self, Look.Instance, Self);
+        if (_journal is not IMonitoredJournal store) return;
+        _probeTimer?.Cancel();
+        _probeTimer = Context.System.Scheduler.ScheduleTellOnceCancelable(store.OutageReason is null
+            ? ProbeInterval
+            : ProbeIntervalDuringOutage, Self, Probe.Instance, Self);
     }
 
-    private void Resumed()
+    private void ClearTransientError()
     {
-        if (_waitsFor is null) return;
-        _waitsFor = null;
+        if (_transientError is null) return;
+        _transientError = null;
         JournalMetrics.Unavailable(-1);
         Context.GetLogger().Warning("The store takes writes again");
-        Context.System.EventStream.Publish(JournalProtocol.JournalWritesAgain.Instance);
+        Context.System.EventStream.Publish(JournalProtocol.JournalRecovered.Instance);
     }
 
     // Schedules a compaction step through the mailbox, so that writes which have already arrived run first.
-    private void FoldLater()
+    private void ScheduleCompaction()
     {
-        if (_folds || _journal is not IFoldsWhenIdle) return;
-        _folds = true;
-        Self.Tell(Fold.Instance);
+        if (_isCompactionScheduled || _journal is not ICompactingJournal) return;
+        _isCompactionScheduled = true;
+        Self.Tell(Compact.Instance);
     }
 
-    private bool TryFold(IFoldsWhenIdle store)
+    private bool TryCompact(ICompactingJournal store)
     {
         try
         {
-            return store.Fold();
+            return store.CompactOneBlock();
         }
         catch (JournalException e)
         {
@@ -159,33 +161,33 @@ namespace Hhs.Actors.Journal;
         Receive<JournalProtocol.Append>(append => Sender.Tell(Refusal(append)));
         Receive<JournalProtocol.Drop>(drop => Sender.Tell(new JournalProtocol.DropFailed(drop.ObjectId, _failed!.Reason)));
         Receive<JournalProtocol.Drain>(drain => Sender.Tell(new JournalProtocol.Drained(drain.ObjectId)));
-        Receive<JournalProtocol.Watch>(_ => { });   // No object grows after a failure, so there is nothing to report.
+        Receive<JournalProtocol.WatchSizes>(_ => { });   // No object grows after a failure, so there is nothing to report.
         Receive<Flush>(_ => { });   // This message was already in the mailbox when the store failed.
-        Receive<Fold>(_ => { });
-        Receive<Look>(_ => { });
+        Receive<Compact>(_ => { });
+        Receive<Probe>(_ => { });
     }
 
-    private void Take(JournalProtocol.Append append)
+    private void Enqueue(JournalProtocol.Append append)
     {
         long bytes = BatchSize.Of(append.Batch);
-        if (_waitingBytes + bytes > _settings.PendingBytesMax && _waiting.Count > 0)
+        if (_pendingBytes + bytes > _settings.PendingBytesMax && _pending.Count > 0)
         {
-            Sender.Tell(new JournalProtocol.AppendFailed(append.Tag, JournalFault.Overloaded, $"{_waitingBytes} bytes are waiting to be written already"));
+            Sender.Tell(new JournalProtocol.AppendFailed(append.Tag, JournalFault.Overloaded, $"{_pendingBytes} bytes are waiting to be written already"));
             return;
         }
-        _waiting.Enqueue(new(Sender, append, bytes));
-        _waitingBytes += bytes;
-        if (_waiting.Count == 1) Self.Tell(Flush.Instance);
+        _pending.Enqueue(new(Sender, append, bytes));
+        _pendingBytes += bytes;
+        if (_pending.Count == 1) Self.Tell(Flush.Instance);
     }
 
     private void OnDrop(JournalProtocol.Drop drop)
     {
-        while (_failed is null && _waiting.Count > 0) CommitNext();
+        while (_failed is null && _pending.Count > 0) CommitNext();
         try
         {
             if (_failed is null) _journal.Drop(drop.ObjectId);
         }
-        catch (JournalException e) when (e.Fault == JournalFault.Fenced || e.MayPass)
+        catch (JournalException e) when (e.Fault == JournalFault.Fenced || e.IsTransient)
         {
             Sender.Tell(new JournalProtocol.DropFailed(drop.ObjectId, e.Message));
             return;
@@ -199,20 +201,20 @@ namespace Hhs.Actors.Journal;
 
     private void CommitNext()
     {
-        var group = new List<Waiting>();
+        var group = new List<PendingAppend>();
         long entries = 0, bytes = 0;
-        while (_waiting.TryPeek(out var next))
+        while (_pending.TryPeek(out var next))
         {
             int count = next.Append.Batch.Entries.Count;
             bool isTooMuch = entries + count > _settings.CommitEntriesMax || bytes + next.Bytes > _settings.CommitBytesMax;
             if (isTooMuch && group.Count > 0) break;
-            group.Add(_waiting.Dequeue());
-            (entries, bytes, _waitingBytes) = (entries + count, bytes + next.Bytes, _waitingBytes - next.Bytes);
+            group.Add(_pending.Dequeue());
+            (entries, bytes, _pendingBytes) = (entries + count, bytes + next.Bytes, _pendingBytes - next.Bytes);
         }
         if (group.Count > 0) Commit(group, entries, bytes);
     }
 
-    private void Commit(List<Waiting> group, long entries, long bytes)
+    private void Commit(List<PendingAppend> group, long entries, long bytes)
     {
         long started = Stopwatch.GetTimestamp();
         try
@@ -224,12 +226,12 @@ namespace Hhs.Actors.Journal;
             if (e.Fault == JournalFault.Fenced && group.Count == 1) JournalMetrics.Fenced();
             // One caller's bad batch must not fail the writes of the others, so each batch of a group is retried alone.
             if (group.Count == 1) group[0].Sender.Tell(new JournalProtocol.AppendFailed(group[0].Append.Tag, e.Fault, e.Message));
-            else foreach (var one in group) CommitAlone(one);
+            else foreach (var pending in group) CommitAlone(pending);
             return;
         }
-        catch (JournalException e) when (e.MayPass)
+        catch (JournalException e) when (e.IsTransient)
         {
-            Postpone(group, e);
+            OnTransientError(group, e);
             return;
         }
         catch (Exception e)
@@ -237,42 +239,43 @@ namespace Hhs.Actors.Journal;
             Fail(group, e);
             return;
         }
-        Resumed();
+        ClearTransientError();
         JournalMetrics.Committed(entries, bytes, Stopwatch.GetElapsedTime(started));
-        foreach (var one in group) one.Sender.Tell(new JournalProtocol.Appended(one.Append.Tag));
+        foreach (var pending in group) pending.Sender.Tell(new JournalProtocol.Appended(pending.Append.Tag));
         if (_watcher.IsNobody()) return;
-        foreach (var id in group.Select(w => w.Append.Batch.ObjectId).Distinct()) _watcher.Tell(new JournalProtocol.Grew(id, _journal.BytesOf(id)));
+        foreach (var id in group.Select(w => w.Append.Batch.ObjectId).Distinct()) _watcher.Tell(new JournalProtocol.ObjectGrew(id, _journal.BytesOf(id)));
     }
 
-    private void CommitAlone(Waiting one)
+    private void CommitAlone(PendingAppend pending)
     {
-        if (_failed is null) Commit([one], one.Append.Batch.Entries.Count, one.Bytes);
-        else one.Sender.Tell(Refusal(one.Append));
+        if (_failed is null) Commit([pending], pending.Append.Batch.Entries.Count, pending.Bytes);
+        else pending.Sender.Tell(Refusal(pending.Append));
     }
 
     // Handles a transient error, such as a full disk or an unreachable server. The node needs no restart, and the next write tries again.
-    private void Postpone(List<Waiting> group, JournalException cause)
+    private void OnTransientError(List<PendingAppend> group, JournalException cause)
     {
         if (group.Count > 0) JournalMetrics.Failed();
-        if (_waitsFor is null) JournalMetrics.Unavailable(1);
-        if (_waitsFor != cause.Message) Context.GetLogger().Error("Nothing can be written for now. {0}", cause.Message);
-        _waitsFor = cause.Message;
-        foreach (var one in group) one.Sender.Tell(new JournalProtocol.AppendFailed(one.Append.Tag, cause.Fault, cause.Message) { MayPass = true });
+        if (_transientError is null) JournalMetrics.Unavailable(1);
+        if (_transientError != cause.Message) Context.GetLogger().Error("Nothing can be written for now. {0}", cause.Message);
+        _transientError = cause.Message;
+        foreach (var pending in group)
+            pending.Sender.Tell(new JournalProtocol.AppendFailed(pending.Append.Tag, cause.Fault, cause.Message) { IsTransient = true });
         Context.System.EventStream.Publish(new JournalProtocol.JournalFailed(cause.Fault, cause.Message));
-        if (group.Count == 0 || _journal is ILookedAfter { WhyAway: not null }) LookLater();
+        if (group.Count == 0 || _journal is IMonitoredJournal { OutageReason: not null }) ScheduleProbe();
     }
 
     // Refuses all further writes. After this failure the store's content is unknown, so a later write could build on a lost one.
-    private void Fail(List<Waiting> group, Exception cause)
+    private void Fail(List<PendingAppend> group, Exception cause)
     {
         var fault = cause is JournalException known ? known.Fault : JournalFault.InputOutput;
         _failed = new(fault, cause.Message);
-        if (_waitsFor is null) JournalMetrics.Unavailable(1);
+        if (_transientError is null) JournalMetrics.Unavailable(1);
         JournalMetrics.Failed();
         Context.GetLogger().Error(cause, "The journal failed ({0}); this node accepts no more writes until it is restarted", fault);
-        foreach (var one in group.Concat(_waiting)) one.Sender.Tell(Refusal(one.Append));
-        _waiting.Clear();
-        _waitingBytes = 0;
+        foreach (var pending in group.Concat(_pending)) pending.Sender.Tell(Refusal(pending.Append));
+        _pending.Clear();
+        _pendingBytes = 0;
         Context.System.EventStream.Publish(_failed);
         Become(_note.Enter(Failed));
     }
@@ -282,13 +285,13 @@ namespace Hhs.Actors.Journal;
     /// <summary>Commits the appends that were accepted and are still pending.</summary>
     protected override void PostStop()
     {
-        _look?.Cancel();
-        while (_failed is null && _waiting.Count > 0) CommitNext();
-        if (_waitsFor is not null || _failed is not null) JournalMetrics.Unavailable(-1);
+        _probeTimer?.Cancel();
+        while (_failed is null && _pending.Count > 0) CommitNext();
+        if (_transientError is not null || _failed is not null) JournalMetrics.Unavailable(-1);
         base.PostStop();
     }
 
     private const string Dispatcher = "hhs.journal.dispatcher";
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LookWhileAway = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ProbeIntervalDuringOutage = TimeSpan.FromMilliseconds(250);
 }

@@ -12,10 +12,10 @@ internal abstract class JournalPlugin
     /// <exception cref="ConfigurationException">The program does not reference Hhs.Cluster.</exception>
     internal static JournalPlugin AkkaPersistence()
     {
-        if (Type.GetType(Name, throwOnError: false) is { } type) return (JournalPlugin)Activator.CreateInstance(type)!;
+        if (Type.GetType(PluginTypeName, throwOnError: false) is { } type) return (JournalPlugin)Activator.CreateInstance(type)!;
         throw new ConfigurationException(
             "hhs.journal.provider = akka-persistence: this provider needs Hhs.Cluster, which is missing. Add that package, or choose sqlite or postgresql");
     }
 
-    private const string Name = "Hhs.Cluster.Journal.AkkaPersistencePlugin, Hhs.Cluster";
+    private const string PluginTypeName = "Hhs.Cluster.Journal.AkkaPersistencePlugin, Hhs.Cluster";
 }

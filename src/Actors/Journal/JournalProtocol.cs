@@ -19,7 +19,7 @@ namespace Hhs.Actors.Journal;
     public sealed record AppendFailed(object Tag, JournalFault Fault, string Reason)
     {
         /// <summary>Whether the error is transient, so that the same request may succeed later.</summary>
-        internal bool MayPass { get; init; }
+        internal bool IsTransient { get; init; }
     }
 
     /// <summary>Asks the actor to delete an object after all earlier appends. The response is <see cref="Dropped"/> or <see cref="DropFailed"/>.</summary>
@@ -37,14 +37,14 @@ namespace Hhs.Actors.Journal;
     /// <summary>Response to <see cref="Drain"/>: every earlier append of the object has been stored or refused.</summary>
     internal sealed record Drained(ContentHash ObjectId);
 
-    /// <summary>Subscribes the sender to <see cref="Grew"/> for all objects. It replaces the previous subscriber.</summary>
-    internal sealed record Watch
+    /// <summary>Subscribes the sender to <see cref="ObjectGrew"/> for all objects. It replaces the previous subscriber.</summary>
+    internal sealed record WatchSizes
     {
-        public static readonly Watch Instance = new();
+        public static readonly WatchSizes Instance = new();
     }
 
     /// <summary>Reports an object's new total size in bytes after a commit.</summary>
-    internal sealed record Grew(ContentHash ObjectId, long Bytes);
+    internal sealed record ObjectGrew(ContentHash ObjectId, long Bytes);
 
     /// <summary>
     /// Published on the event stream when the store fails. Writes fail until a restart or, after a transient error, until the store recovers.
@@ -52,8 +52,8 @@ namespace Hhs.Actors.Journal;
     public sealed record JournalFailed(JournalFault Fault, string Reason);
 
     /// <summary>Published on the event stream when the store accepts writes again after a transient error, such as a full disk.</summary>
-    internal sealed record JournalWritesAgain
+    internal sealed record JournalRecovered
     {
-        public static readonly JournalWritesAgain Instance = new();
+        public static readonly JournalRecovered Instance = new();
     }
 }

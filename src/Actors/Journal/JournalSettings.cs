@@ -48,19 +48,19 @@ public sealed record JournalSettings
         var read = new ConfigReader(config);
         return new()
         {
-            Provider = Chosen(read),
-            PostgreSql = Database(config, read),
-            AkkaPersistence = Akkas(config, read),
+            Provider = ReadProvider(read),
+            PostgreSql = ReadPostgres(config, read),
+            AkkaPersistence = ReadAkkaPersistence(config, read),
             CommitEntriesMax = read.Count("hhs.journal.commit-entries-max"),
             CommitBytesMax = read.Bytes("hhs.journal.commit-bytes-max"),
             PendingBytesMax = read.Bytes("hhs.journal.pending-bytes-max"),
         };
     }
 
-    private static JournalProvider Chosen(ConfigReader read) =>
+    private static JournalProvider ReadProvider(ConfigReader read) =>
         read.Choice<JournalProvider>("hhs.journal.provider", p => p == JournalProvider.AkkaPersistence ? "akka-persistence" : p.ToString());
 
-    private static AkkaPersistenceSettings Akkas(Config config, ConfigReader read)
+    private static AkkaPersistenceSettings ReadAkkaPersistence(Config config, ConfigReader read)
     {
         var settings = new AkkaPersistenceSettings
         {
@@ -68,14 +68,14 @@ public sealed record JournalSettings
             Prefix = config.GetString("hhs.journal.akka-persistence.prefix") ?? "",
             GiveUpAfter = read.Time("hhs.journal.akka-persistence.give-up-after"),
             // The configuration may contain a password, so it is retained only if this provider is used.
-            Config = Chosen(read) == JournalProvider.AkkaPersistence ? config : AkkaPersistenceSettings.None,
+            Config = ReadProvider(read) == JournalProvider.AkkaPersistence ? config : AkkaPersistenceSettings.None,
         };
-        string? why = Chosen(read) == JournalProvider.AkkaPersistence ? settings.Nonsense() : settings.BadNames();
-        if (why is not null) throw new ConfigurationException($"hhs.journal.akka-persistence.{why}");
+        string? error = ReadProvider(read) == JournalProvider.AkkaPersistence ? settings.Validate() : settings.ValidateNames();
+        if (error is not null) throw new ConfigurationException($"hhs.journal.akka-persistence.{error}");
         return settings;
     }
 
-    private static PostgresSettings Database(Config config, ConfigReader read)
+    private static PostgresSettings ReadPostgres(Config config, ConfigReader read)
     {
         var settings = new PostgresSettings
         {
@@ -84,8 +84,8 @@ public sealed record JournalSettings
             GiveUpAfter = read.Time("hhs.journal.postgresql.give-up-after"),
             LockPatience = read.Time("hhs.journal.postgresql.lock-patience"),
         };
-        bool isUsed = Chosen(read) == JournalProvider.PostgreSql || settings.ConnectionString.Length > 0;
-        if ((isUsed ? settings.Nonsense() : settings.BadNames()) is { } why) throw new ConfigurationException($"hhs.journal.postgresql.{why}");
+        bool isUsed = ReadProvider(read) == JournalProvider.PostgreSql || settings.ConnectionString.Length > 0;
+        if ((isUsed ? settings.Validate() : settings.ValidateNames()) is { } error) throw new ConfigurationException($"hhs.journal.postgresql.{error}");
         return settings;
     }
 }

@@ -10,22 +10,22 @@ namespace Hhs.Actors.Journal;
     public const string FileName = KeyFile.NodeStore;
 
     /// <summary>The name of the lock that lets only one command of a data folder use a shared store at a time.</summary>
-    internal const string CommandsName = "commands";
+    internal const string CommandLockName = "commands";
 
     /// <summary>Opens the store of a node.</summary>
     /// <param name="settings">The kind of store and the address of its database.</param>
     /// <param name="directory">The data folder, or null if there is none.</param>
     /// <exception cref="JournalException">The store cannot be used. The fault gives the reason.</exception>
     /// <exception cref="Akka.Configuration.ConfigurationException">The program lacks the package for this store, or the settings are invalid.</exception>
-    public static IJournal Open(JournalSettings settings, string? directory) => Open(settings, directory, tell: null);
+    public static IJournal Open(JournalSettings settings, string? directory) => Open(settings, directory, log: null);
 
     /// <summary>Opens the store, and logs slow steps and warnings. Cancellation ends the wait for an unreachable server.</summary>
-    internal static IJournal Open(JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel = default)
+    internal static IJournal Open(JournalSettings settings, string? directory, Action<string>? log, CancellationToken cancel = default)
     {
-        var journal = OpenAsItIs(settings, directory, tell, cancel);
+        var journal = OpenProvider(settings, directory, log, cancel);
         // A command can open a database from any folder, but half of the recovery phrase may be written only into a node's folder.
         // So the stored phrase is cleaned up only if the store has its own key file.
-        if (journal is IKeepsPhrase { RecoveryKey: not null }) new PersonSetting(journal).Tidy(tell);
+        if (journal is IRecoveryPhraseStore { RecoveryKey: not null }) new UserSetting(journal).Recover(log);
         return journal;
     }
 
@@ -33,28 +33,28 @@ namespace Hhs.Actors.Journal;
     /// <param name="given">A store that the host has already opened, or null to open the one that the settings select.</param>
     /// <param name="settings">The kind of store and the address of its database.</param>
     /// <param name="directory">The data folder, or null if there is none.</param>
-    /// <param name="tell">Receives log messages about slow steps, and about old values that could not be erased.</param>
+    /// <param name="log">Receives log messages about slow steps, and about old values that could not be erased.</param>
     /// <param name="cancel">Ends the wait for an unreachable server.</param>
-    internal static IJournal OpenForNode(IJournal? given, JournalSettings settings, string? directory, Action<string> tell, CancellationToken cancel)
+    internal static IJournal OpenForNode(IJournal? given, JournalSettings settings, string? directory, Action<string> log, CancellationToken cancel)
     {
-        var journal = given ?? OpenAsItIs(settings, directory, tell, cancel);
-        if (journal is IKeepsPhrase store) store.RecoveryKey ??= KeyFile.In(directory);
-        new PersonSetting(journal).Tidy(tell);
+        var journal = given ?? OpenProvider(settings, directory, log, cancel);
+        if (journal is IRecoveryPhraseStore store) store.RecoveryKey ??= KeyFile.In(directory);
+        new UserSetting(journal).Recover(log);
         return journal;
     }
 
-    private static IJournal OpenAsItIs(JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel) => settings.Provider switch
+    private static IJournal OpenProvider(JournalSettings settings, string? directory, Action<string>? log, CancellationToken cancel) => settings.Provider switch
     {
-        JournalProvider.AkkaPersistence => Telling(JournalPlugin.AkkaPersistence().Open(settings.AkkaPersistence), tell),
-        JournalProvider.PostgreSql => PostgresJournal.Open(settings.PostgreSql, tell, cancel),
+        JournalProvider.AkkaPersistence => WithLog(JournalPlugin.AkkaPersistence().Open(settings.AkkaPersistence), log),
+        JournalProvider.PostgreSql => PostgresJournal.Open(settings.PostgreSql, log, cancel),
         JournalProvider.Sqlite when directory is not null =>
-            SqliteJournal.Open(Path.Combine(directory, FileName), new SqliteOptions { Tell = tell, RefusesEmpty = true }),
+            SqliteJournal.Open(Path.Combine(directory, FileName), new SqliteOptions { Log = log, RefusesEmpty = true }),
         _ => new MemoryJournal(),
     };
 
-    private static IJournal Telling(IJournal journal, Action<string>? tell)
+    private static IJournal WithLog(IJournal journal, Action<string>? log)
     {
-        if (journal is IServerStore store) store.Outage.Tell = tell;
+        if (journal is IServerStore store) store.Outage.Log = log;
         return journal;
     }
 
@@ -64,16 +64,16 @@ namespace Hhs.Actors.Journal;
     internal static IDisposable? Lock(JournalSettings settings, string? directory, bool isCommand)
     {
         if (directory is null || settings.Provider == JournalProvider.Sqlite) return null;
-        return StoreLock.Take(Path.Combine(directory, isCommand && settings.IsShared ? CommandsName : FileName));
+        return StoreLock.Take(Path.Combine(directory, isCommand && settings.IsShared ? CommandLockName : FileName));
     }
 
     /// <summary>Returns whether a command currently holds the data folder's lock on the shared store.</summary>
-    internal static bool HasCommand(string directory)
+    internal static bool IsLockedByCommand(string directory)
     {
-        string turn = Path.Combine(directory, CommandsName);
+        string lockPath = Path.Combine(directory, CommandLockName);
         try
         {
-            if (File.Exists(turn + StoreLock.Suffix)) StoreLock.Reserve(turn).Dispose();
+            if (File.Exists(lockPath + StoreLock.Suffix)) StoreLock.Reserve(lockPath).Dispose();
             return false;
         }
         catch (JournalException failure)

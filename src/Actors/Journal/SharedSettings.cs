@@ -4,9 +4,9 @@ namespace Hhs.Actors.Journal;
 internal static class SharedSettings
 {
     /// <summary>Asks an actor to reload the blocked peers and the allow lists, because another node may have changed them.</summary>
-    internal sealed record Read
+    internal sealed record Reload
     {
-        public static readonly Read Instance = new();
+        public static readonly Reload Instance = new();
     }
 
     /// <summary>Published on the event stream when this node has changed a shared setting.</summary>

@@ -6,20 +6,20 @@ namespace Hhs.Actors.Journal;
 internal static class StoreThreads
 {
     /// <summary>Queues the work for one of those few threads, and returns its result or its exception.</summary>
-    public static Task<T> AskAsync<T>(ActorSystem system, Func<T> work)
+    public static Task<T> RunAsync<T>(ActorSystem system, Func<T> work)
     {
-        var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var completion = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         system.Dispatchers.Lookup("hhs.objects.dispatcher").Schedule(() =>
         {
             try
             {
-                done.SetResult(work());
+                completion.SetResult(work());
             }
             catch (Exception failure)   // The caller handles every exception.
             {
-                done.SetException(failure);
+                completion.SetException(failure);
             }
         });
-        return done.Task;
+        return completion.Task;
     }
 }

@@ -36,13 +36,13 @@ namespace Hhs.Actors.Mesh;
     private readonly Dictionary<string, (IActorRef Actor, bool IsQuiet)> _channels = new(StringComparer.Ordinal);
     private CarriedTopics _topics = CarriedTopics.None;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly NetworkWatch _network;
+    private readonly NetworkMonitor _network;
     private IActorRef _watcher = ActorRefs.Nobody;
     private RelayAccess? _relay;
     private IActorRef? _presence;
-    private ImmutableHashSet<string>? _rooms;
-    private long _sessionNumber, _topicNumber, _admissions;
-    private int _inbound;
+    private ImmutableHashSet<string>? _presenceTopics;
+    private long _sessionNumber, _topicNumber, _admissionNumber;
+    private int _inboundCount;
 
     /// <summary>Returns the props that start a node's mesh.</summary>
     public static Props Props(MeshSetup setup) => Akka.Actor.Props.Create(() => new MeshActor(setup));
@@ -68,7 +68,7 @@ namespace Hhs.Actors.Mesh;
         Receive<DialTick>(_ => _dialler.TimerFired(Now));
         Receive<Dialled>(OnDialled);
         Receive<DialFailed>(OnDialFailed);
-        Receive<object>(TryPresence);
+        Receive<object>(TryHandlePresence);
     }
 
     private void ReceiveTopics()
@@ -76,33 +76,33 @@ namespace Hhs.Actors.Mesh;
         Receive<MeshProtocol.OpenTopic>(open =>
         {
             _channels[open.Topic.ToString()] = (open.Channel, open.IsQuiet);
-            Update(open.Topic);
+            UpdateTopics(open.Topic);
         });
         Receive<MeshProtocol.OpenTopics>(open =>
         {
             foreach (var topic in open.Topics) _channels[topic.ToString()] = (open.Channel, open.Quiet?.Contains(topic) == true);
-            Update([.. open.Topics]);
+            UpdateTopics([.. open.Topics]);
         });
         Receive<MeshProtocol.CloseTopic>(close =>
         {
             bool isStillItsChannel = _channels.TryGetValue(close.Topic.ToString(), out var channel) && channel.Actor.Equals(close.Channel);
             if (!isStillItsChannel) return;   // Another channel has taken over the topic.
             _channels.Remove(close.Topic.ToString());
-            Update(close.Topic);
+            UpdateTopics(close.Topic);
         });
         Receive<MeshProtocol.SetPolicy>(set =>
         {
             if (set.Policy == TopicPolicy.Everyone) _policies.Remove(set.Topic.ToString());   // The default policy needs no entry.
             else _policies[set.Topic.ToString()] = set.Policy;
-            Update(set.Topic);
+            UpdateTopics(set.Topic);
         });
         Receive<MeshProtocol.SetDormant>(set =>
         {
-            bool isNews = set.Dormant ? _dormant.Add(set.Topic.ToString()) : _dormant.Remove(set.Topic.ToString());
-            if (isNews) Update(set.Topic);
+            bool hasChanged = set.Dormant ? _dormant.Add(set.Topic.ToString()) : _dormant.Remove(set.Topic.ToString());
+            if (hasChanged) UpdateTopics(set.Topic);
         });
         Receive<MeshProtocol.SetRelay>(set => _relay = set.Access);
-        Receive<MeshProtocol.OfferToPool>(offer => TellSessions(new MeshProtocol.Offer([offer.Topic.ToString()])));
+        Receive<MeshProtocol.OfferToPool>(offer => SendToSessions(new MeshProtocol.Offer([offer.Topic.ToString()])));
         Receive<MeshProtocol.Watch>(_ =>
         {
             _watcher = Sender;
@@ -122,10 +122,10 @@ namespace Hhs.Actors.Mesh;
         {
             if (_sessions.TryGetValue(SenderId, out var session) && session.Info is { } info) session.Info = info with { Note = noted.Note };
         });
-        Receive<MeshProtocol.RoomChanged>(OnRoomChanged);
+        Receive<MeshProtocol.RoomChanged>(OnRelayCapacityChanged);
         Receive<MeshProtocol.SessionEnded>(OnSessionEnded);
-        Receive<MeshProtocol.ProbePeer>(probe => _dialler.Doubt(probe.KeyId));
-        Receive<NetworkWatch.Changed>(_ => _dialler.Woken(Now));
+        Receive<MeshProtocol.ProbePeer>(probe => _dialler.ProbeSessions(probe.KeyId));
+        Receive<NetworkMonitor.Changed>(_ => _dialler.Woken(Now));
     }
 
     // Attachment transfers name peers by their keys. These handlers pass each request to the sessions, which hold the state.
@@ -133,19 +133,19 @@ namespace Hhs.Actors.Mesh;
     {
         Receive<VisitProtocol.GetSources>(get =>
         {
-            var answers = Visitable.Select(session => AskAsync(session.Actor, get, new VisitProtocol.Sources([]))).ToArray();
-            Task.WhenAll(answers).PipeTo(Sender, success: all => new VisitProtocol.Sources([.. all.SelectMany(some => some.Peers)]));
+            var replies = AttachmentSessions.Select(session => AskAsync(session.Actor, get, new VisitProtocol.Sources([]))).ToArray();
+            Task.WhenAll(replies).PipeTo(Sender, success: all => new VisitProtocol.Sources([.. all.SelectMany(some => some.Peers)]));
         });
-        Receive<VisitProtocol.Look>(look =>
+        Receive<VisitProtocol.Look>(poll =>
         {
             // Use the oldest session, so that every poll reaches the same session.
             // If that session does not reply in time, return an empty state: the caller polls again.
-            if (With(look.Peer).MinBy(session => session.Admission) is not { } oldest) Sender.Tell(new VisitProtocol.Seen(null));
-            else AskAsync(oldest.Actor, look, new VisitProtocol.Seen(new Visit())).PipeTo(Sender);
+            if (AttachmentSessionsOf(poll.Peer).MinBy(session => session.AdmissionNumber) is not { } oldest) Sender.Tell(new VisitProtocol.Seen(null));
+            else AskAsync(oldest.Actor, poll, new VisitProtocol.Seen(new Visit())).PipeTo(Sender);
         });
         Receive<VisitProtocol.EndVisit>(end =>
         {
-            foreach (var session in With(end.Peer)) session.Actor.Tell(end);
+            foreach (var session in AttachmentSessionsOf(end.Peer)) session.Actor.Tell(end);
         });
     }
 
@@ -159,24 +159,24 @@ namespace Hhs.Actors.Mesh;
     internal sealed record Listening(Uri Address);
 
     /// <summary>Reports an inbound connection, either from a listener or through a blind relay.</summary>
-    internal sealed record Accepted(IFrameConnection Connection, bool IsThroughDoor = false);
+    internal sealed record Accepted(IFrameConnection Connection, bool IsRelayed = false);
 
     /// <summary>Sends the sessions all topics that use presence, and names the topic that was just added or removed.</summary>
-    internal sealed record RoomsChanged(ImmutableHashSet<string> Rooms, string Changed);
+    internal sealed record PresenceTopicsChanged(ImmutableHashSet<string> Topics, string Changed);
 
     private sealed record DialTick;
 
-    private sealed record Dialled(Destination Where, DialledConnection Connection);
+    private sealed record Dialled(Destination Destination, DialledConnection Connection);
 
-    private sealed record DialFailed(Destination Where, string Why);
+    private sealed record DialFailed(Destination Destination, string Reason);
 
     private sealed class Session(IActorRef actor, bool isInbound)
     {
         public IActorRef Actor => actor;
         public bool IsInbound => isInbound;
         public MeshProtocol.PeerInfo? Info { get; set; }
-        public long? Admission { get; set; }   // The position in the order of admission. Null if the peer does not support attachments.
-        public Dictionary<ContentHash, MeshProtocol.RefusedObject> NoRoomFor { get; } = [];
+        public long? AdmissionNumber { get; set; }   // The position in the order of admission. Null if the peer does not support attachments.
+        public Dictionary<ContentHash, MeshProtocol.RefusedObject> RefusedObjects { get; } = [];
     }
 
     /// <inheritdoc/>
@@ -186,7 +186,7 @@ namespace Hhs.Actors.Mesh;
     protected override bool AroundReceive(Receive receive, object message)
     {
         bool handled = base.AroundReceive(receive, message);
-        while (_dialler.TryTake(out var effect)) CarryOut(effect);
+        while (_dialler.TryTake(out var effect)) Execute(effect);
         return handled;
     }
 
@@ -196,7 +196,7 @@ namespace Hhs.Actors.Mesh;
         _stopping.Cancel();
         _network.Dispose();
         // Block until the listeners have closed, so that the ports can be reused as soon as the node has stopped.
-        _listeners.Close(ListenersStop);
+        _listeners.Close(ListenerStopTimeout);
     }
 
     // A session that throws is stopped, which closes only its own connection.
@@ -211,31 +211,31 @@ namespace Hhs.Actors.Mesh;
 
     private PeerId SenderId => new(Sender.Path.Name);
 
-    private void CarryOut(DialEffect effect)
+    private void Execute(DialEffect effect)
     {
         switch (effect)
         {
             case DialEffect.Admit(var id): _sessions[id].Actor.Tell(new MeshProtocol.Admitted()); break;
             case DialEffect.ArmTimer(var after): Timers.StartSingleTimer(nameof(DialTick), new DialTick(), after); break;
-            case DialEffect.Close(var id, var why):
+            case DialEffect.Close(var id, var reason):
                 _sessions[id].Info = null;
-                _sessions[id].Actor.Tell(new MeshProtocol.CloseSession(why, IsFault: false));
+                _sessions[id].Actor.Tell(new MeshProtocol.CloseSession(reason, IsFault: false));
                 break;
-            case DialEffect.Dial(var where):
-                DialledConnection.DialAsync(_setup.Transports[where.Endpoint.Scheme], where.Endpoint, _stopping.Token)
-                    .PipeTo(Self, success: connection => new Dialled(where, connection), failure: why => new DialFailed(where, why.Message));
+            case DialEffect.Dial(var destination):
+                DialledConnection.DialAsync(_setup.Transports[destination.Endpoint.Scheme], destination.Endpoint, _stopping.Token)
+                    .PipeTo(Self, success: connection => new Dialled(destination, connection), failure: reason => new DialFailed(destination, reason.Message));
                 break;
             case DialEffect.Offer(var id, null): _sessions[id].Actor.Tell(new MeshProtocol.OfferAll()); break;
             case DialEffect.Offer(var id, { } topics): _sessions[id].Actor.Tell(new MeshProtocol.Offer(topics)); break;
             case DialEffect.Probe(var id): _sessions[id].Actor.Tell(new MeshProtocol.Probe()); break;
             case DialEffect.Reachable(var key): _watcher.Tell(new MeshProtocol.Unblocked(key)); break;
             // Without topics the failure does no harm, and opening the first topic redials all peers.
-            case DialEffect.Trouble when _topics.Count == 0: break;
-            case DialEffect.Trouble(var where, var why, var detail, var isRefusedHere):
-                Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(PeerAddress.Of(where), why, detail) { IsRefusedHere = isRefusedHere });
+            case DialEffect.ReportFailure when _topics.Count == 0: break;
+            case DialEffect.ReportFailure(var destination, var reason, var detail, var isRefusedHere):
+                Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(PeerAddress.Of(destination), reason, detail) { IsRefusedHere = isRefusedHere });
                 break;
-            case DialEffect.Unreached(var where, var topic):
-                _watcher.Tell(new MeshProtocol.ConnectFailed(ContentHash.Parse(topic), new(where.KeyId, where.Endpoint.OriginalString)));
+            case DialEffect.TopicUnreachable(var destination, var topic):
+                _watcher.Tell(new MeshProtocol.ConnectFailed(ContentHash.Parse(topic), new(destination.KeyId, destination.Endpoint.OriginalString)));
                 break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
@@ -245,7 +245,7 @@ namespace Hhs.Actors.Mesh;
     {
         var admitted = from session in _sessions.Values
                        where session.Info is not null
-                       select session.Info! with { NoRoomFor = [.. session.NoRoomFor.Values] };
+                       select session.Info! with { NoRoomFor = [.. session.RefusedObjects.Values] };
         Sender.Tell(new MeshProtocol.Peers([.. admitted], _listeners.Addresses, [.. _dialler.Blocked]));
     }
 
@@ -253,8 +253,8 @@ namespace Hhs.Actors.Mesh;
     {
         if (!_setup.Transports.TryGetValue(address.Scheme, out var transport))
         {
-            string why = $"cannot listen on {address}: no transport for '{address.Scheme}://', use one of {Schemes}";
-            Sender.Tell(new Status.Failure(new TransportException(why)));
+            string reason = $"cannot listen on {address}: no transport for '{address.Scheme}://', use one of {Schemes}";
+            Sender.Tell(new Status.Failure(new TransportException(reason)));
             return;
         }
         var (self, sender) = (Self, Sender);
@@ -262,41 +262,41 @@ namespace Hhs.Actors.Mesh;
             sender,
             self,
             success: listener => new Listening(listener.Address),
-            failure: why => new Status.Failure((why as AggregateException)?.InnerException ?? why));
+            failure: reason => new Status.Failure((reason as AggregateException)?.InnerException ?? reason));
     }
 
     // A topic's channel, policy and dormant flag arrive in any order. This method combines the three and sends the result to the sessions.
-    private void Update(params IReadOnlyList<ContentHash> ids)
+    private void UpdateTopics(params IReadOnlyList<ContentHash> ids)
     {
-        bool none = _topics.Count == 0, isOffered = false;
+        bool hadNoTopics = _topics.Count == 0, isOffered = false;
         var changed = new Dictionary<string, CarriedTopic?>(StringComparer.Ordinal);
         List<ContentHash> opened = [], closed = [];
         foreach (var id in ids)
         {
             string topic = id.ToString();
             _topics.TryFind(topic, out var before);
-            var now = Carried(topic, before);
-            if (before == now || !changed.TryAdd(topic, now)) continue;
-            bool wasHeardOf = before is { IsQuiet: false }, isHeardOf = now is { IsQuiet: false };
-            if (isHeardOf != wasHeardOf) (isHeardOf ? opened : closed).Add(id);
-            isOffered |= isHeardOf && (!wasHeardOf || now!.Policy != before!.Policy);
+            var current = BuildTopic(topic, before);
+            if (before == current || !changed.TryAdd(topic, current)) continue;
+            bool wasDiscoverable = before is { IsQuiet: false }, isDiscoverable = current is { IsQuiet: false };
+            if (isDiscoverable != wasDiscoverable) (isDiscoverable ? opened : closed).Add(id);
+            isOffered |= isDiscoverable && (!wasDiscoverable || current!.Policy != before!.Policy);
         }
         if (changed.Count == 0) return;
         _topics = _topics.With(changed.Select(c => (c.Key, c.Value)));
-        TellSessions(new MeshProtocol.TopicsChanged(_topics, [.. changed.Keys]));
+        SendToSessions(new MeshProtocol.TopicsChanged(_topics, [.. changed.Keys]));
         if (opened.Count > 0) _watcher.Tell(new MeshProtocol.TopicsOpened(opened));
         foreach (var id in closed) _watcher.Tell(new MeshProtocol.TopicClosed(id));
-        if (isOffered) _dialler.TopicsOpened(areFirst: none, Now);
+        if (isOffered) _dialler.TopicsOpened(areFirst: hadNoTopics, Now);
     }
 
-    private CarriedTopic? Carried(string topic, CarriedTopic? before)
+    private CarriedTopic? BuildTopic(string topic, CarriedTopic? before)
     {
         if (!_channels.TryGetValue(topic, out var channel)) return null;
         var policy = _dormant.Contains(topic) ? TopicPolicy.Nobody : _policies.GetValueOrDefault(topic, TopicPolicy.Everyone);
         return new(channel.Actor, policy, before?.Rank ?? ++_topicNumber) { IsQuiet = channel.IsQuiet };
     }
 
-    private void TellSessions(object message)
+    private void SendToSessions(object message)
     {
         foreach (var session in _sessions.Values) session.Actor.Tell(message);
     }
@@ -304,7 +304,7 @@ namespace Hhs.Actors.Mesh;
     private void OnAddPeer(MeshProtocol.AddPeer add)
     {
         string scheme = add.Address.Endpoint.Scheme;
-        if (_setup.Transports.ContainsKey(scheme)) _dialler.Keep(add.Address.ToDestination(), Now);
+        if (_setup.Transports.ContainsKey(scheme)) _dialler.AddPersistent(add.Address.ToDestination(), Now);
         else _log.Error("Cannot dial {0}: no transport for '{1}://', use one of {2}", add.Address, scheme, Schemes);
     }
 
@@ -312,56 +312,57 @@ namespace Hhs.Actors.Mesh;
     {
         var (topic, candidate, isFresh) = connect;
         if (Uri.TryCreate(candidate.Address, UriKind.Absolute, out var endpoint) && _setup.Transports.ContainsKey(endpoint.Scheme))
-            _dialler.Want(new(candidate.KeyId, endpoint), topic.ToString(), isFresh, connect.IsQuiet, Now);
+            _dialler.RequestTopic(new(candidate.KeyId, endpoint), topic.ToString(), isFresh, connect.IsQuiet, Now);
         else _watcher.Tell(new MeshProtocol.ConnectFailed(topic, candidate));
     }
 
     private void OnDialled(Dialled dialled)
     {
         var (id, connection) = (NextSessionId(), dialled.Connection.Take());
-        if (_dialler.Connected(dialled.Where, id, Now) is { } target) StartSession(id, connection, target, RelayedAddress.IsDoor(dialled.Where.Endpoint));
+        if (_dialler.Connected(dialled.Destination, id, Now) is { } target)
+            StartSession(id, connection, target, RelayedAddress.IsDoor(dialled.Destination.Endpoint));
         else connection.Refuse("not needed any more");
     }
 
     private void OnDialFailed(DialFailed failed)
     {
-        _log.Info("Peer {0}: {1}", PeerAddress.Of(failed.Where), failed.Why);
-        _dialler.Failed(failed.Where, failed.Why, Now);
+        _log.Info("Peer {0}: {1}", PeerAddress.Of(failed.Destination), failed.Reason);
+        _dialler.Failed(failed.Destination, failed.Reason, Now);
     }
 
     private void OnAccepted(Accepted accepted)
     {
         var connection = accepted.Connection;
-        if (_inbound >= _setup.Settings.SessionsMax)
+        if (_inboundCount >= _setup.Settings.SessionsMax)
         {
-            _log.Info("The connection from {0} is refused: there are {1} sessions already", connection.Remote, _inbound);
+            _log.Info("The connection from {0} is refused: there are {1} sessions already", connection.Remote, _inboundCount);
             SyncMetrics.ConnectionRefused("too many sessions");
             connection.Refuse("too many sessions");
             return;
         }
-        _inbound++;
+        _inboundCount++;
         var id = NextSessionId();
         _dialler.Accepted(id);
-        StartSession(id, connection, null, accepted.IsThroughDoor);
+        StartSession(id, connection, null, accepted.IsRelayed);
     }
 
     private PeerId NextSessionId() => new($"session-{++_sessionNumber}");
 
-    private void StartSession(PeerId id, IFrameConnection connection, DialTarget? target, bool isThroughDoor)
+    private void StartSession(PeerId id, IFrameConnection connection, DialTarget? target, bool isRelayed)
     {
         var setup = new SessionSetup(connection, Self, _watcher, _setup.Handshake, _instance, _setup.Random, _setup.Settings, _topics, _relay)
         {
             Dialled = target is null ? null : PeerAddress.Of(target.Where),
             Wanted = [.. target?.Topics ?? []],
-            WantsAll = target is { IsKept: true },
-            Declined = [.. target?.Declined ?? []],
+            WantsAll = target is { IsPersistent: true },
+            Declined = [.. target?.DeclinedTopics ?? []],
             TakesIntroductions = _setup.TakesIntroductions,
             TakesPresence = _setup.TakesPresence,
             Rank = _setup.Rank,
-            Rooms = _rooms,
-            Joins = _setup.Joins,
+            PresenceTopics = _presenceTopics,
+            PeerEvents = _setup.Joins,
             Journal = _setup.Journal,
-            IsThroughDoor = isThroughDoor,
+            IsRelayed = isRelayed,
         };
         // Logged-in users are not introduced to each other, and take no part in discovery or in relay hosting.
         if (connection is ILoginConnection)
@@ -374,43 +375,43 @@ namespace Hhs.Actors.Mesh;
         if (!_sessions.TryGetValue(SenderId, out var session)) return;
         // The info is cleared if the dialler closes the session.
         session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.IsInbound, null);
-        session.Admission = admit.TakesAttachments ? ++_admissions : null;
+        session.AdmissionNumber = admit.TakesAttachments ? ++_admissionNumber : null;
         _dialler.Identified(SenderId, admit.KeyId, admit.Instance, admit.IsThroughDoor, Now);
     }
 
-    private void OnRoomChanged(MeshProtocol.RoomChanged changed)
+    private void OnRelayCapacityChanged(MeshProtocol.RoomChanged changed)
     {
         if (!_sessions.TryGetValue(SenderId, out var session)) return;
-        if (changed.Limit is { } limit) session.NoRoomFor[changed.Id] = new(changed.Id, limit);
-        else session.NoRoomFor.Remove(changed.Id);
+        if (changed.Limit is { } limit) session.RefusedObjects[changed.Id] = new(changed.Id, limit);
+        else session.RefusedObjects.Remove(changed.Id);
     }
 
     private void OnSessionEnded(MeshProtocol.SessionEnded ended)
     {
         if (!_sessions.Remove(SenderId, out var session)) return;
-        if (session.IsInbound) _inbound--;
+        if (session.IsInbound) _inboundCount--;
         _dialler.Ended(SenderId, ended.End, Now);
     }
 
-    private IEnumerable<Session> Visitable => _sessions.Values.Where(session => session is { Info: not null, Admission: not null });
+    private IEnumerable<Session> AttachmentSessions => _sessions.Values.Where(session => session is { Info: not null, AdmissionNumber: not null });
 
-    private IEnumerable<Session> With(KeyId peer) => Visitable.Where(session => session.Info!.KeyId == peer);
+    private IEnumerable<Session> AttachmentSessionsOf(KeyId peer) => AttachmentSessions.Where(session => session.Info!.KeyId == peer);
 
-    private static async Task<T> AskAsync<T>(IActorRef session, object question, T otherwise)
+    private static async Task<T> AskAsync<T>(IActorRef session, object request, T fallback)
     {
         try
         {
-            return await session.Ask<T>(question, SessionsAnswerWithin).ConfigureAwait(false);
+            return await session.Ask<T>(request, SessionReplyTimeout).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {
-            return otherwise;
+            return fallback;
         }
     }
 
     // Presence costs nothing until it is used: its actor starts with the first presence message,
     // and sessions report only the topics that use presence.
-    private bool TryPresence(object message)
+    private bool TryHandlePresence(object message)
     {
         switch (message)
         {
@@ -418,11 +419,11 @@ namespace Hhs.Actors.Mesh;
                 _presence ??= Context.ActorOf(PresenceActor.Props(_setup.Random), "presence");
                 _presence.Forward(message);
                 return true;
-            case PresenceActor.RoomChanged(var id, var isOpen):
+            case PresenceActor.PresenceTopicChanged(var id, var isOpen):
                 string topic = id.ToString();
-                _rooms ??= ImmutableHashSet.Create<string>(StringComparer.Ordinal);
-                _rooms = isOpen ? _rooms.Add(topic) : _rooms.Remove(topic);
-                TellSessions(new RoomsChanged(_rooms, topic));
+                _presenceTopics ??= ImmutableHashSet.Create<string>(StringComparer.Ordinal);
+                _presenceTopics = isOpen ? _presenceTopics.Add(topic) : _presenceTopics.Remove(topic);
+                SendToSessions(new PresenceTopicsChanged(_presenceTopics, topic));
                 return true;
             default: return false;
         }
@@ -430,8 +431,8 @@ namespace Hhs.Actors.Mesh;
 
     private string Schemes => string.Join(", ", _setup.Transports.Keys.Order(StringComparer.Ordinal).Select(s => s + "://"));
 
-    private static readonly TimeSpan ListenersStop = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan SessionsAnswerWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ListenerStopTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SessionReplyTimeout = TimeSpan.FromSeconds(5);
 }
 
 /// <summary>Dependencies and settings of a <see cref="MeshActor"/>.</summary>
@@ -452,7 +453,7 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
     internal CopyRank Rank { get; init; }
 
     /// <summary>The events that sessions raise when a peer may have attachments or asks for an attachment.</summary>
-    internal PeerJoins Joins { get; init; } = new();
+    internal AttachmentPeerEvents Joins { get; init; } = new();
 
     /// <summary>The store, which is used to find the objects that refer to an attachment. Null if there is no store.</summary>
     internal IJournal? Journal { get; init; }

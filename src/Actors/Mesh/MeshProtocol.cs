@@ -238,7 +238,7 @@ public static class MeshProtocol
     /// <summary>Reports a completed handshake, and asks the mesh whether to keep the connection.</summary>
     internal sealed record Admit(KeyId KeyId, NodeInstance? Instance, PeerKind Kind, string Remote)
     {
-        /// <summary>See <see cref="PooledConnection.IsThroughDoor"/>.</summary>
+        /// <summary>See <see cref="PooledConnection.IsRelayed"/>.</summary>
         public bool IsThroughDoor { get; init; }
 
         /// <summary>Whether the peer supports attachments.</summary>

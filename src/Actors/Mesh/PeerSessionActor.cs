@@ -23,22 +23,22 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private readonly IFrameConnection _connection;
     private readonly PeerSession _session;
     private readonly SessionPresence _presence;
-    private readonly PeerId _self;
+    private readonly PeerId _peerId;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly UnsentFrames _unsent = new();
     private readonly Dictionary<string, (IActorRef Channel, TopicCredit Credit, bool IsQuiet)> _joined = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _misfits = new(StringComparer.Ordinal);   // The topics that cannot be synced with this peer.
-    private CarriedTopics _carried;
-    private PeerTopics? _topics;
+    private readonly HashSet<string> _incompatibleTopics = new(StringComparer.Ordinal);   // The topics that cannot be synced with this peer.
+    private CarriedTopics _nodeTopics;
+    private PeerTopics? _peerTopics;
     private TimeSpan? _openSince;
-    private bool _wasOfUse, _isFault;
-    private Reject? _ending;
+    private bool _hasJoinedTopic, _isFault;
+    private Reject? _closeReason;
 
     public static Props Props(SessionSetup setup) => Akka.Actor.Props.Create(() => new PeerSessionActor(setup));
 
     public PeerSessionActor(SessionSetup setup)
     {
-        (_setup, _connection, _carried, _self) = (setup, setup.Connection, setup.Topics, new(Self.Path.Name));
+        (_setup, _connection, _nodeTopics, _peerId) = (setup, setup.Connection, setup.Topics, new(Self.Path.Name));
         (_note.About, _note.Phase) = (_connection.Remote, nameof(SessionPhase.Handshaking));
         IHandshake handshake = setup.Dialled is { } address
             ? new InitiatorHandshake(setup.Handshake, setup.Random, new(address.KeyId))
@@ -56,11 +56,11 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         Receive<SessionTimer>(timer => _session.TimerFired(timer, Now, isReading: !_connection.IsPaused));
         Receive<MeshProtocol.Admitted>(_ =>
         {
-            _topics = new(_session.Remote!.KeyId, _setup, _carried);
-            _session.Admitted(_topics, Now);
+            _peerTopics = new(_session.Remote!.KeyId, _setup, _nodeTopics);
+            _session.OnAdmitted(_peerTopics, Now);
             (_connection as ILoginConnection)?.Identified(_session.Remote.Key, Self);
         });
-        Receive<AllowList>(list => _session.TopicsChanged(_topics!.Allow(list.Topics), Now));
+        Receive<AllowList>(list => _session.OnTopicsChanged(_peerTopics!.SetAllowList(list.Topics), Now));
         Receive<MeshProtocol.Probe>(_ =>
         {
             if (_connection.IsStranded) _session.Close(new(RejectCode.TimedOut, "this machine has another address now"));
@@ -69,7 +69,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         Receive<MeshProtocol.Introduce>(introduce => _session.Introduce(introduce.Whom));
         Receive<MeshProtocol.Charge>(OnCharge);
         Receive<MeshProtocol.CloseSession>(close => _session.Close(close.Why, close.IsFault));
-        Receive<object>(TryPresence);
+        Receive<object>(TryHandlePresence);
     }
 
     public IStash Stash { get; set; } = null!;
@@ -80,13 +80,13 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         _connection.Start(Self);
         _session.Start();
-        CarryOut();
+        Execute();
     }
 
     protected override bool AroundReceive(Receive receive, object message)
     {
         bool handled = base.AroundReceive(receive, message);
-        CarryOut();
+        Execute();
         return handled;
     }
 
@@ -97,8 +97,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         _presence.LeaveAll();
         foreach (string topic in _session.Topics.Unanswered) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, _session.Remote!.KeyId), Self);
         _session.Dispose();
-        SyncMetrics.SessionClosed(_openSince is not null, _ending?.Code.ToString() ?? "Remote");
-        _setup.Mesh.Tell(new MeshProtocol.SessionEnded(new(_ending, Now - _openSince, _wasOfUse, _isFault, _topics?.Asked)));
+        SyncMetrics.SessionClosed(_openSince is not null, _closeReason?.Code.ToString() ?? "Remote");
+        _setup.Mesh.Tell(new MeshProtocol.SessionEnded(new(_closeReason, Now - _openSince, _hasJoinedTopic, _isFault, _peerTopics?.FirstRequested)));
     }
 
     private void ReceiveFrames()
@@ -107,18 +107,18 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         {
             // A stashed frame is not reported as consumed, so the receive window limits the stash.
             if (_session.Phase == SessionPhase.Admitting) Stash.Stash();
-            else if (!_session.FrameArrived(frame.Bytes, Now)) _connection.Consumed(frame.Bytes.Length);
+            else if (!_session.OnFrame(frame.Bytes, Now)) _connection.Consumed(frame.Bytes.Length);
         });
         Receive<FramesSent>(sent =>
         {
-            foreach (var (channel, bytes) in _unsent.Sent(sent.Bytes)) channel.Tell(new MeshProtocol.TopicDrained(_self, bytes));
+            foreach (var (channel, bytes) in _unsent.MarkSent(sent.Bytes)) channel.Tell(new MeshProtocol.TopicDrained(_peerId, bytes));
         });
         Receive<ConnectionClosed>(closed =>
         {
             _log.Info("The connection to {0} has ended: {1}", _connection.Remote, closed.Reason);
             if (closed.Fault is { } fault)
             {
-                _ending = new(fault, closed.Reason);
+                _closeReason = new(fault, closed.Reason);
                 SyncMetrics.Misbehaved(fault);
             }
             Context.Stop(Self);
@@ -130,44 +130,44 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         Receive<MeshProtocol.SendOnTopic>(send =>
         {
             // Report a discarded message as drained, because the channel counts its bytes in flight and would otherwise wait for them.
-            if (!_session.TrySend(send.TopicText, send.Message.Span, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_self, send.Message.Length));
+            if (!_session.TrySend(send.TopicText, send.Message.Span, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_peerId, send.Message.Length));
         });
         Receive<MeshProtocol.Offer>(offer =>
         {
-            foreach (string topic in _topics is null ? [] : offer.Topics)   // Nothing is shared before the handshake is complete.
+            foreach (string topic in _peerTopics is null ? [] : offer.Topics)   // Nothing is shared before the handshake is complete.
             {
                 var key = _session.Remote!.KeyId;
-                if (_misfits.Contains(topic)) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, key));
-                else if (_joined.ContainsKey(topic)) _setup.Watcher.Tell(new MeshProtocol.TopicJoined(topic, _self, key));
+                if (_incompatibleTopics.Contains(topic)) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, key));
+                else if (_joined.ContainsKey(topic)) _setup.Watcher.Tell(new MeshProtocol.TopicJoined(topic, _peerId, key));
             }
             _session.Topics.Want(offer.Topics);
         });
         Receive<VisitProtocol.GetSources>(get =>
-            Sender.Tell(new VisitProtocol.Sources(_session.AsSource(get.TakingPartIn?.ToString(), _setup.IsThroughDoor) is { } peer ? [peer] : [])));
-        Receive<VisitProtocol.Look>(look =>
-            Sender.Tell(new VisitProtocol.Seen(_session.TakesVisits ? _session.Topics.Visit(look.Id.ToString(), look.Kind) : null)));
+            Sender.Tell(new VisitProtocol.Sources(_session.AsSource(get.TakingPartIn?.ToString(), _setup.IsRelayed) is { } peer ? [peer] : [])));
+        Receive<VisitProtocol.Look>(poll =>
+            Sender.Tell(new VisitProtocol.Seen(_session.SupportsAttachments ? _session.Topics.Visit(poll.Id.ToString(), poll.Kind) : null)));
         Receive<VisitProtocol.EndVisit>(end => _session.Topics.EndVisit(end.Id.ToString(), end.Kind));
         Receive<MeshProtocol.OfferAll>(_ => _session.Topics.WantAll());
-        Receive<MeshProtocol.LeaveTopic>(leave => _session.Topics.Forgo(leave.Topic.ToString()));
-        Receive<MeshProtocol.RelayDone>(done => _session.RelayDone(done.Topic, Now, done.Limit));
+        Receive<MeshProtocol.LeaveTopic>(leave => _session.Topics.StopSyncing(leave.Topic.ToString()));
+        Receive<MeshProtocol.RelayDone>(done => _session.OnRelayDone(done.Topic, Now, done.Limit));
         Receive<MeshProtocol.TopicsChanged>(changed =>
         {
-            _carried = changed.Topics;
-            if (_topics is null) return;
-            _topics.Change(changed.Topics, changed.Changed);
+            _nodeTopics = changed.Topics;
+            if (_peerTopics is null) return;
+            _peerTopics.Update(changed.Topics, changed.Changed);
             foreach (string topic in changed.Changed) HandOver(topic);
-            _session.TopicsChanged(changed.Changed, Now);
+            _session.OnTopicsChanged(changed.Changed, Now);
         });
     }
 
-    private bool TryPresence(object message)
+    private bool TryHandlePresence(object message)
     {
         switch (message)
         {
             case PresenceEffect.Send send:
-                if (!_session.TrySend(send.Frames, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_self, 0));
+                if (!_session.TrySend(send.Frames, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_peerId, 0));
                 return true;
-            case MeshActor.RoomsChanged(var topics, var changed):
+            case MeshActor.PresenceTopicsChanged(var topics, var changed):
                 _presence.TopicsChanged(topics, changed);
                 return true;
             default: return false;
@@ -177,14 +177,14 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private void OnCharge(MeshProtocol.Charge charge)
     {
         if (charge.Points == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(charge.Why.Detail));
-        if (charge.IsMisfitIn is { } topic) OnMisfit(topic, charge.Why);
-        _session.Charge(charge.Why, charge.Points, Now);
+        if (charge.IsMisfitIn is { } topic) OnIncompatibleTopic(topic, charge.Why);
+        _session.Penalize(charge.Why, charge.Points, Now);
     }
 
-    private void OnMisfit(string topic, Reject why)
+    private void OnIncompatibleTopic(string topic, Reject reason)
     {
-        if (!_joined.ContainsKey(topic) || !_misfits.Add(topic)) return;
-        _log.Warning("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, why.Detail);
+        if (!_joined.ContainsKey(topic) || !_incompatibleTopics.Add(topic)) return;
+        _log.Warning("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, reason.Detail);
         Leave(topic);   // Leave only locally: a TypeScript peer cannot be notified, and continues to send.
     }
 
@@ -196,12 +196,12 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         ReceiveAny(_ => { });   // All other messages arrive too late, and are ignored.
     }
 
-    private void CarryOut()
+    private void Execute()
     {
-        while (_session.TryTake(out var effect)) CarryOut(effect);
+        while (_session.TryTakeEffect(out var effect)) Execute(effect);
     }
 
-    private void CarryOut(SessionEffect effect)
+    private void Execute(SessionEffect effect)
     {
         switch (effect)
         {
@@ -209,7 +209,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
                 _note.About = $"{_session.Remote!.KeyId.Short} {(_setup.Dialled is null ? "from" : "at")} {_connection.Remote}";
                 _setup.Mesh.Tell(new MeshProtocol.Admit(_session.Remote.KeyId, instance, _session.Remote.Kind, _connection.Remote)
                 {
-                    IsThroughDoor = _setup.IsThroughDoor && _session.Abilities.TakesIntroductions,
+                    IsThroughDoor = _setup.IsRelayed && _session.Abilities.TakesIntroductions,
                     TakesAttachments = _session.Abilities.TakesAttachments,
                 });
                 break;
@@ -217,42 +217,42 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             case SessionEffect.AskRelay(var topic):
                 _setup.Relay!.Actor.Tell(new MeshProtocol.AskRelay(ContentHash.Parse(topic), _session.Remote!.KeyId));
                 break;
-            case SessionEffect.Close(var why, var isFault): OnClose(why, isFault); break;
+            case SessionEffect.Close(var reason, var isFault): OnClose(reason, isFault); break;
             case SessionEffect.Declined(var topic, var isAll): OnDeclined(topic, isAll); break;
             case SessionEffect.Dropped(var reason): SyncMetrics.FrameDropped(reason); break;
             case SessionEffect.Entered(var phase): OnEntered(phase); break;
-            case SessionEffect.Introduced(var whom): _setup.Watcher.Tell(new MeshProtocol.Introduced(_self, whom), Self); break;
-            case SessionEffect.Issue(var what): _log.Info("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, what); break;
+            case SessionEffect.Introduced(var introduction): _setup.Watcher.Tell(new MeshProtocol.Introduced(_peerId, introduction), Self); break;
+            case SessionEffect.Issue(var issue): _log.Info("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, issue); break;
             case SessionEffect.Joined(var topic):
                 Join(topic);
                 _presence.Join(topic);
-                if (!_topics!.IsQuiet(topic)) RaiseJoined();
+                if (!_peerTopics!.IsQuiet(topic)) RaiseJoined();
                 break;
             case SessionEffect.Left(var topic):
-                if (_misfits.Remove(topic) && _misfits.Count == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(null));
+                if (_incompatibleTopics.Remove(topic) && _incompatibleTopics.Count == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(null));
                 Leave(topic);
                 _presence.Leave(topic);
                 break;
             case SessionEffect.Measured(var roundTrip): _setup.Mesh.Tell(new MeshProtocol.RoundTripMeasured(roundTrip)); break;
-            case SessionEffect.Message message: PassOn(message); break;
-            case SessionEffect.NoRoom(var topic, var limit): OnNoRoom(ContentHash.Parse(topic), limit); break;
+            case SessionEffect.Message message: ForwardToChannel(message); break;
+            case SessionEffect.NoRoom(var topic, var limit): OnRelayFull(ContentHash.Parse(topic), limit); break;
             case SessionEffect.Presence received: _presence.Forward(received); break;
             case SessionEffect.Send(var frame, var messageBytes, var from):
                 _unsent.Add(frame.Length, messageBytes, from as IActorRef);
                 _connection.Send(frame);
                 break;
-            case SessionEffect.Sought(var id): _setup.Joins?.RaiseSought(_session.Remote!.KeyId, id); break;
+            case SessionEffect.AttachmentRequested(var id): _setup.PeerEvents?.RaiseAttachmentRequested(_session.Remote!.KeyId, id); break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
-    private void OnClose(Reject why, bool isFault)
+    private void OnClose(Reject reason, bool isFault)
     {
-        if (isFault) SyncMetrics.Misbehaved(why.Code);
-        (_ending, _isFault) = (why, isFault);
-        _log.Info("Closing the connection to {0}: {1}", _connection.Remote, why);
-        _connection.Close(why.ToString());
-        if (why.Code == RejectCode.TimedOut) Context.Stop(Self);   // The peer has stopped responding, so do not wait for a graceful close.
+        if (isFault) SyncMetrics.Misbehaved(reason.Code);
+        (_closeReason, _isFault) = (reason, isFault);
+        _log.Info("Closing the connection to {0}: {1}", _connection.Remote, reason);
+        _connection.Close(reason.ToString());
+        if (reason.Code == RejectCode.TimedOut) Context.Stop(Self);   // The peer has stopped responding, so do not wait for a graceful close.
         else Become(_note.Enter(Closing));
     }
 
@@ -260,23 +260,23 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, _session.Remote!.KeyId));
         if (!isAll || _setup.Dialled is not { } dialled) return;
-        var why = new Reject(RejectCode.Declined, "the topics were rejected");
-        Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(dialled, why, why.Detail));
+        var reason = new Reject(RejectCode.Declined, "the topics were rejected");
+        Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(dialled, reason, reason.Detail));
     }
 
-    private void PassOn(SessionEffect.Message message)
+    private void ForwardToChannel(SessionEffect.Message message)
     {
-        if (_misfits.Contains(message.Topic))
+        if (_incompatibleTopics.Contains(message.Topic))
         {
             _connection.Consumed(message.FrameBytes);
             return;
         }
         var (channel, credit, _) = _joined[message.Topic];
-        credit.Passed(message.FrameBytes);
-        channel.Tell(new MeshProtocol.TopicMessage(message.Topic, _self, message.Payload, () => credit.Processed(message.FrameBytes)));
+        credit.Add(message.FrameBytes);
+        channel.Tell(new MeshProtocol.TopicMessage(message.Topic, _peerId, message.Payload, () => credit.Release(message.FrameBytes)));
     }
 
-    private void OnNoRoom(ContentHash id, RelayLimit? limit)
+    private void OnRelayFull(ContentHash id, RelayLimit? limit)
     {
         _setup.Mesh.Tell(new MeshProtocol.RoomChanged(id, limit));
         if (limit is { } reached) Context.System.EventStream.Publish(new MeshProtocol.RelayFull(_session.Remote!.KeyId, new(id, reached)));
@@ -294,35 +294,35 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
 
     private void RaiseJoined()
     {
-        if (_session.TakesVisits) _setup.Joins?.Raise(_session.Remote!.KeyId);
+        if (_session.SupportsAttachments) _setup.PeerEvents?.RaiseJoined(_session.Remote!.KeyId);
     }
 
     private void Join(string topic, IActorRef? before = null)
     {
-        if (!_topics!.TryFind(topic, out var carried)) return;
+        if (!_peerTopics!.TryFind(topic, out var carried)) return;
         _joined.Add(topic, (carried.Channel, new(_connection), carried.IsQuiet));
-        _wasOfUse = true;
+        _hasJoinedTopic = true;
         var (remote, abilities) = (_session.Remote!, _session.Abilities);
-        carried.Channel.Tell(new MeshProtocol.PeerJoined(topic, _self, remote.KeyId, remote.Kind, Self, before)
+        carried.Channel.Tell(new MeshProtocol.PeerJoined(topic, _peerId, remote.KeyId, remote.Kind, Self, before)
         {
             TakesEntries = abilities.TakesEntries,
             TakesParts = abilities.TakesParts,
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
         });
-        TellWatchers(JoinedTo(topic), carried.IsQuiet);
+        NotifyWatchers(CreateTopicJoined(topic), carried.IsQuiet);
     }
 
-    private MeshProtocol.TopicJoined JoinedTo(string topic) => new(topic, _self, _session.Remote!.KeyId)
+    private MeshProtocol.TopicJoined CreateTopicJoined(string topic) => new(topic, _peerId, _session.Remote!.KeyId)
     {
-        Dialled = _setup.Dialled?.Endpoint.OriginalString, IsThroughDoor = _setup.IsThroughDoor, TakesIntroductions = _session.Abilities.TakesIntroductions,
+        Dialled = _setup.Dialled?.Endpoint.OriginalString, IsThroughDoor = _setup.IsRelayed, TakesIntroductions = _session.Abilities.TakesIntroductions,
     };
 
     private void Leave(string topic, IActorRef? next = null)
     {
         if (!_joined.Remove(topic, out var left)) return;
-        left.Channel.Tell(new MeshProtocol.PeerLeft(topic, _self, next), Self);
-        TellWatchers(new MeshProtocol.TopicLeft(topic, _self), left.IsQuiet);
+        left.Channel.Tell(new MeshProtocol.PeerLeft(topic, _peerId, next), Self);
+        NotifyWatchers(new MeshProtocol.TopicLeft(topic, _peerId), left.IsQuiet);
         left.Credit.Abandon();
     }
 
@@ -330,20 +330,20 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private void HandOver(string topic)
     {
         if (!_joined.TryGetValue(topic, out var joined)) return;
-        if (!_topics!.TryFind(topic, out var now)) return;
-        if (now.IsQuiet != joined.IsQuiet)   // A relay learns only from the first entry that a topic belongs to an attachment.
+        if (!_peerTopics!.TryFind(topic, out var current)) return;
+        if (current.IsQuiet != joined.IsQuiet)   // A relay learns only from the first entry that a topic belongs to an attachment.
         {
-            _joined[topic] = joined with { IsQuiet = now.IsQuiet };
-            _setup.Watcher.Tell(now.IsQuiet ? new MeshProtocol.TopicLeft(topic, _self) { IsQuiet = true } : JoinedTo(topic), Self);
+            _joined[topic] = joined with { IsQuiet = current.IsQuiet };
+            _setup.Watcher.Tell(current.IsQuiet ? new MeshProtocol.TopicLeft(topic, _peerId) { IsQuiet = true } : CreateTopicJoined(topic), Self);
         }
-        if (now.Channel.Equals(joined.Channel)) return;
-        Leave(topic, now.Channel);
+        if (current.Channel.Equals(joined.Channel)) return;
+        Leave(topic, current.Channel);
         Join(topic, joined.Channel);
     }
 
-    private void TellWatchers(object what, bool isQuiet)
+    private void NotifyWatchers(object message, bool isQuiet)
     {
-        if (!isQuiet) _setup.Watcher.Tell(what, Self);
-        _setup.Relay?.Actor.Tell(what, Self);
+        if (!isQuiet) _setup.Watcher.Tell(message, Self);
+        _setup.Relay?.Actor.Tell(message, Self);
     }
 }

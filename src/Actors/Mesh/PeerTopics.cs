@@ -12,18 +12,18 @@ internal sealed class PeerTopics : IOpenTopics
 {
     private readonly KeyId _peer;
     private readonly SessionSetup _setup;
-    private readonly Dictionary<string, CarriedTopic> _alsoOpen = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CarriedTopic> _permittedRestricted = new(StringComparer.Ordinal);
     private CarriedTopics _topics = CarriedTopics.None;
     private ImmutableHashSet<string>? _allowed;   // The allow list of a logged-in user, which replaces the topics' policies. Null for other peers.
 
     public PeerTopics(KeyId peer, SessionSetup setup, CarriedTopics topics)
     {
         (_peer, _setup, _allowed) = (peer, setup, setup.Connection is ILoginConnection ? [] : null);
-        Change(topics, topics.ToSome.Keys);
+        Update(topics, topics.Restricted.Keys);
     }
 
     public IEnumerable<string> All =>
-        _topics.ToEveryone.Concat(_alsoOpen).Where(topic => !topic.Value.IsQuiet).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
+        _topics.Unrestricted.Concat(_permittedRestricted).Where(topic => !topic.Value.IsQuiet).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
 
     public string? First
     {
@@ -31,12 +31,12 @@ internal sealed class PeerTopics : IOpenTopics
         {
             var topics = _setup.Wanted.Where(Contains);
             if (_setup.WantsAll) topics = topics.Concat(All.Order(StringComparer.Ordinal));
-            return Asked = topics.FirstOrDefault(topic => !_setup.Declined.Contains(topic));
+            return FirstRequested = topics.FirstOrDefault(topic => !_setup.Declined.Contains(topic));
         }
     }
 
     /// <summary>See <see cref="Protocols.Pool.SessionEnd.FirstTopic"/>.</summary>
-    public string? Asked { get; private set; }
+    public string? FirstRequested { get; private set; }
 
     public bool Contains(string topic) => TryFind(topic, out _);
 
@@ -46,8 +46,8 @@ internal sealed class PeerTopics : IOpenTopics
     public bool Shares(string topic, bool isVisited)
     {
         if (_setup.Connection is ILoginConnection login) return login.Shares(ContentHash.Parse(topic), isVisited);
-        return _topics.ToSome.IsEmpty || _setup.Journal is not { } journal
-            || AttachmentAudience.Admits(journal, ContentHash.Parse(topic), isVisited, id => Contains(id.ToString()));
+        return _topics.Restricted.IsEmpty || _setup.Journal is not { } journal
+            || AttachmentAudience.MayDownload(journal, ContentHash.Parse(topic), isVisited, id => Contains(id.ToString()));
     }
 
     public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
@@ -59,25 +59,25 @@ internal sealed class PeerTopics : IOpenTopics
     // A forbidden topic and an unknown topic take the same steps, so that timing does not reveal which topics exist.
     public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried)
     {
-        if (_allowed is null) return _topics.ToEveryone.TryGetValue(topic, out carried) || _alsoOpen.TryGetValue(topic, out carried);
-        return _allowed.Contains(topic) ? _topics.TryFind(topic, out carried) : _topics.ToEveryone.TryGetValue(topic, out carried) && carried.IsQuiet;
+        if (_allowed is null) return _topics.Unrestricted.TryGetValue(topic, out carried) || _permittedRestricted.TryGetValue(topic, out carried);
+        return _allowed.Contains(topic) ? _topics.TryFind(topic, out carried) : _topics.Unrestricted.TryGetValue(topic, out carried) && carried.IsQuiet;
     }
 
     /// <summary>Replaces the allow list of a logged-in user. Returns the topics that were added or removed.</summary>
-    public string[] Allow(ImmutableHashSet<string> topics)
+    public string[] SetAllowList(ImmutableHashSet<string> topics)
     {
         (var before, _allowed) = (_allowed!, topics);
         return [.. before.SymmetricExcept(topics)];
     }
 
     /// <summary>Replaces the node's topics, and checks again whether the peer may sync each changed topic.</summary>
-    public void Change(CarriedTopics topics, IEnumerable<string> changed)
+    public void Update(CarriedTopics topics, IEnumerable<string> changed)
     {
         _topics = topics;
         foreach (string topic in changed)
         {
-            if (topics.ToSome.TryGetValue(topic, out var restricted) && restricted.Policy.Admits(_peer)) _alsoOpen[topic] = restricted;
-            else _alsoOpen.Remove(topic);
+            if (topics.Restricted.TryGetValue(topic, out var restricted) && restricted.Policy.Admits(_peer)) _permittedRestricted[topic] = restricted;
+            else _permittedRestricted.Remove(topic);
         }
     }
 }

@@ -32,7 +32,7 @@ internal sealed record SessionSetup(
     /// <summary>True if the session asks the peer for all topics, not only for <see cref="Wanted"/>.</summary>
     public bool WantsAll { get; init; }
 
-    /// <summary>See <see cref="DialTarget.Declined"/>.</summary>
+    /// <summary>See <see cref="DialTarget.DeclinedTopics"/>.</summary>
     public HashSet<string> Declined { get; init; } = [];
 
     /// <summary>Whether this node supports introductions (peer exchange).</summary>
@@ -45,14 +45,14 @@ internal sealed record SessionSetup(
     public CopyRank Rank { get; init; }
 
     /// <summary>The topics that use presence when the session starts. Null if the node has never used presence.</summary>
-    public ImmutableHashSet<string>? Rooms { get; init; }
+    public ImmutableHashSet<string>? PresenceTopics { get; init; }
 
     /// <summary>The events to raise when the peer may have new attachments or asks for an attachment.</summary>
-    public PeerJoins? Joins { get; init; }
+    public AttachmentPeerEvents? PeerEvents { get; init; }
 
     /// <summary>See <see cref="MeshSetup.Journal"/>.</summary>
     public IJournal? Journal { get; init; }
 
     /// <summary>True if the connection runs through a blind relay.</summary>
-    public bool IsThroughDoor { get; init; }
+    public bool IsRelayed { get; init; }
 }

@@ -25,9 +25,9 @@ internal sealed class TopicCredit(IFrameConnection connection)
 {
     private readonly Lock _lock = new();
     private int _bytes, _frames;
-    private bool _over;
+    private bool _isAbandoned;
 
-    public void Passed(int bytes)
+    public void Add(int bytes)
     {
         lock (_lock)
         {
@@ -36,11 +36,11 @@ internal sealed class TopicCredit(IFrameConnection connection)
         }
     }
 
-    public void Processed(int bytes)
+    public void Release(int bytes)
     {
         lock (_lock)
         {
-            if (_over) return;
+            if (_isAbandoned) return;
             _bytes -= bytes;
             _frames--;
         }
@@ -52,8 +52,8 @@ internal sealed class TopicCredit(IFrameConnection connection)
     {
         lock (_lock)
         {
-            if (_over) return;
-            _over = true;
+            if (_isAbandoned) return;
+            _isAbandoned = true;
         }
         connection.Consumed(_bytes, _frames);
     }

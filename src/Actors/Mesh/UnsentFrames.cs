@@ -6,19 +6,19 @@ namespace Hhs.Actors.Mesh;
 internal sealed class UnsentFrames
 {
     private readonly Queue<(int FrameBytes, int MessageBytes, IActorRef? Channel)> _frames = new();
-    private int _sentOfFirst;
+    private int _sentBytesOfFirstFrame;
 
     public void Add(int frameBytes, int messageBytes, IActorRef? channel) => _frames.Enqueue((frameBytes, messageBytes, channel));
 
     /// <summary>Records that more bytes were sent. Returns, for each channel, the number of message bytes in the frames that are now complete.</summary>
-    public IReadOnlyDictionary<IActorRef, int> Sent(int bytes)
+    public IReadOnlyDictionary<IActorRef, int> MarkSent(int bytes)
     {
-        _sentOfFirst += bytes;
+        _sentBytesOfFirstFrame += bytes;
         var drained = new Dictionary<IActorRef, int>();
-        while (_frames.TryPeek(out var first) && first.FrameBytes <= _sentOfFirst)
+        while (_frames.TryPeek(out var first) && first.FrameBytes <= _sentBytesOfFirstFrame)
         {
             _frames.Dequeue();
-            _sentOfFirst -= first.FrameBytes;
+            _sentBytesOfFirstFrame -= first.FrameBytes;
             if (first.Channel is { } channel) drained[channel] = drained.GetValueOrDefault(channel) + first.MessageBytes;
         }
         return drained;

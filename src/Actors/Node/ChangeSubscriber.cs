@@ -12,39 +12,39 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
 {
     private readonly ChannelWriter<object> _changes;
 
-    public ChangeSubscriber(NodeLink link, ContentHash id, IObjectQuery? first, ChannelWriter<object> changes)
+    public ChangeSubscriber(NodeClient link, ContentHash id, IObjectQuery? initialQuery, ChannelWriter<object> changes)
     {
         ActorNote.Begin(Context, "streams an object's changes to a reader");
         _changes = changes;
         Receive<ObjectProtocol.Subscribed>(_ =>
         {
             Context.Watch(Sender);   // A cluster node that crashes sends no refusal, so watch the object's actor.
-            if (first is null) Timers.Cancel(nameof(Late));
-            else link.Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(first)), Self);
+            if (initialQuery is null) Timers.Cancel(nameof(ReplyTimeout));
+            else link.Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(initialQuery)), Self);
         });
         Receive<ObjectProtocol.Answered>(answered =>
         {
-            Timers.Cancel(nameof(Late));
+            Timers.Cancel(nameof(ReplyTimeout));
             changes.TryWrite(answered.Value);
         });
         Receive<ObjectProtocol.Changed>(changed => changes.TryWrite(changed.Delta));
-        Receive<ObjectProtocol.Refused>(refused => End(refused.Why));
-        Receive<Terminated>(_ => End(new(RejectCode.Declined, "the object's actor or its node is gone: subscribe again")));
-        Receive<Late>(_ => End(new(RejectCode.TimedOut, "the object did not answer in time: subscribe again")));
+        Receive<ObjectProtocol.Refused>(refused => Complete(refused.Why));
+        Receive<Terminated>(_ => Complete(new(RejectCode.Declined, "the object's actor or its node is gone: subscribe again")));
+        Receive<ReplyTimeout>(_ => Complete(new(RejectCode.TimedOut, "the object did not answer in time: subscribe again")));
 
         // When the node shuts down, its objects can stop before this actor does. Report the shutdown in that case.
-        void End(Reject why) => changes.TryComplete(link.IsEnding ? NodeLink.Stopped("") : new HhsException(why));
+        void Complete(Reject why) => changes.TryComplete(link.IsStopping ? NodeClient.StoppedException("") : new HhsException(why));
     }
 
     // If the channel still has a reader, this actor stops only because the node does.
-    protected override void PostStop() => _changes.TryComplete(NodeLink.Stopped(""));
+    protected override void PostStop() => _changes.TryComplete(NodeClient.StoppedException(""));
 
-    private sealed record Late
+    private sealed record ReplyTimeout
     {
-        public static readonly Late Instance = new();
+        public static readonly ReplyTimeout Instance = new();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartSingleTimer(nameof(Late), Late.Instance, NodeLink.AnswerWithin);
+    protected override void PreStart() => Timers.StartSingleTimer(nameof(ReplyTimeout), ReplyTimeout.Instance, NodeClient.ReplyTimeout);
 }

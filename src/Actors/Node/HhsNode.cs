@@ -72,17 +72,17 @@ namespace Hhs.Actors.Node;
 /// </remarks>
 public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 {
-    private readonly NodeLink _link;
+    private readonly NodeClient _client;
     private readonly NodeProtocol.Ready _ready;
     private readonly HhsSettings _settings;
     private readonly bool _borrowed;
     private bool _ownsSystem;
-    private readonly Lock _keeperTurn = new();
-    private Task _lastTurn = Task.CompletedTask;
+    private readonly Lock _attachmentWorkLock = new();
+    private Task _lastAttachmentWork = Task.CompletedTask;
 
-    private HhsNode(NodeLink link, NodeProtocol.Ready ready, HhsSettings settings, Device? borrowed = null)
+    private HhsNode(NodeClient link, NodeProtocol.Ready ready, HhsSettings settings, Device? borrowed = null)
     {
-        (_link, _ready, _settings, _borrowed) = (link, ready, settings, borrowed is not null);
+        (_client, _ready, _settings, _borrowed) = (link, ready, settings, borrowed is not null);
         Device = borrowed ?? NewDevice();
         link.Facade ??= this;
     }
@@ -93,7 +93,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <remarks>
     /// The node adds the dispatchers of <see cref="HhsSettings.Reference"/> to the actor system, unless the system already configures them.
     /// </remarks>
-    public static Props Props(HhsSettings settings) => NodeActor.Props(Given.NotNull(settings));
+    public static Props Props(HhsSettings settings) => NodeActor.Props(ArgumentChecks.NotNull(settings));
 
     /// <summary>Starts a node in its own actor system. The task completes when the node listens.</summary>
     /// <param name="settings">The node's settings.</param>
@@ -103,19 +103,19 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <exception cref="Transport.TransportException">The node cannot listen on one of its addresses.</exception>
     /// <exception cref="IdentityFileException">The identity file cannot be used.</exception>
     public static Task<HhsNode> StartAsync(HhsSettings settings, [Optional] Config? config, CancellationToken cancel) =>
-        StartAsync(Given.NotNull(settings), config ?? Config.Empty, ActorSystemSetup.Empty, cancel);
+        StartAsync(ArgumentChecks.NotNull(settings), config ?? Config.Empty, ActorSystemSetup.Empty, cancel);
 
     /// <summary>Starts a node in its own actor system, with an Akka setup for options that a configuration cannot express.</summary>
-    internal static async Task<HhsNode> StartAsync(HhsSettings settings, Config config, ActorSystemSetup more, CancellationToken cancel = default)
+    internal static async Task<HhsNode> StartAsync(HhsSettings settings, Config config, ActorSystemSetup setup, CancellationToken cancel = default)
     {
         cancel.ThrowIfCancellationRequested();
         bool usesAkkaPersistence = settings.Journal.Provider == JournalProvider.AkkaPersistence;
-        var below = usesAkkaPersistence ? AkkaPersistenceSettings.Dispatcher.WithFallback(Quiet) : Quiet;
-        config = config.WithFallback(below).WithFallback(HhsSettings.Reference);
+        var defaults = usesAkkaPersistence ? AkkaPersistenceSettings.Dispatcher.WithFallback(OwnSystemConfig) : OwnSystemConfig;
+        config = config.WithFallback(defaults).WithFallback(HhsSettings.Reference);
         // Avoid a setup if possible. With a setup, Akka also reads the unused app.config of .NET Framework, which takes a tenth of a second.
-        var system = more == ActorSystemSetup.Empty
+        var system = setup == ActorSystemSetup.Empty
             ? ActorSystem.Create("hhs", config)
-            : ActorSystem.Create("hhs", more.And(BootstrapSetup.Create().WithConfig(config)));
+            : ActorSystem.Create("hhs", setup.And(BootstrapSetup.Create().WithConfig(config)));
         try
         {
             var node = await StartNodeAsync(system, settings, cancel).ConfigureAwait(false);
@@ -140,16 +140,16 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     public static async Task<HhsNode> StartInAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel = default)
     {
         cancel.ThrowIfCancellationRequested();
-        var node = await StartNodeAsync(Given.NotNull(system), Given.NotNull(settings), cancel).ConfigureAwait(false);
-        node._link.FinishBeforeSystemEnds();
+        var node = await StartNodeAsync(ArgumentChecks.NotNull(system), ArgumentChecks.NotNull(settings), cancel).ConfigureAwait(false);
+        node._client.FinishBeforeSystemEnds();
         return node;
     }
 
     private static async Task<HhsNode> StartNodeAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel)
     {
         if (!settings.IsOffline) ZeroMetrics.OfNode();
-        var node = system.ActorOf(NodeActor.Props(settings with { GivenUp = cancel }), "hhs");
-        var link = new NodeLink(system, node, settings.Objects.FetchTimeout)
+        var node = system.ActorOf(NodeActor.Props(settings with { StartCancellation = cancel }), "hhs");
+        var link = new NodeClient(system, node, settings.Objects.FetchTimeout)
         {
             OwnName = settings.Name,
             IsShared = settings.Singletons.IsShared,
@@ -159,8 +159,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             object answer = await node.Ask(NodeProtocol.GetReady.Instance, cancel).ConfigureAwait(false);
             if (answer is Status.Failure failure) throw failure.Cause;
             var started = new HhsNode(link, (NodeProtocol.Ready)answer, settings);
-            started.BeginToKeep();
-            started.Device.Begin(!settings.IsOffline, link.WhenStopped);
+            started.StartAttachmentManager();
+            started.Device.Start(!settings.IsOffline, link.WhenStopped);
             return started;
         }
         catch
@@ -176,20 +176,20 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     {
         try
         {
-            return (await _link.AskAsync<NodeProtocol.Readiness>(NodeProtocol.GetReadiness.Instance, null, cancel).ConfigureAwait(false)).WhyNot;
+            return (await _client.AskAsync<NodeProtocol.Readiness>(NodeProtocol.GetReadiness.Instance, null, cancel).ConfigureAwait(false)).WhyNot;
         }
         catch (ObjectDisposedException)
         {
             return "the node has been stopped";
         }
-        catch (HhsException silent)
+        catch (HhsException failure)
         {
-            return silent.Message;
+            return failure.Message;
         }
     }
 
     /// <summary>Returns a reference to this node for code that must not stop it. Disposing of that reference does nothing.</summary>
-    public HhsNode Borrow() => new(_link, _ready, _settings, Device);
+    public HhsNode Borrow() => new(_client, _ready, _settings, Device);
 
     /// <summary>
     /// Stops the node and closes its connections. Calls in progress get up to five seconds to finish, and all acknowledged writes are stored.
@@ -197,24 +197,24 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     public async ValueTask DisposeAsync()
     {
         if (_borrowed) return;
-        await Device.EndAsync(async () =>
+        await Device.StopAsync(async () =>
         {
-            await _link.FinishAsync().ConfigureAwait(false);
+            await _client.WaitForPendingCallsAsync().ConfigureAwait(false);
             (Journal as IServerStore)?.Outage.EndWaits();
         }).ConfigureAwait(false);
-        await LastKeeperTurn.ConfigureAwait(false);   // Finish the queued attachment work, because the store is closed next.
+        await LastAttachmentWork.ConfigureAwait(false);   // Finish the queued attachment work, because the store is closed next.
         // A system that is in a cluster leaves it first, while the node still runs and can hand over its objects. The node's actors stop with the system.
-        await (_ownsSystem ? _link.System.Terminate() : _link.StopNodeAsync()).ConfigureAwait(false);
+        await (_ownsSystem ? _client.System.Terminate() : _client.StopNodeAsync()).ConfigureAwait(false);
     }
 
     /// <summary>Throws <see cref="ObjectDisposedException"/> if the node has stopped.</summary>
-    internal void ThrowIfStopped() => _link.ThrowIfStopped();
+    internal void ThrowIfStopped() => _client.ThrowIfStopped();
 
     /// <summary>Completes all streams of changes. The node keeps running.</summary>
-    internal void EndChanges() => _link.EndChanges();
+    internal void EndChanges() => _client.EndChanges();
 
     /// <summary>Lets the node stop without waiting for calls in progress. In a cluster, such a call may have been lost and never complete.</summary>
-    internal void AbandonCalls() => _link.AreCallsOver = true;
+    internal void AbandonCalls() => _client.AreCallsAbandoned = true;
 
     // Identity, store and groups of operations
 
@@ -231,19 +231,19 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     public IJournal Journal => _ready.Journal;
 
     /// <summary>The actor system that the node runs in.</summary>
-    public ActorSystem System => _link.System;
+    public ActorSystem System => _client.System;
 
     /// <summary>Lists, names and deletes the objects of this node, and creates objects without a name.</summary>
-    public NodeObjects Objects => field ??= new(this, _link);
+    public NodeObjects Objects => field ??= new(this, _client);
 
     /// <summary>Connects to peers, blocks them, and manages the allow lists of objects.</summary>
-    public NodePeers Peers => field ??= new(_link, _ready);
+    public NodePeers Peers => field ??= new(_client, _ready);
 
     /// <summary>Manages your devices and your recovery phrase.</summary>
-    public UserDevices Devices => field ??= new(this, Keeper, ThrowIfStopped);
+    public UserDevices Devices => field ??= new(this, PrivateIndex, ThrowIfStopped);
 
     /// <summary>Names the members of private objects, and undoes their changes.</summary>
-    public PrivateMembers Members => field ??= new(this, _link, ThrowIfStopped);
+    public PrivateMembers Members => field ??= new(this, _client, ThrowIfStopped);
 
     /// <summary>Manages local names, joined invitations and background work. Borrowed references to the node share this instance.</summary>
     internal Device Device { get; }
@@ -260,7 +260,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <param name="most">The maximum number of children to list for each actor. Further children are only counted.</param>
     /// <returns>The actor and its children, or null if there is no such actor. A passivated object has no actor.</returns>
     public ActorInfo? Actors(string path = "", int most = 20) =>
-        ActorTree.Read(Given.NotNull(path).StartsWith('/') ? ((ExtendedActorSystem)System).Provider.RootGuardian : _link.Node, path, most);
+        ActorTree.Read(ArgumentChecks.NotNull(path).StartsWith('/') ? ((ExtendedActorSystem)System).Provider.RootGuardian : _client.Node, path, most);
 
     // Collections of the app's own types, by their local names.
     // The overloads with isPrivate have a lower priority, so that MapAsync<T>(name, default) still binds to the overload without it.
@@ -287,7 +287,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     {
         var map = new ReplicatedMap<T>(name, Device, new(type), isPrivate);
         // The first query loads the object from disk. Run a query now, so that opening bears that delay and the app's first call does not.
-        await NamedObject.OrDefaultAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
+        await CollectionObject.OrDefaultAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
         return map;
     }
 
@@ -304,7 +304,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         where T : notnull
     {
         var list = new ReplicatedList<T>(name, Device, new(type), isPrivate);
-        await NamedObject.OrDefaultAsync(list.Items.GetAsync("", cancel)).ConfigureAwait(false);
+        await CollectionObject.OrDefaultAsync(list.Items.GetAsync("", cancel)).ConfigureAwait(false);
         return list;
     }
 
@@ -321,7 +321,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         where T : notnull
     {
         var log = new ReplicatedLog<T>(name, Device, new(type), isPrivate);
-        await NamedObject.OrDefaultAsync(log.CountAsync(cancel)).ConfigureAwait(false);
+        await CollectionObject.OrDefaultAsync(log.CountAsync(cancel)).ConfigureAwait(false);
         return log;
     }
 
@@ -414,7 +414,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     public Task<SetHandle> SetAsync(
         string name, Func<SetOptions, SetOptions>? options = null, bool isPrivate = false, AuthorityRules? authority = null,
         CancellationToken cancel = default) => TypedHandles.NamedAsync<SetHandle>(
-            Device, name, seed => SetPayloads.Create(With(new() { Seed = seed, Authority = authority }, options), false), isPrivate, null, cancel);
+            Device, name, seed => SetPayloads.Create(ApplyOptions(new() { Seed = seed, Authority = authority }, options), false), isPrivate, null, cancel);
 
     /// <summary>
     /// Opens or creates the space with the given local name.
@@ -424,7 +424,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     public Task<SpaceHandle> SpaceAsync(
         string name, Func<SpaceOptions, SpaceOptions>? options = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<SpaceHandle>(
-            Device, name, seed => SpacePayloads.Create(With(new() { Seed = seed, Creators = [PublicKey] }, options)), isPrivate: false, null, cancel);
+            Device, name, seed => SpacePayloads.Create(ApplyOptions(new() { Seed = seed, Creators = [PublicKey] }, options)), isPrivate: false, null, cancel);
 
     /// <summary>Opens the permissions object with the given local name. If the name is new, creates the object with you as its creator.</summary>
     /// <param name="name">The object's name on this node. The <c>hhs</c> tool uses the same name.</param>
@@ -438,7 +438,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             forOriginals ? CapabilityType.Original : CapabilityType.Ours, seed, [PublicKey], capabilities ?? new Dictionary<string, string[]>()),
             isPrivate: false, null, cancel);
 
-    private static T With<T>(T defaults, Func<T, T>? options) => options is null ? defaults : options(defaults);
+    private static T ApplyOptions<T>(T defaults, Func<T, T>? options) => options is null ? defaults : options(defaults);
 
     // Objects by their ids
 
@@ -483,15 +483,15 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     private async Task<ObjectHandle> OpenAsync(ContentHash id, string type, CancellationToken cancel)
     {
-        var within = _link.FetchTimeout + NodeLink.AnswerWithin;
-        var status = await _link.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.Open(id), within, cancel).ConfigureAwait(false);
+        var timeout = _client.FetchTimeout + NodeClient.ReplyTimeout;
+        var status = await _client.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.Open(id), timeout, cancel).ConfigureAwait(false);
         ObjectHandle.RequireType(id, status.TypeId, type);
-        return new(_link, id) { TypeId = status.TypeId };
+        return new(_client, id) { TypeId = status.TypeId };
     }
 
     private async Task<ObjectHandle> FollowAsync(ContentHash id, string type, CancellationToken cancel)
     {
-        var handle = new ObjectHandle(_link, id) { Followed = type };
+        var handle = new ObjectHandle(_client, id) { ExpectedTypeId = type };
         try
         {
             string typeId = (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId;
@@ -500,7 +500,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         }
         catch (ObjectNotHereException)
         {
-            await _link.AskAsync<Status.Success>(new AwaitedActor.Await(id), cancel: cancel).ConfigureAwait(false);
+            await _client.AskAsync<Status.Success>(new AwaitedActor.Await(id), cancel: cancel).ConfigureAwait(false);
         }
         return handle;
     }
@@ -508,20 +508,20 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal async Task<ObjectHandle> CreateAsync(ObjectsProtocol.Create create, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(create.Payload, "createPayload");
-        if (create.IsPrivate && PrivateObjects.WhyNot(create.Payload, _settings.Types) is { } why) throw new HhsException(why);
-        var applied = await _link.AskAsync<ObjectProtocol.Applied>(create, cancel: cancel).ConfigureAwait(false);
-        if (create.IsPrivate) Keeper.Look();
-        return new(_link, applied.Entry) { TypeId = create.Payload.Text("type") ?? "" };
+        if (create.IsPrivate && PrivateObjects.WhyNotPrivate(create.Payload, _settings.Types) is { } why) throw new HhsException(why);
+        var applied = await _client.AskAsync<ObjectProtocol.Applied>(create, cancel: cancel).ConfigureAwait(false);
+        if (create.IsPrivate) PrivateIndex.RequestUpdate();
+        return new(_client, applied.Entry) { TypeId = create.Payload.Text("type") ?? "" };
     }
 
     /// <summary>Imports entries, for example from a file, and validates them like a peer's. Returns the hash of the last entry that was stored.</summary>
     /// <param name="id">The object's id.</param>
     /// <param name="entries">The entries, in topological order.</param>
-    /// <param name="rules">The object's rule set, in the form of <see cref="Model.Types.Replica.KnownRules"/>, or null if it is unknown.</param>
+    /// <param name="rules">The object's rule set, in the form of <see cref="Model.Types.Replica.StoredRuleSetName"/>, or null if it is unknown.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The first entry is refused, or cannot be stored.</exception>
     internal async Task<ContentHash> TakeAsync(ContentHash id, IReadOnlyList<Entry> entries, string? rules, CancellationToken cancel) =>
-        (await _link.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries, rules), cancel).ConfigureAwait(false)).Entry;
+        (await _client.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries, rules), cancel).ConfigureAwait(false)).Entry;
 
     // Invitations and private objects. Source: docs/protocol/private.md.
 
@@ -541,51 +541,51 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         ThrowIfStopped();
         return JoinedAsync();
 
-        async Task<ObjectHandle> JoinedAsync() => await Device.JoinAndEnterAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
+        async Task<ObjectHandle> JoinedAsync() => await Device.JoinAsMemberAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
     }
 
     /// <summary>Finds the peers that an invitation can name instead of this node.</summary>
-    internal HoldingPeers Holders => new(_link, _settings.Peers);
+    internal InvitationPeers InvitationPeerFinder => new(_client, _settings.Peers);
 
     /// <summary>
     /// Maintains the keys of passivated private objects, and closes ended invitations. Borrowed references to the node share this instance.
     /// </summary>
-    internal KeyMaintenance Owed => Device.Owed;
+    internal KeyMaintenance KeyUpkeep => Device.Maintenance;
 
     /// <summary>Keeps the index of your private objects complete.</summary>
-    internal PrivateIndexSync Keeper => Device.Keeper;
+    internal PrivateIndexSync PrivateIndex => Device.PrivateIndex;
 
     /// <summary>Waits briefly until a connected peer has the local changes of the home object. A command calls this before it exits.</summary>
     /// <remarks>The home object is the private object in which a user's devices share the index of their private objects.</remarks>
     /// <param name="ids">Further objects to wait for.</param>
-    internal async Task HandOverAsync(IReadOnlyList<ContentHash> ids)
+    internal async Task FlushToPeersAsync(IReadOnlyList<ContentHash> ids)
     {
-        await Keeper.CompleteAsync().ConfigureAwait(false);
-        var waited = Stopwatch.StartNew();
-        var idsWithHome = Keeper.Home.Id is { } home && Journal.Contains(home, home) ? ids.Append(home) : ids;
+        await PrivateIndex.UpdateAsync().ConfigureAwait(false);
+        var stopwatch = Stopwatch.StartNew();
+        var idsWithHome = PrivateIndex.Home.Id is { } home && Journal.Contains(home, home) ? ids.Append(home) : ids;
         foreach (var id in idsWithHome)
         {
             var wait = new SyncWait(SyncGoal.PeerHasOurs)
             {
-                Patience = HandOverWithin - waited.Elapsed,
-                PatienceAlone = PeersJoinWithin - waited.Elapsed,
+                Timeout = FlushTimeout - stopwatch.Elapsed,
+                TimeoutWithoutPeers = PeerJoinTimeout - stopwatch.Elapsed,
             };
-            await wait.ForAsync(await FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
+            await wait.WaitAsync(await FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
         }
     }
 
     /// <summary>
     /// Runs the pending upkeep of the home object and of invitations now. A command calls this before it exits; a running node does it by itself.
     /// </summary>
-    internal async Task SeeToOwnAsync()
+    internal async Task RunUpkeepAsync()
     {
-        if (Keeper.Home.Id is { } id && Journal.Contains(id, id))
+        if (PrivateIndex.Home.Id is { } id && Journal.Contains(id, id))
         {
-            var home = new ObjectHandle(_link, id);
-            await new SyncWait(SyncGoal.WeHaveTheirs) { Patience = HandOverWithin, PatienceAlone = TimeSpan.Zero }.ForAsync(home).ConfigureAwait(false);
+            var home = new ObjectHandle(_client, id);
+            await new SyncWait(SyncGoal.WeHaveTheirs) { Timeout = FlushTimeout, TimeoutWithoutPeers = TimeSpan.Zero }.WaitAsync(home).ConfigureAwait(false);
             await home.ApplyAsync(new LinkMessages.Tend()).ConfigureAwait(false);
         }
-        await Owed.CloseLinksAsync(PeersJoinWithin).ConfigureAwait(false);
+        await KeyUpkeep.CloseLinksAsync(PeerJoinTimeout).ConfigureAwait(false);
     }
 
     // Addresses, discovery and relays. Source: docs/operations/connections.md.
@@ -610,15 +610,15 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal IReadOnlyList<PeerAddress> Addresses => [.. Listening.SelectMany(AddressesOf).Distinct()];
 
     /// <summary>The addresses of this node to put into an invitation.</summary>
-    internal IReadOnlyList<Uri> Reachable =>
-        DialableAddresses.ToInvite(Listening, _settings.Announce, _settings.Tls, [.. Doors.Select(door => door.Endpoint)]);
+    internal IReadOnlyList<Uri> InvitationAddresses =>
+        DialableAddresses.ForInvitation(Listening, _settings.Announce, _settings.Tls, [.. Doors.Select(door => door.Endpoint)]);
 
     /// <summary>Whether the settings give an explicit address for others to dial. The machine's own address may be unreachable, as in a container.</summary>
-    internal bool HasNamedAddress => AnnouncedAddresses.Of(_settings.Announce, Listening, Doors).Count > 0;
+    internal bool HasExplicitAddress => AnnouncedAddresses.Of(_settings.Announce, Listening, Doors).Count > 0;
 
     /// <summary>Waits up to three seconds until the dialled peers have introduced the other members (peer exchange).</summary>
     internal Task WhenIntroducedAsync(CancellationToken cancel) =>
-        _link.AskAsync<Status.Success>(new PeerExchangeActor.AwaitFirstWords(), cancel: cancel);
+        _client.AskAsync<Status.Success>(new PeerExchangeActor.WaitForIntroductions(), cancel: cancel);
 
     private IEnumerable<PeerAddress> AddressesOf(Uri listening) =>
         DialableAddresses.Of(listening, _settings.Announce, _settings.Tls).Select(address => new PeerAddress(KeyId.Hash, address));
@@ -627,103 +627,104 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal IReadOnlyList<TrackerAddress> Trackers => _settings.Trackers;
 
     /// <summary>Whether local network discovery is on, so that nearby peers find this node without an address.</summary>
-    internal bool IsOnLan => _settings is { Lan: true, IsNeverOnLan: false } && !LanSwitch.IsOff;
+    internal bool IsOnLan => _settings is { Lan: true, IsLanForbidden: false } && !LanSwitch.IsOff;
 
     /// <summary>Returns the peers that were discovered on the local network.</summary>
-    internal Task<LocalDiscoveryActor.Near> NearAsync(CancellationToken cancel = default) =>
-        _link.AskAsync<LocalDiscoveryActor.Near>(new LocalDiscoveryActor.GetNear(), cancel: cancel);
+    internal Task<LocalDiscoveryActor.NearbyNodes> LanPeersAsync(CancellationToken cancel = default) =>
+        _client.AskAsync<LocalDiscoveryActor.NearbyNodes>(new LocalDiscoveryActor.GetNearbyNodes(), cancel: cancel);
 
     /// <summary>Returns the blind relays through which this node cannot be reached at the moment, each with the reason.</summary>
-    internal Task<BlindRelayStatus[]> DoorTroublesAsync(CancellationToken cancel = default) =>
-        _link.AskAsync<BlindRelayStatus[]>(new NodeProtocol.GetDoorTroubles(), cancel: cancel);
+    internal Task<BlindRelayStatus[]> BlindRelayErrorsAsync(CancellationToken cancel = default) =>
+        _client.AskAsync<BlindRelayStatus[]>(new NodeProtocol.GetBlindRelayErrors(), cancel: cancel);
 
     /// <summary>Searches the local network for peers that sync an object.</summary>
-    internal void SeekNear(ContentHash id, IReadOnlyList<KeyId> keys, bool isToBegin)
+    internal void SearchLan(ContentHash id, IReadOnlyList<KeyId> keys, bool startDiscovery)
     {
-        _link.KnowsPeers = true;
-        _link.Node.Tell(new LocalDiscoveryActor.Seek(id, keys, isToBegin));
+        _client.KnowsPeers = true;
+        _client.Node.Tell(new LocalDiscoveryActor.Seek(id, keys, startDiscovery));
     }
 
     /// <summary>Returns the objects that this node hosts as a relay, and the keys that it refused for lack of capacity.</summary>
     internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
-        _link.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
+        _client.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
 
     // Attachments. Source: docs/attachments.md and docs/attachments-storage.md.
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => field ??= new(this);
 
-    IAttachmentKeeper IAttachmentHost.Kept => Kept;
+    IAttachmentManager IAttachmentHost.Manager => Kept;
 
     TimeProvider IAttachmentHost.Time => TimeProvider.System;
 
-    TimeSpan IAttachmentHost.FetchTimeout => _link.FetchTimeout;
+    TimeSpan IAttachmentHost.FetchTimeout => _client.FetchTimeout;
 
     Task IAttachmentHost.CreateAsync(Literal.Map create, CancellationToken cancel) => CreateAsync(create, cancel);
 
     Task<T> IAttachmentHost.AskAsync<T>(ContentHash id, object message, CancellationToken cancel) =>
-        _link.AskAsync<T>(id, message, cancel);
+        _client.AskAsync<T>(id, message, cancel);
 
     /// <summary>Transfers attachments to and from the node's peers.</summary>
-    internal IAttachmentPeers AttachmentPeers => field ??= new NodeTransfers(_link, _ready.Joins, _settings.Singletons);
+    internal IAttachmentPeers AttachmentPeers => field ??= new NodeTransfers(_client, _ready.Joins, _settings.Singletons);
 
     /// <summary>Fetches, offers and deletes attachments in the background. Borrowed references to the node share this instance.</summary>
-    internal AttachmentKeeper Kept => Device.Kept;
+    internal AttachmentManager Kept => Device.Attachments;
 
     // All nodes of a cluster share one store, so they must have the same rank, whether or not each of them listens.
-    internal static CopyRank RankBy(HhsSettings settings)
+    internal static CopyRank RankOf(HhsSettings settings)
     {
         if (settings.Relay.Enabled) return CopyRank.Relay;
         bool acceptsConnections = settings.Listen.Count + settings.Via.Count > 0 || settings.Singletons.IsShared;
         return acceptsConnections ? CopyRank.Listening : CopyRank.Dialling;
     }
 
-    private Task LastKeeperTurn
+    private Task LastAttachmentWork
     {
-        get { lock (_keeperTurn) return _lastTurn; }
+        get { lock (_attachmentWorkLock) return _lastAttachmentWork; }
     }
 
     private Device NewDevice()
     {
-        Task Drop(ContentHash id) => _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id));
-        void Note(Exception failure) => ((IDeviceHost)this).Note("attachment upkeep failed and will be retried", failure);
-        return new(this, new(Journal, Identity, _settings.TypesWithRules, _link, AttachmentPeers, _settings.Clock, PostToKeeper, Drop, Note)
+        Task Drop(ContentHash id) => _client.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id));
+        void LogFailure(Exception failure) => ((IDeviceHost)this).LogFailure("attachment upkeep failed and will be retried", failure);
+        return new(this, new(Journal, Identity, _settings.TypesWithRules, _client, AttachmentPeers, _settings.Clock, QueueAttachmentWork, Drop, LogFailure)
         {
             Settings = _settings.Attachments,
             FreeBytes = () => (Journal as SqliteJournal)?.FreeBytes,
-            Rank = RankBy(_settings),
-            PassOn = _ready.News.PassOn,
+            Rank = RankOf(_settings),
+            Forward = _ready.AttachmentEventSink.PassOn,
             IsShared = _settings.Journal.IsShared || _settings.Singletons.IsShared,
         });
     }
 
-    private void BeginToKeep()
+    private void StartAttachmentManager()
     {
-        _link.WhenStopped.Register(Kept.End);
-        _ready.Joins.Sought += Kept.Sought;
-        if (!_settings.IsOffline) _ready.News.GoTo(Kept);
+        _client.WhenStopped.Register(Kept.Stop);
+        _ready.Joins.AttachmentRequested += Kept.OnPeerRequested;
+        if (!_settings.IsOffline) _ready.AttachmentEventSink.Attach(Kept);
     }
 
-    private void PostToKeeper(Action work)
+    private void QueueAttachmentWork(Action work)
     {
-        lock (_keeperTurn) _lastTurn = _lastTurn.ContinueWith(_ => work(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        lock (_attachmentWorkLock) _lastAttachmentWork = _lastAttachmentWork.ContinueWith(_ =>
+            work(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 
     // Partial copies. Source: docs/partial-sync.md.
 
     /// <summary>Fetches, lists and drops partial copies of large objects.</summary>
-    public NodeParts Parts => field ??= new(_link, Journal);
+    public NodeParts Parts => field ??= new(_client, Journal);
 
     /// <summary>Returns the reason why a requested partial copy has not arrived.</summary>
-    internal Task<PartActor.Trouble> WhyNoPartAsync(ContentHash id, CancellationToken cancel = default) =>
-        _link.AskAsync<PartActor.Trouble>(id, PartActor.GetTrouble.Instance, cancel);
+    internal Task<PartActor.Trouble> PartStatusAsync(ContentHash id, CancellationToken cancel = default) =>
+        _client.AskAsync<PartActor.Trouble>(id, PartActor.GetTrouble.Instance, cancel);
 
     /// <summary>Returns a signed snapshot of the object's current state on this node.</summary>
     /// <exception cref="HhsException">This node has no full copy of the object, or the object's type does not support snapshots.</exception>
-    internal async Task<StateClaim> ClaimAsync(ObjectHandle handle, CancellationToken cancel = default)
+    internal async Task<StateClaim> SignSnapshotAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
         var head = await handle.AskAsync<StateHead>(new StateMessages.GetHead(), null, cancel).ConfigureAwait(false);
-        return await _link.AskAsync<StateClaim>(new NodeProtocol.ClaimState(head), cancel: cancel).ConfigureAwait(false);
+        return await _client.AskAsync<StateClaim>(new NodeProtocol.SignSnapshot(head), cancel: cancel).ConfigureAwait(false);
     }
 
     // Login: for an app whose own web server accepts the connections of logged-in users.
@@ -732,25 +733,25 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     internal long FetchMax => _settings.Attachments.FetchMax;
 
-    internal void Accept(ILoginConnection connection) => _link.Node.Tell(new MeshActor.Accepted(connection));
+    internal void Accept(ILoginConnection connection) => _client.Node.Tell(new MeshActor.Accepted(connection));
 
-    internal void TellOtherNodes(UserChanged news)
+    internal void NotifyOtherNodes(UserChanged change)
     {
-        foreach (var other in _settings.Singletons.Others(System))
-            System.ActorSelection(_link.Node.Path.ToStringWithAddress(other)).Tell(news);
+        foreach (var other in _settings.Singletons.OtherNodes(System))
+            System.ActorSelection(_client.Node.Path.ToStringWithAddress(other)).Tell(change);
     }
 
     // The services that Device needs from the node
 
     string IPersonHost.DeviceName => Environment.MachineName;
 
-    TimeSpan IPersonHost.Patience => _settings.Objects.FetchTimeout;
+    TimeSpan IPersonHost.PeerTimeout => _settings.Objects.FetchTimeout;
 
     SecretKey IPersonHost.Identity => _ready.Identity;
 
     async Task<bool> IPersonHost.HasPeersAsync()
     {
-        bool knowsPeers = _link.KnowsPeers || _settings.Peers.Count + _settings.Trackers.Count > 0;
+        bool knowsPeers = _client.KnowsPeers || _settings.Peers.Count + _settings.Trackers.Count > 0;
         return knowsPeers || await ((IPersonHost)this).IsConnectedAsync().ConfigureAwait(false);
     }
 
@@ -758,7 +759,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     Task<ObjectHandle> IPersonHost.FollowAsync(ContentHash id) => FollowAsync(id);
 
-    Task IPersonHost.TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => TakeAsync(id, entries, null, CancellationToken.None);
+    Task IPersonHost.ImportAsync(ContentHash id, IReadOnlyList<Entry> entries) => TakeAsync(id, entries, null, CancellationToken.None);
 
     Task IPersonHost.NameAsync(string name, ContentHash id) => Device.MoveNameAsync(name, id);
 
@@ -766,7 +767,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     void IPersonHost.Dial(ObjectInvitation invitation)
     {
-        if (IsOnLan) SeekNear(invitation.Object, [.. invitation.Peers.Select(peer => new KeyId(peer.KeyId))], isToBegin: false);
+        if (IsOnLan) SearchLan(invitation.Object, [.. invitation.Peers.Select(peer => new KeyId(peer.KeyId))], startDiscovery: false);
         foreach (var peer in ObjectInvitations.PeersOf(invitation)) Peers.Add(peer);
         foreach (var tracker in invitation.Trackers)
         {
@@ -790,11 +791,11 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
                 $"'{name}' does not exist, and a cluster cannot create a private object on demand: create it once with 'hhs create ... {name} --private'");
         // In a cluster, derive the seed from the name, so that two nodes that are asked at once create the same object.
         string seed = IsShared
-            ? (await _link.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text
+            ? (await _client.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text
             : NewSeed();
-        var made = new ObjectsProtocol.Create(create(seed)) { Rules = rules, IsPrivate = isPrivate };
+        var request = new ObjectsProtocol.Create(create(seed)) { Rules = rules, IsPrivate = isPrivate };
         // Do not cancel from here on, or the object could be created without getting its name.
-        return await CreateAsync(made, CancellationToken.None).ConfigureAwait(false);
+        return await CreateAsync(request, CancellationToken.None).ConfigureAwait(false);
     }
 
     Task<ObjectHandle> IDeviceHost.FollowAsync(ContentHash id, PartTerms? part, CancellationToken cancel) =>
@@ -802,17 +803,17 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     async Task<ObjectSources> IDeviceHost.SourcesAsync(ContentHash id, CancellationToken cancel)
     {
-        PeerAddress[] addresses = [.. Reachable.Select(address => new PeerAddress(KeyId.Hash, address))];
+        PeerAddress[] addresses = [.. InvitationAddresses.Select(address => new PeerAddress(KeyId.Hash, address))];
         var trackers = new List<InvitedTracker>();
         foreach (var address in Trackers)
         {
-            if (!ObjectInvitations.TryEndpoint($"{address.Endpoint}", out var endpoint, out string bad)) throw HhsException.Invalid(bad);
+            if (!ObjectInvitations.TryEndpoint($"{address.Endpoint}", out var endpoint, out string error)) throw HhsException.Invalid(error);
             trackers.Add(new(address.KeyId?.Hash, endpoint));
         }
         var status = await (await OpenAsync(id, cancel).ConfigureAwait(false)).StatusAsync(cancel).ConfigureAwait(false);
         bool isFoundOtherwise = addresses.Length + trackers.Count > 0 || IsOnLan;
-        if (!HasNamedAddress && status.Part is null)
-            addresses = [.. addresses, .. await Holders.FindAsync(id, !isFoundOtherwise, cancel).ConfigureAwait(false)];
+        if (!HasExplicitAddress && status.Part is null)
+            addresses = [.. addresses, .. await InvitationPeerFinder.FindAsync(id, !isFoundOtherwise, cancel).ConfigureAwait(false)];
         if (addresses.Length > 0 || isFoundOtherwise) return new(status.TypeId, addresses, trackers, IsOnLan);
         throw HhsException.Invalid("an invitation would not work, since no peer of this node has the object: "
             + "have the node listen (hhs.listen), or give it a relay (hhs.peers) or a tracker (hhs.trackers)");
@@ -821,22 +822,22 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     async Task IDeviceHost.DeleteAsync(ContentHash id)
     {
         Objects.Unfollow(id);
-        _link.Node.Tell(new RelayProtocol.Drop(id));
-        await _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id)).ConfigureAwait(false);
-        _link.Node.Tell(new PeerExchangeActor.Forget(id));
+        _client.Node.Tell(new RelayProtocol.Drop(id));
+        await _client.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id)).ConfigureAwait(false);
+        _client.Node.Tell(new PeerExchangeActor.Forget(id));
         // Remove the allow list last, because it must apply until the object is deleted.
         await Peers.OfferToAsync(id, new Audience.Everyone()).ConfigureAwait(false);
     }
 
     // Expected failures are logged as information only, because a revoked device gets the same refusal again and again.
-    void IDeviceHost.Note(string what, Exception failure)
+    void IDeviceHost.LogFailure(string what, Exception failure)
     {
         if (failure is HhsException or JournalException or ObjectDisposedException) System.Log.Info("{0}: {1}", what, failure.Message);
         else System.Log.Error(failure, "{0}", what);
     }
 
     /// <summary>Configuration for an actor system that the node owns. It logs to standard error, and uses no processor time while idle.</summary>
-    internal static readonly Config Quiet = ConfigurationFactory.ParseString(
+    internal static readonly Config OwnSystemConfig = ConfigurationFactory.ParseString(
         """
         # Standard output is the program's.
         akka.loggers = ["Hhs.Actors.Telemetry.StderrLogger, Hhs.Actors"]
@@ -849,6 +850,6 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         akka.io.tcp.disabled-buffer-pool.buffer-size = 16384
         """);
 
-    private static readonly TimeSpan HandOverWithin = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan PeersJoinWithin = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PeerJoinTimeout = TimeSpan.FromMilliseconds(500);
 }

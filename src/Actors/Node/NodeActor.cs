@@ -55,36 +55,36 @@ namespace Hhs.Actors.Node;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HhsSettings _settings;
     private readonly List<Uri> _listening = [];
-    private readonly List<PeerAddress> _doors = [];
-    private readonly Dictionary<PeerAddress, BlindRelayStatus> _doorTroubles = [];
+    private readonly List<PeerAddress> _blindRelayAddresses = [];
+    private readonly Dictionary<PeerAddress, BlindRelayStatus> _blindRelayErrors = [];
     private readonly HashSet<KeyId> _blocked = [];
-    private readonly PeerJoins _joins = new();
-    private readonly AttachmentNews _news = new();
+    private readonly AttachmentPeerEvents _joins = new();
+    private readonly AttachmentNews _attachmentEvents = new();
     private long _blockedChanges;
-    private bool _isReadingBlocked, _isToReadAgain;
+    private bool _isReadingBlocked, _mustReadAgain;
     private IJournal? _journal;
-    private IDisposable? _folder;
-    private string? _appStore;   // The store's path, if this node has registered as an app that holds the store's lock.
+    private IDisposable? _folderLock;
+    private string? _appStorePath;   // The store's path, if this node has registered as an app that holds the store's lock.
     private SecretKey _identity = null!;
     private IActorRef _mesh = ActorRefs.Nobody;
     private IActorRef _objects = ActorRefs.Nobody;
     private IActorRef _journalActor = ActorRefs.Nobody;
     private IActorRef _discovery = ActorRefs.Nobody;
-    private IActorRef _audiences = ActorRefs.Nobody;
+    private IActorRef _allowLists = ActorRefs.Nobody;
     private IActorRef _relay = ActorRefs.Nobody;
     private IActorRef _awaited = ActorRefs.Nobody;
-    private IActorRef _neighbours = ActorRefs.Nobody;
-    private IActorRef _introductions = ActorRefs.Nobody;
+    private IActorRef _lanDiscovery = ActorRefs.Nobody;
+    private IActorRef _peerExchange = ActorRefs.Nobody;
     private IActorRef _announced = ActorRefs.Nobody;   // Only in a cluster, where one node announces the addresses of all nodes to trackers.
     private string? _storeFailure;
     private readonly Dictionary<string, ITransport> _transports = new(StringComparer.Ordinal);
     private readonly Dictionary<TrackerAddress, IActorRef> _trackers = [];
-    private readonly string _instance = TrackerRequest.NewInstance(SystemRandom.Instance);
+    private readonly string _trackerInstance = TrackerRequest.NewInstance(SystemRandom.Instance);
 
     /// <summary>Returns the props of a node.</summary>
     public static Props Props(HhsSettings settings)
     {
-        settings = settings.Rooted();
+        settings = settings.WithAbsolutePaths();
         return Akka.Actor.Props.Create(() => new NodeActor(settings));
     }
 
@@ -97,7 +97,7 @@ namespace Hhs.Actors.Node;
 
     private sealed record BlockedRead(HashSet<KeyId> Stored, long Changes);
 
-    private sealed record NotRead(Exception Cause);
+    private sealed record BlockedReadFailed(Exception Cause);
 
     /// <inheritdoc/>
     public IStash Stash { get; set; } = null!;
@@ -106,7 +106,7 @@ namespace Hhs.Actors.Node;
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(JournalProtocol.JournalFailed));
-        Context.System.EventStream.Subscribe(Self, typeof(JournalProtocol.JournalWritesAgain));
+        Context.System.EventStream.Subscribe(Self, typeof(JournalProtocol.JournalRecovered));
         if (_settings.Via.Count > 0) Context.System.EventStream.Subscribe(Self, typeof(BlindRelayStatus));
         try
         {
@@ -136,21 +136,21 @@ namespace Hhs.Actors.Node;
         StartMesh(journal);
         StartObjects(journal);
         foreach (var peer in _settings.Peers) _mesh.Tell(new MeshProtocol.AddPeer(peer));
-        foreach (var relay in _settings.Via) StandBy(relay, journal);
+        foreach (var relay in _settings.Via) RegisterAtBlindRelay(relay, journal);
     }
 
     private IJournal OpenStore()
     {
         string? directory = _settings.DataDirectory;
         if (directory is not null) DataFolder.Prepare(directory);
-        _folder = _settings.Store is null ? JournalStore.Lock(_settings.Journal, directory, isCommand: _settings.IsOffline) : null;
-        _journal = JournalStore.OpenForNode(_settings.Store, _settings.Journal, directory, Warn, _settings.GivenUp);
+        _folderLock = _settings.Store is null ? JournalStore.Lock(_settings.Journal, directory, isCommand: _settings.IsOffline) : null;
+        _journal = JournalStore.OpenForNode(_settings.Store, _settings.Journal, directory, Warn, _settings.StartCancellation);
         bool isAppStore = _settings is { Store: null, IsCommandLine: false, IsOffline: false };
-        if (directory is not null && isAppStore) _appStore = Path.Combine(directory, StoreName);
-        if (_appStore is not null) StoreLock.SignAsHolder(_appStore, isApp: true);
+        if (directory is not null && isAppStore) _appStorePath = Path.Combine(directory, StoreName);
+        if (_appStorePath is not null) StoreLock.WriteHolder(_appStorePath, isApp: true);
         if (_journal is IServerStore server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
         WatchCommand(_journal);
-        if (_journal.Opening.LogSetAside is { } log) _log.Warning(SqliteLog.SetAsideMessage, log);
+        if (_journal.Opening.LogSetAside is { } log) _log.Warning(SqliteWal.SetAsideMessage, log);
         if (!_settings.IsOffline && QuarantineSummary.Of(_journal.Opening.Quarantined) is { } missing)
             Warn($"{missing}. {QuarantineSummary.Advice}");
         return _journal;
@@ -158,14 +158,14 @@ namespace Hhs.Actors.Node;
 
     private void StartMesh(IJournal journal)
     {
-        bool isCalled = _settings.Listen.Count > 0 || _settings.Lan;
+        bool acceptsConnections = _settings.Listen.Count > 0 || _settings.Lan;
         // Inbound connections could use up all file descriptors, and .NET ends a process that cannot open another file.
-        var limits = !isCalled ? _settings.Transport : OpenFiles.Bound(_settings.Transport, Warn);
-        var doors = StartDoors(limits);
+        var limits = !acceptsConnections ? _settings.Transport : FileDescriptorLimit.CapConnections(_settings.Transport, Warn);
+        var blindRelay = StartBlindRelay(limits);
         ITransport[] transports =
         [
-            new WebSocketTransport(limits) { Paths = doors, Warn = Warn },
-            new WebSocketTransport(limits, _settings.Tls) { Paths = doors, Warn = Warn },
+            new WebSocketTransport(limits) { PathHandler = blindRelay, Warn = Warn },
+            new WebSocketTransport(limits, _settings.Tls) { PathHandler = blindRelay, Warn = Warn },
             new TcpTransport(limits),
             .. _settings.ExtraTransports,
         ];
@@ -175,22 +175,22 @@ namespace Hhs.Actors.Node;
         {
             Joins = _joins,
             Journal = journal,
-            Rank = HhsNode.RankBy(_settings),
-            TakesIntroductions = Introduces,
+            Rank = HhsNode.RankOf(_settings),
+            TakesIntroductions = UsesPeerExchange,
             TakesPresence = !_settings.Singletons.IsShared,   // The nodes of a cluster do not share presence with each other.
         }), "mesh");
         _discovery = Context.ActorOf(DiscoveryActor.Props(_settings.Discovery, _identity.KeyId, _mesh, [.. _transports.Keys]), "discovery");
         // Subscribe the discovery actor now, before any peer is dialled. If it subscribed itself later, it could miss the first connections.
         _mesh.Tell(new MeshProtocol.Watch(), _discovery);
-        TakeBlocked(BlockedIn(journal));
+        ApplyBlocked(LoadBlocked(journal));
         // The mesh must have the allow lists before the first object is offered to a peer.
-        foreach (object policy in AudiencesActor.Beforehand(journal, _log)) _mesh.Tell(policy);
-        _audiences = Context.ActorOf(AudiencesActor.Props(journal, _mesh), "audiences");
+        foreach (object policy in AudiencesActor.InitialPolicies(journal, _log)) _mesh.Tell(policy);
+        _allowLists = Context.ActorOf(AudiencesActor.Props(journal, _mesh), "audiences");
     }
 
     private void StartObjects(IJournal journal)
     {
-        _relay = StartRelay(PatientJournal.Of(journal));
+        _relay = StartRelay(OutageTolerantJournal.Of(journal));
         var (stamps, clock) = (_settings.Stamps, _settings.Clock);
         _objects = Context.ActorOf(_settings.Registry(new(
             journal, _journalActor, _relay.IsNobody() ? _mesh : _relay, _identity, _settings.TypesWithRules, SystemRandom.Instance,
@@ -198,68 +198,68 @@ namespace Hhs.Actors.Node;
         {
             Relay = _relay,
             IsOffline = _settings.IsOffline,
-            NamedPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
+            ConfiguredPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
             StampFor = _ => stamps.Now(clock),
-            MayName = _news.Notice,
+            MayName = _attachmentEvents.Notice,
         }), "objects");
         _awaited = Context.ActorOf(AwaitedActor.Props(_objects, _settings.Objects), "awaited");
-        StartIntroductions(journal);
+        StartPeerExchange(journal);
         _relay.Tell(new RelayProtocol.Begin(_objects));
-        _audiences.Tell(new AudiencesActor.Follow(_objects));
+        _allowLists.Tell(new AudiencesActor.Follow(_objects));
     }
 
     // Stores and listeners call this method on their own threads, so it must not use Context.
-    private void Warn(string said) => _log.Warning("{0}", said);
+    private void Warn(string message) => _log.Warning("{0}", message);
 
     // Call this before the registry lists the objects, so that entries written in between count as new.
     private void WatchCommand(IJournal journal)
     {
         if (_settings is not { IsOffline: false, Journal.IsShared: true, DataDirectory: { } directory }) return;
-        if (!JournalStore.HasCommand(directory)) return;
+        if (!JournalStore.IsLockedByCommand(directory)) return;
         Context.ActorOf(RunningCommandActor.Props(journal, directory, journal.Objects), "command");
     }
 
     // Peer exchange is off in a cluster: its nodes act as one peer at a configured address, and each node knows only its own connections.
-    private bool Introduces => _settings.Introduce && !_settings.IsOffline && !_settings.Singletons.IsShared;
+    private bool UsesPeerExchange => _settings.Introduce && !_settings.IsOffline && !_settings.Singletons.IsShared;
 
-    private void StartIntroductions(IJournal journal)
+    private void StartPeerExchange(IJournal journal)
     {
-        if (Introduces)
+        if (UsesPeerExchange)
         {
             var (isMember, peersWanted) = (!_settings.Relay.Enabled, _settings.Discovery.Swarm.TargetPeers);
-            _introductions = Context.ActorOf(PeerExchangeActor.Props(new(
+            _peerExchange = Context.ActorOf(PeerExchangeActor.Props(new(
                 _identity.KeyId, _settings.Announce, isMember, peersWanted, _settings.Clock, journal, _mesh, _objects)), "introductions");
-            _discovery.Tell(new DiscoveryActor.Follow(), _introductions);
+            _discovery.Tell(new DiscoveryActor.Follow(), _peerExchange);
         }
-        else if (!_settings.Introduce) new StoredAcquaintances(journal).Clear();
+        else if (!_settings.Introduce) new StoredPeers(journal).Clear();
     }
 
     // A cluster cannot be a blind relay, because a node does not know which peers wait for connections at the other nodes.
-    private Func<WebSocketRequest, Task?>? StartDoors(ConnectionLimits limits)
+    private Func<WebSocketRequest, Task?>? StartBlindRelay(ConnectionLimits limits)
     {
         var relay = _settings.Relay;
         bool isRelay = relay.Enabled || relay.Blind;
         if (!isRelay || _settings.Singletons.IsShared) return null;
         var setup = new BlindRelaySetup(Handshake, SystemRandom.Instance, relay.Doors, RelayActor.Allowed(relay), _settings.Mesh.HandshakeTimeout);
-        var doors = Context.ActorOf(BlindRelayActor.Props(setup), "doors");
-        return new BlindRelayRequests(doors, relay.Doors, limits).Take;
+        var blindRelay = Context.ActorOf(BlindRelayActor.Props(setup), "doors");
+        return new BlindRelayRequests(blindRelay, relay.Doors, limits).TryHandle;
     }
 
-    private void StandBy(PeerAddress relay, IJournal journal)
+    private void RegisterAtBlindRelay(PeerAddress relay, IJournal journal)
     {
         // A relay with the address 0.0.0.0 runs on this machine, and callers need an address that they can dial.
         var forCallers = relay with { Endpoint = DialableAddresses.Of(relay.Endpoint, [], _settings.Tls)[0] };
-        _doors.Add(BlindRelaySecrets.AddressOf(_identity.KeyId, forCallers, journal));
+        _blindRelayAddresses.Add(BlindRelaySecrets.AddressOf(_identity.KeyId, forCallers, journal));
         if (_settings.IsOffline) return;
         var (mesh, secret) = (_settings.Mesh, BlindRelaySecrets.For(relay, journal));
         var transport = _transports[relay.Endpoint.Scheme];
         var standby = new StandbySetup(relay, secret, Handshake, SystemRandom.Instance, transport, _mesh, mesh.HandshakeTimeout);
-        Context.ActorOf(StandbyKeeperActor.Props(standby, mesh.Dialling), $"standby-{_doors.Count}");
+        Context.ActorOf(StandbyKeeperActor.Props(standby, mesh.Dialling), $"standby-{_blindRelayAddresses.Count}");
     }
 
-    private static HashSet<KeyId> BlockedIn(IJournal journal) => [.. journal.SettingsById(StoreKeys.Blocked).Select(key => new KeyId(key.Id))];
+    private static HashSet<KeyId> LoadBlocked(IJournal journal) => [.. journal.SettingsById(StoreKeys.Blocked).Select(key => new KeyId(key.Id))];
 
-    private void TakeBlocked(HashSet<KeyId> stored)
+    private void ApplyBlocked(HashSet<KeyId> stored)
     {
         foreach (var key in stored.Except(_blocked)) _mesh.Tell(new MeshProtocol.Block(key));
         foreach (var key in _blocked.Except(stored)) _mesh.Tell(new MeshProtocol.Unblock(key));
@@ -274,32 +274,32 @@ namespace Hhs.Actors.Node;
     // Reads on a store thread, so that a database outage does not block this actor. Only one read runs at a time, because each occupies a thread.
     private void ReadBlocked()
     {
-        _isToReadAgain = _isReadingBlocked;
+        _mustReadAgain = _isReadingBlocked;
         if (_isReadingBlocked) return;
         _isReadingBlocked = true;
         var (journal, changes) = (_journal!, _blockedChanges);
-        StoreThreads.AskAsync(Context.System, () => BlockedIn(journal))
-            .PipeTo(Self, success: stored => new BlockedRead(stored, changes), failure: cause => new NotRead(cause));
+        StoreThreads.RunAsync(Context.System, () => LoadBlocked(journal))
+            .PipeTo(Self, success: stored => new BlockedRead(stored, changes), failure: cause => new BlockedReadFailed(cause));
     }
 
     private void OnBlockedRead(BlockedRead read)
     {
         _isReadingBlocked = false;
         // Reload the allow lists only after a successful read. During an outage, such requests would pile up in that actor's mailbox.
-        _audiences.Tell(SharedSettings.Read.Instance);
+        _allowLists.Tell(SharedSettings.Reload.Instance);
         bool isStale = read.Changes != _blockedChanges;   // A peer was blocked or unblocked on this node during the read.
-        if (!isStale) TakeBlocked(read.Stored);
-        if (isStale || _isToReadAgain) ReadBlocked();
+        if (!isStale) ApplyBlocked(read.Stored);
+        if (isStale || _mustReadAgain) ReadBlocked();
     }
 
     private IActorRef StartRelay(IJournal journal)
     {
         if (!_settings.Relay.Enabled) return ActorRefs.Nobody;
         var hosted = RelayRecord.Load(journal);
-        foreach (var one in hosted)
+        foreach (var record in hosted)
         {
-            if (RelayActor.PolicyOf(one.Id, journal, _settings.Relay) is { } policy) _mesh.Tell(policy);
-            _discovery.Tell(new DiscoveryActor.SetMode(one.Id, RelayActor.ModeOf(one, _settings.Relay)));
+            if (RelayActor.PolicyOf(record.Id, journal, _settings.Relay) is { } policy) _mesh.Tell(policy);
+            _discovery.Tell(new DiscoveryActor.SetMode(record.Id, RelayActor.ModeOf(record, _settings.Relay)));
         }
         var setup = new RelaySetup(
             journal, _journalActor, _mesh, _discovery, _settings.Relay, _settings.Objects.FetchTimeout, _settings.Clock, hosted, _settings.Singletons);
@@ -323,10 +323,10 @@ namespace Hhs.Actors.Node;
     {
         if (_listening.Count < _settings.Listen.Count) return;
         if (_settings.Singletons.IsShared) _announced = StartAnnouncer(_settings.Singletons);
-        if (_settings.Singletons.IsShared) _news.Share(_settings.Singletons, Context);
+        if (_settings.Singletons.IsShared) _attachmentEvents.Share(_settings.Singletons, Context);
         foreach (var tracker in _settings.Trackers) AddTracker(tracker);   // Trackers need the listening addresses, which are known only now.
-        if (_settings.Lan) FindNeighbours(TimeSpan.Zero);
-        _introductions.Tell(new PeerExchangeActor.Listening([.. _listening], [.. _doors]));
+        if (_settings.Lan) StartLanDiscovery(TimeSpan.Zero);
+        _peerExchange.Tell(new PeerExchangeActor.Listening([.. _listening], [.. _blindRelayAddresses]));
         Become(_note.Enter(Running));
         Stash.UnstashAll();
     }
@@ -336,8 +336,8 @@ namespace Hhs.Actors.Node;
     private void AddTracker(TrackerAddress tracker)
     {
         if (_trackers.ContainsKey(tracker)) return;
-        var setup = Clients()(tracker);
-        if (!_settings.Singletons.IsShared) setup = setup with { Announce = Addresses, Instance = _instance };
+        var setup = TrackerSetupFactory()(tracker);
+        if (!_settings.Singletons.IsShared) setup = setup with { Announce = Addresses, Instance = _trackerInstance };
         var client = Context.ActorOf(TrackerClientActor.Props(setup), $"tracker-{_trackers.Count + 1}");
         _announced.Tell(new AnnouncedNodeActor.AnnounceTo(tracker));
         _trackers.Add(tracker, client);
@@ -345,36 +345,36 @@ namespace Hhs.Actors.Node;
     }
 
     // Local network discovery is off in a cluster, because its nodes act as one peer that is not on a single machine's network.
-    private void FindNeighbours(TimeSpan answerAfter)
+    private void StartLanDiscovery(TimeSpan answerAfter)
     {
-        if (!_neighbours.IsNobody()) return;
-        bool isLanDisabled = LanSwitch.IsOff || _settings.IsNeverOnLan || _settings.IsOffline;
+        if (!_lanDiscovery.IsNobody()) return;
+        bool isLanDisabled = LanSwitch.IsOff || _settings.IsLanForbidden || _settings.IsOffline;
         if (isLanDisabled || _settings.Singletons.IsShared) return;
         KeyId[] named = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))];
         var setup = new LocalDiscoverySetup(_identity.KeyId, named, SystemRandom.Instance, _settings.Transport, _mesh, _discovery, _journal!)
         {
-            AnswerAfter = answerAfter,
+            WebServerDelay = answerAfter,
         };
-        _neighbours = Context.ActorOf(LocalDiscoveryActor.Props(setup), "neighbours");
-        _discovery.Tell(new DiscoveryActor.Follow(), _neighbours);
-        _discovery.Tell(new DiscoveryProtocol.AddSource(_neighbours, NeighbourPriority));
-        _introductions.Tell(new PeerExchangeActor.OnLan(_neighbours));
+        _lanDiscovery = Context.ActorOf(LocalDiscoveryActor.Props(setup), "neighbours");
+        _discovery.Tell(new DiscoveryActor.Follow(), _lanDiscovery);
+        _discovery.Tell(new DiscoveryProtocol.AddSource(_lanDiscovery, LanPriority));
+        _peerExchange.Tell(new PeerExchangeActor.LocalDiscoveryStarted(_lanDiscovery));
     }
 
-    private IReadOnlyList<string> Addresses => AnnouncedAddresses.Of(_settings.Announce, _listening, _doors);
+    private IReadOnlyList<string> Addresses => AnnouncedAddresses.Of(_settings.Announce, _listening, _blindRelayAddresses);
 
     // The announcer calls the returned function on its own thread, so the function must not use this actor's mutable state.
-    private Func<TrackerAddress, TrackerClientSetup> Clients()
+    private Func<TrackerAddress, TrackerClientSetup> TrackerSetupFactory()
     {
-        var (handshake, transports, journal) = (Handshake, _transports, PatientJournal.Of(_journal!));
+        var (handshake, transports, journal) = (Handshake, _transports, OutageTolerantJournal.Of(_journal!));
         return tracker => new(tracker, handshake, SystemRandom.Instance, transports, journal, [], _settings.TrackerClient);
     }
 
-    private IActorRef StartAnnouncer(ISingletonHost once)
+    private IActorRef StartAnnouncer(ISingletonHost singletons)
     {
-        var (system, clientOf) = (Context.System, Clients());
-        var announcer = AnnouncerActor.Props(_discovery, tracker => clientOf(tracker) with { IsSucceeded = () => once.IsSucceeded(system) });
-        return Context.ActorOf(AnnouncedNodeActor.Props(Addresses, context => once.Start(context, "announcer", announcer)), "announced");
+        var (system, clientOf) = (Context.System, TrackerSetupFactory());
+        var announcer = AnnouncerActor.Props(_discovery, tracker => clientOf(tracker) with { HasSuccessor = () => singletons.HasSuccessor(system) });
+        return Context.ActorOf(AnnouncedNodeActor.Props(Addresses, context => singletons.Start(context, "announcer", announcer)), "announced");
     }
 
     private void Running()
@@ -383,44 +383,44 @@ namespace Hhs.Actors.Node;
         Receive<NodeProtocol.GetReady>(_ => Sender.Tell(
             new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!)
             {
-                Identity = _identity, Doors = [.. _doors], News = _news, Joins = _joins,
+                Identity = _identity, BlindRelayAddresses = [.. _blindRelayAddresses], AttachmentEventSink = _attachmentEvents, Joins = _joins,
             }));
         Receive<NodeProtocol.GetSeed>(get => Sender.Tell(new NodeProtocol.Seed(SeedOf(_identity, get.Name))));
         Receive<MeshActor.Accepted>(_mesh.Forward);
         Receive<UserChanged>(Context.System.EventStream.Publish);
-        Receive<NodeProtocol.ClaimState>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
+        Receive<NodeProtocol.SignSnapshot>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
         // The node computes its readiness itself, so that the health check of any host app is as accurate as that of 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>
         {
-            string? storeTrouble = _storeFailure ?? (_journal as ILookedAfter)?.WhyAway;
-            Sender.Tell(new NodeProtocol.Readiness(storeTrouble ?? _settings.Singletons.WhyNotIn(Context.System)));
+            string? storeError = _storeFailure ?? (_journal as IMonitoredJournal)?.OutageReason;
+            Sender.Tell(new NodeProtocol.Readiness(storeError ?? _settings.Singletons.WhyNotInCluster(Context.System)));
         });
         Receive<JournalProtocol.JournalFailed>(failed =>
         {
             _storeFailure = failed.Reason;
-            _news.Refused();
+            _attachmentEvents.Refused();
         });
-        Receive<JournalProtocol.JournalWritesAgain>(_ => _storeFailure = null);
+        Receive<JournalProtocol.JournalRecovered>(_ => _storeFailure = null);
         Receive<MeshProtocol.AddPeer>(add =>
         {
             _mesh.Forward(add);
-            _neighbours.Tell(add);
+            _lanDiscovery.Tell(add);
         });
-        Receive<BlindRelayStatus>(standing =>
+        Receive<BlindRelayStatus>(status =>
         {
-            if (standing.Trouble is null) _doorTroubles.Remove(standing.Relay);
-            else if (_settings.Via.Contains(standing.Relay)) _doorTroubles[standing.Relay] = standing;
+            if (status.Error is null) _blindRelayErrors.Remove(status.Relay);
+            else if (_settings.Via.Contains(status.Relay)) _blindRelayErrors[status.Relay] = status;
         });
-        Receive<NodeProtocol.GetDoorTroubles>(_ => Sender.Tell(_doorTroubles.Values.ToArray()));
-        Receive<LocalDiscoveryActor.GetNear>(get =>
+        Receive<NodeProtocol.GetBlindRelayErrors>(_ => Sender.Tell(_blindRelayErrors.Values.ToArray()));
+        Receive<LocalDiscoveryActor.GetNearbyNodes>(get =>
         {
-            if (_neighbours.IsNobody()) Sender.Tell(new LocalDiscoveryActor.Near(null, [], []));
-            else _neighbours.Forward(get);
+            if (_lanDiscovery.IsNobody()) Sender.Tell(new LocalDiscoveryActor.NearbyNodes(null, [], []));
+            else _lanDiscovery.Forward(get);
         });
         Receive<LocalDiscoveryActor.Seek>(seek =>
         {
-            if (seek.IsToBegin) FindNeighbours(SeekFirst);
-            _neighbours.Tell(seek);
+            if (seek.StartsDiscovery) StartLanDiscovery(LanAnswerDelay);
+            _lanDiscovery.Tell(seek);
         });
         Receive<MeshProtocol.Block>(block =>
         {
@@ -436,14 +436,14 @@ namespace Hhs.Actors.Node;
             _mesh.Forward(unblock);
             Context.System.EventStream.Publish(SharedSettings.Changed.Instance);
         });
-        Receive<SharedSettings.Read>(_ =>
+        Receive<SharedSettings.Reload>(_ =>
         {
             ReadBlocked();
             // In a cluster this message is periodic, and does not mean that a command has ended.
-            if (!_settings.Singletons.IsShared) _news.CommandEnded();
+            if (!_settings.Singletons.IsShared) _attachmentEvents.CommandEnded();
         });
         Receive<BlockedRead>(OnBlockedRead);
-        Receive<NotRead>(failed =>
+        Receive<BlockedReadFailed>(failed =>
         {
             _isReadingBlocked = false;
             _log.Warning("The list of blocked peers could not be read: {0}", failed.Cause.Message);   // The next request reads the list again.
@@ -451,8 +451,8 @@ namespace Hhs.Actors.Node;
         Receive<MeshProtocol.GetPeers>(_mesh.Forward);
         Receive<DiscoveryProtocol.AddSource>(_discovery.Forward);
         Receive<DiscoveryActor.SetMode>(_discovery.Forward);
-        Receive<AudiencesActor.Set>(_audiences.Forward);
-        Receive<AudiencesActor.Get>(_audiences.Forward);
+        Receive<AudiencesActor.Set>(_allowLists.Forward);
+        Receive<AudiencesActor.Get>(_allowLists.Forward);
         Receive<RelayProtocol.Drop>(drop => { if (!_relay.IsNobody()) _relay.Forward(drop); });
         Receive<RelayProtocol.GetHosted>(get =>
         {
@@ -464,11 +464,11 @@ namespace Hhs.Actors.Node;
         Receive<ObjectsProtocol.Open>(_objects.Forward);
         Receive<ObjectsProtocol.TakePart>(_objects.Forward);
         Receive<ObjectsProtocol.Drop>(_objects.Forward);
-        Receive<PeerExchangeActor.Forget>(_introductions.Forward);
-        Receive<PeerExchangeActor.AwaitFirstWords>(wait =>
+        Receive<PeerExchangeActor.Forget>(_peerExchange.Forward);
+        Receive<PeerExchangeActor.WaitForIntroductions>(wait =>
         {
-            if (_introductions.IsNobody()) Sender.Tell(new Status.Success(null));
-            else _introductions.Forward(wait);
+            if (_peerExchange.IsNobody()) Sender.Tell(new Status.Success(null));
+            else _peerExchange.Forward(wait);
         });
         Receive<ObjectsProtocol.DropPart>(_objects.Forward);
         Receive<ObjectsProtocol.GetParts>(_objects.Forward);
@@ -495,9 +495,9 @@ namespace Hhs.Actors.Node;
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        if (_appStore is not null && File.Exists(_appStore + StoreLock.HolderSuffix)) StoreLock.SignAsHolder(_appStore, isApp: false);
+        if (_appStorePath is not null && File.Exists(_appStorePath + StoreLock.HolderSuffix)) StoreLock.WriteHolder(_appStorePath, isApp: false);
         _journal?.Dispose();
-        _folder?.Dispose();
+        _folderLock?.Dispose();
     }
 
     // The journal actor and the registry restart after a failure, because they can rebuild their state from the store.
@@ -508,22 +508,22 @@ namespace Hhs.Actors.Node;
         _log.Error(failure, "{0} failed", Sender.Path);
         if (failure is ActorInitializationException) return Directive.Stop;   // A restart would fail in the same way, in an endless loop.
         // The store is unavailable, so a restart could not read from it.
-        if (failure is JournalException { MayPass: true }) return Directive.Resume;
+        if (failure is JournalException { IsTransient: true }) return Directive.Resume;
         return Sender.Equals(_journalActor) || Sender.Equals(_objects) ? Directive.Restart : Directive.Resume;
     });
 
     /// <summary>The file name of the store in a data folder.</summary>
     public const string StoreName = JournalStore.FileName;
 
-    private const int NeighbourPriority = 10, TrackerPriority = 100;
-    private static readonly TimeSpan SeekFirst = TimeSpan.FromSeconds(1);
+    private const int LanPriority = 10, TrackerPriority = 100;
+    private static readonly TimeSpan LanAnswerDelay = TimeSpan.FromSeconds(1);
 }
 
 /// <summary>Messages to and from the node's actor. It also accepts <see cref="ObjectsProtocol"/> and the public part of <see cref="MeshProtocol"/>.</summary>
 public static class NodeProtocol
 {
     /// <summary>Asks for the blind relays through which this node cannot be reached now. The reply is an array of <see cref="BlindRelayStatus"/>.</summary>
-    internal sealed record GetDoorTroubles;
+    internal sealed record GetBlindRelayErrors;
 
     /// <summary>Waits for the node to start. The reply is <see cref="Ready"/> when the node listens, or a <see cref="Status.Failure"/>.</summary>
     public sealed record GetReady
@@ -539,7 +539,7 @@ public static class NodeProtocol
     internal sealed record Seed(string Text);
 
     /// <summary>Asks the node to sign a snapshot of an object's state. The reply is a <see cref="StateClaim"/>.</summary>
-    internal sealed record ClaimState(StateHead Head);
+    internal sealed record SignSnapshot(StateHead Head);
 
     /// <summary>Asks whether the node is ready for requests. The reply is <see cref="Readiness"/>.</summary>
     internal sealed record GetReadiness
@@ -564,12 +564,12 @@ public static class NodeProtocol
         internal SecretKey Identity { get; init; } = null!;
 
         /// <summary>The addresses at blind relays through which peers can reach the node.</summary>
-        internal IReadOnlyList<PeerAddress> Doors { get; init; } = [];
+        internal IReadOnlyList<PeerAddress> BlindRelayAddresses { get; init; } = [];
 
         /// <summary>Raises events when peers join that may have attachments.</summary>
-        internal PeerJoins Joins { get; init; } = null!;
+        internal AttachmentPeerEvents Joins { get; init; } = null!;
 
         /// <summary>Forwards attachment events from the node's actors to the attachment manager.</summary>
-        internal AttachmentNews News { get; init; } = new();
+        internal AttachmentNews AttachmentEventSink { get; init; } = new();
     }
 }

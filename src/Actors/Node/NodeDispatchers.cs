@@ -18,15 +18,15 @@ internal static class NodeDispatchers
         var dispatchers = system.Dispatchers;
         foreach (string id in (string[])["hhs.journal.dispatcher", "hhs.objects.dispatcher"])
         {
-            bool isThere = dispatchers.HasDispatcher(id);
-            var own = system.Settings.Config.HasPath(id) ? system.Settings.Config.GetConfig(id) : HhsSettings.Reference.GetConfig(id);
-            bool isPinned = own.GetString("type") == "PinnedDispatcher";
-            if (isThere && !isPinned) continue;
+            bool exists = dispatchers.HasDispatcher(id);
+            var section = system.Settings.Config.HasPath(id) ? system.Settings.Config.GetConfig(id) : HhsSettings.Reference.GetConfig(id);
+            bool isPinned = section.GetString("type") == "PinnedDispatcher";
+            if (exists && !isPinned) continue;
             var config = ConfigurationFactory.ParseString($"id = {id}\nexecutor = fork-join-executor")
-                .WithFallback(own)
+                .WithFallback(section)
                 .WithFallback(dispatchers.DefaultDispatcherConfig);
             MessageDispatcherConfigurator configurator = isPinned
-                ? new OwnThreadDispatcher(config, dispatchers.Prerequisites)
+                ? new DedicatedThreadDispatcher(config, dispatchers.Prerequisites)
                 : new DispatcherConfigurator(config, dispatchers.Prerequisites);
             dispatchers.RegisterConfigurator(id, configurator);
         }

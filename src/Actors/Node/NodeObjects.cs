@@ -12,15 +12,15 @@ namespace Hhs.Actors.Node;
 public sealed class NodeObjects
 {
     private readonly HhsNode _node;
-    private readonly NodeLink _link;
+    private readonly NodeClient _client;
 
-    internal NodeObjects(HhsNode node, NodeLink link) => (_node, _link) = (node, link);
+    internal NodeObjects(HhsNode node, NodeClient link) => (_node, _client) = (node, link);
 
     /// <summary>Returns the id and entry count of each object in this node's store.</summary>
     /// <param name="cancel">Cancels the wait. It is nullable only so that this overload differs from the earlier released signature.</param>
     public async Task<StoredObjectList> ListAsync(CancellationToken? cancel)
     {
-        var objects = await _link.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel ?? default).ConfigureAwait(false);
+        var objects = await _client.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel ?? default).ConfigureAwait(false);
         return new(objects.Stored);
     }
 
@@ -49,8 +49,8 @@ public sealed class NodeObjects
         var type = TypeRegistry.BuiltIn.Describe(TypedHandles.TypeIdOf<THandle>())!;
         var create = type.Create(new(seed ?? HhsNode.NewSeed(), null, _node.PublicKey, authority));
         if (authority is not null && AuthorityRules.Read(create) is null) throw new ArgumentException($"{type.Title} takes no authority", nameof(authority));
-        var made = await CreateAsync(create, isPrivate, null, cancel).ConfigureAwait(false);
-        return await TypedHandles.OfAsync<THandle>(made, CancellationToken.None).ConfigureAwait(false);
+        var created = await CreateAsync(create, isPrivate, null, cancel).ConfigureAwait(false);
+        return await TypedHandles.OfAsync<THandle>(created, CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Creates an object of any known type from its create payload. Equal payloads create the same object, unless it is private.</summary>
@@ -69,7 +69,7 @@ public sealed class NodeObjects
             new ObjectsProtocol.Create(createPayload) { IsPrivate = isPrivate, Rules = original is null ? null : OriginalVersion.Find(original) }, cancel);
 
     /// <summary>Stops searching for a followed object that has not arrived yet. An object that has arrived is not affected.</summary>
-    public void Unfollow(ContentHash id) => _link.Node.Tell(new AwaitedActor.Forget(id));
+    public void Unfollow(ContentHash id) => _client.Node.Tell(new AwaitedActor.Forget(id));
 
     /// <summary>Gives an object a name on this node, by which SQL, tables and <c>hhs</c> find it. The name survives restarts.</summary>
     /// <remarks>An object can have several names. Giving it a name that it already has changes nothing.</remarks>
@@ -80,7 +80,7 @@ public sealed class NodeObjects
     /// <exception cref="ObjectNotHereException">
     /// The object is not on this node. Wait for a followed object with <see cref="ObjectHandle.WhenHereAsync"/>.
     /// </exception>
-    public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => _node.Device.GiveAsync(name, new(_link, id), cancel);
+    public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => _node.Device.AssignNameAsync(name, new(_client, id), cancel);
 
     /// <summary>Returns the id of the object with the given local name, or null if no object has that name.</summary>
     /// <param name="name">The object's name on this node.</param>

@@ -16,79 +16,79 @@ namespace Hhs.Actors.Node;
 /// <remarks>Source: docs/operations/connections.md.</remarks>
 public sealed class NodePeers
 {
-    private readonly NodeLink _link;
+    private readonly NodeClient _client;
     private readonly NodeProtocol.Ready _ready;
 
-    internal NodePeers(NodeLink link, NodeProtocol.Ready ready) => (_link, _ready) = (link, ready);
+    internal NodePeers(NodeClient link, NodeProtocol.Ready ready) => (_client, _ready) = (link, ready);
 
     /// <summary>The addresses on which the node accepts connections, with the ports that were actually bound.</summary>
     public IReadOnlyList<Uri> Listening => _ready.Listening;
 
     /// <summary>The addresses at blind relays through which peers can reach this node: see <see cref="HhsSettings.Via"/>.</summary>
     /// <remarks>The addresses stay the same as long as the node keeps its store.</remarks>
-    public IReadOnlyList<PeerAddress> Doors => _ready.Doors;
+    public IReadOnlyList<PeerAddress> Doors => _ready.BlindRelayAddresses;
 
     /// <summary>Connects to a peer, and reconnects whenever the connection is lost.</summary>
     public void Add(PeerAddress address)
     {
-        _link.AddedPeers.TryAdd(Given.NotNull(address), true);
-        _link.KnowsPeers = true;
-        _link.Node.Tell(new MeshProtocol.AddPeer(address));
+        _client.AddedPeers.TryAdd(ArgumentChecks.NotNull(address), true);
+        _client.KnowsPeers = true;
+        _client.Node.Tell(new MeshProtocol.AddPeer(address));
     }
 
     /// <summary>Adds a tracker. The node announces its objects to the tracker, and asks it for peers.</summary>
     public void AddTracker(TrackerAddress address)
     {
         ArgumentNullException.ThrowIfNull(address);
-        _link.KnowsPeers = true;
-        _link.Node.Tell(new NodeProtocol.AddTracker(address));
+        _client.KnowsPeers = true;
+        _client.Node.Tell(new NodeProtocol.AddTracker(address));
     }
 
     /// <summary>Blocks a peer until <see cref="Unblock"/>: closes its sessions, and refuses new connections. The block survives restarts.</summary>
     public void Block(KeyId key)
     {
         _ready.Journal.PutSetting(StoreKeys.Blocked + key, ReadOnlyMemory<byte>.Empty);
-        _link.Node.Tell(new MeshProtocol.Block(key));
+        _client.Node.Tell(new MeshProtocol.Block(key));
     }
 
     /// <summary>Allows connections with a blocked peer again.</summary>
     public void Unblock(KeyId key)
     {
         _ready.Journal.PutSetting(StoreKeys.Blocked + key, null);
-        _link.Node.Tell(new MeshProtocol.Unblock(key));
+        _client.Node.Tell(new MeshProtocol.Unblock(key));
     }
 
     /// <summary>Adds your own source of peers, in addition to trackers.</summary>
     /// <param name="source">An actor that handles the messages of <see cref="DiscoveryProtocol"/>.</param>
     /// <param name="priority">Sources with a lower number are asked first. Trackers have 100.</param>
-    public void AddDiscovery(IActorRef source, int priority) => _link.Node.Tell(new DiscoveryProtocol.AddSource(Given.NotNull(source), priority));
+    public void AddDiscovery(IActorRef source, int priority) => _client.Node.Tell(new DiscoveryProtocol.AddSource(ArgumentChecks.NotNull(source), priority));
 
     /// <summary>Sets whether the node searches for peers of an object, and whether it accepts them. The mode does not survive a restart.</summary>
-    public void SetMode(ContentHash id, TopicMode mode) => _link.Node.Tell(new DiscoveryActor.SetMode(id, mode));
+    public void SetMode(ContentHash id, TopicMode mode) => _client.Node.Tell(new DiscoveryActor.SetMode(id, mode));
 
     /// <summary>Sets an object's allow list: from now on, only these peers may sync the object with this node. The list survives restarts.</summary>
     /// <remarks>A peer that already has the object keeps its copy, and can pass it on. You can set the list before the object has arrived.</remarks>
     public Task OfferToAsync(ContentHash id, Audience audience, CancellationToken cancel = default) =>
-        _link.AskAsync<Status.Success>(new AudiencesActor.Set(id, Given.NotNull(audience) switch
+        _client.AskAsync<Status.Success>(new AudiencesActor.Set(id, ArgumentChecks.NotNull(audience) switch
         {
-            Audience.Keys(var keys) => new Audience.Keys(Given.Items(keys)),
-            Audience.Holders(var authority, var capability) => new Audience.Holders(authority, Given.NotNull(capability)),
+            Audience.Keys(var keys) => new Audience.Keys(ArgumentChecks.CopyNotNull(keys)),
+            Audience.Holders(var authority, var capability) => new Audience.Holders(authority, ArgumentChecks.NotNull(capability)),
             var everyone => everyone,
         }), cancel: cancel);
 
     /// <summary>Returns an object's allow list.</summary>
     public Task<Audience> AudienceAsync(ContentHash id, CancellationToken cancel = default) =>
-        _link.AskAsync<Audience>(new AudiencesActor.Get(id), cancel: cancel);
+        _client.AskAsync<Audience>(new AudiencesActor.Get(id), cancel: cancel);
 
     /// <summary>Returns the open sessions with peers.</summary>
     public async Task<IReadOnlyList<MeshProtocol.PeerInfo>> ListAsync(CancellationToken cancel = default) =>
-        (await _link.AskAsync<MeshProtocol.Peers>(MeshProtocol.GetPeers.Instance, cancel: cancel).ConfigureAwait(false)).Sessions;
+        (await _client.AskAsync<MeshProtocol.Peers>(MeshProtocol.GetPeers.Instance, cancel: cancel).ConfigureAwait(false)).Sessions;
 
     /// <summary>Returns the key ids of the blocked peers.</summary>
     public async Task<IReadOnlyList<KeyId>> BlockedAsync(CancellationToken cancel = default) =>
-        (await _link.AskAsync<MeshProtocol.Peers>(MeshProtocol.GetPeers.Instance, cancel: cancel).ConfigureAwait(false)).Blocked;
+        (await _client.AskAsync<MeshProtocol.Peers>(MeshProtocol.GetPeers.Instance, cancel: cancel).ConfigureAwait(false)).Blocked;
 
     /// <summary>Returns the objects that this node hosts as a relay. The list is empty if the node is not a relay.</summary>
     public async Task<IReadOnlyList<HostedObject>> HostedAsync(CancellationToken cancel = default) =>
-        (await _link.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel).ConfigureAwait(false)).Objects;
+        (await _client.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel).ConfigureAwait(false)).Objects;
 }

@@ -16,35 +16,35 @@ internal sealed class RunningCommandActor : HandlerActor, IWithTimers
     public RunningCommandActor(IJournal journal, string directory, IReadOnlyList<ObjectSummary> before)
     {
         ActorNote.Begin(Context, "waits for the end of a command that uses the store");
-        Receive<Look>(_ =>
+        Receive<Poll>(_ =>
         {
-            if (JournalStore.HasCommand(directory)) LookLater();
-            else StoreThreads.AskAsync(Context.System, () => GrownSince(before, journal)).PipeTo(Self);
+            if (JournalStore.IsLockedByCommand(directory)) SchedulePoll();
+            else StoreThreads.RunAsync(Context.System, () => GrownSince(before, journal)).PipeTo(Self);
         });
-        Receive<Status.Failure>(_ => LookLater());
+        Receive<Status.Failure>(_ => SchedulePoll());
         Receive<Grown>(grown =>
         {
             foreach (var id in grown.Objects) Context.Parent.Tell(new ObjectsProtocol.Open(id), ActorRefs.Nobody);
-            Context.Parent.Tell(SharedSettings.Read.Instance);
+            Context.Parent.Tell(SharedSettings.Reload.Instance);
             Context.Stop(Self);
         });
     }
 
-    private sealed record Look;
+    private sealed record Poll;
 
     private sealed record Grown(IReadOnlyList<ContentHash> Objects);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => LookLater();
+    protected override void PreStart() => SchedulePoll();
 
-    private void LookLater() => Timers.StartSingleTimer(nameof(Look), new Look(), LookAfter);
+    private void SchedulePoll() => Timers.StartSingleTimer(nameof(Poll), new Poll(), PollInterval);
 
     private static Grown GrownSince(IReadOnlyList<ObjectSummary> before, IJournal journal)
     {
-        var counts = before.ToDictionary(one => one.ObjectId, one => one.EntryCount);
-        return new([.. journal.Objects.Where(now => now.EntryCount > counts.GetValueOrDefault(now.ObjectId)).Select(now => now.ObjectId)]);
+        var counts = before.ToDictionary(summary => summary.ObjectId, summary => summary.EntryCount);
+        return new([.. journal.Objects.Where(current => current.EntryCount > counts.GetValueOrDefault(current.ObjectId)).Select(current => current.ObjectId)]);
     }
 
-    private static readonly TimeSpan LookAfter = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 }

@@ -19,7 +19,7 @@ internal sealed class SharedThreadsDispatcher : MessageDispatcherConfigurator
             config.GetString("id"),
             config.GetInt("throughput"),
             null,
-            new OwnThreads.Factory(threads),
+            new DedicatedThreads.Factory(threads),
             config.GetTimeSpan("shutdown-timeout"));
     }
 

@@ -11,9 +11,9 @@ namespace Hhs.Actors.Node;
 internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
 {
     private readonly long _started = Stopwatch.GetTimestamp();
-    private readonly SortedSet<Waiting> _waiting = new(Waiting.Order);
-    private long _last;
-    private bool _ended;
+    private readonly SortedSet<ScheduledTimer> _timers = new(ScheduledTimer.Order);
+    private long _lastNumber;
+    private bool _isDisposed;
 
     public TimerScheduler(Config config, ILoggingAdapter log) : base(config, log) =>
         new Thread(Run) { Name = "hhs timers", IsBackground = true }.UnsafeStart();
@@ -29,15 +29,15 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     /// </summary>
     public void Dispose()
     {
-        Waiting[] owed;
-        lock (_waiting)
+        ScheduledTimer[] pending;
+        lock (_timers)
         {
-            _ended = true;
-            owed = [.. _waiting.Where(waiting => waiting.IsOwed)];
-            _waiting.Clear();
-            Monitor.Pulse(_waiting);
+            _isDisposed = true;
+            pending = [.. _timers.Where(timer => timer.RunsOnShutdown)];
+            _timers.Clear();
+            Monitor.Pulse(_timers);
         }
-        foreach (var waiting in owed) Run(waiting);
+        foreach (var timer in pending) Run(timer);
     }
 
     protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
@@ -53,7 +53,7 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
         Begin(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
 
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
-        Begin(delay, Timeout.InfiniteTimeSpan, action, cancelable, isOwed: true);
+        Begin(delay, Timeout.InfiniteTimeSpan, action, cancelable, runsOnShutdown: true);
 
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
         Begin(initialDelay, interval, action, cancelable);
@@ -64,40 +64,41 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         Begin(initialDelay, interval, action.Run, cancelable);
 
-    private void Begin(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable, bool isOwed = false)
+    private void Begin(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable, bool runsOnShutdown = false)
     {
         if (cancelable is { IsCancellationRequested: true }) return;
-        var waiting = new Waiting(Interlocked.Increment(ref _last), interval, action, MonotonicClock + (delay < Longest ? delay : Longest)) { IsOwed = isOwed };
-        if (cancelable is not null) waiting.Cancelled = cancelable.Token.UnsafeRegister(_ => Remove(waiting), null);
-        Add(waiting);
+        var timer = new ScheduledTimer(Interlocked.Increment(ref _lastNumber), interval, action,
+            MonotonicClock + (delay < DelayMax ? delay : DelayMax)) { RunsOnShutdown = runsOnShutdown };
+        if (cancelable is not null) timer.CancelRegistration = cancelable.Token.UnsafeRegister(_ => Remove(timer), null);
+        Add(timer);
     }
 
-    private void Add(Waiting waiting)
+    private void Add(ScheduledTimer timer)
     {
-        lock (_waiting)
+        lock (_timers)
         {
-            if (_ended) throw new SchedulerException("cannot schedule anything after the actor system has ended");
-            if (waiting.IsOver) return;
-            _waiting.Add(waiting);
-            if (_waiting.Min == waiting) Monitor.Pulse(_waiting);
+            if (_isDisposed) throw new SchedulerException("cannot schedule anything after the actor system has ended");
+            if (timer.IsCancelled) return;
+            _timers.Add(timer);
+            if (_timers.Min == timer) Monitor.Pulse(_timers);
         }
     }
 
-    private void Remove(Waiting waiting)
+    private void Remove(ScheduledTimer timer)
     {
-        lock (_waiting)
+        lock (_timers)
         {
-            waiting.IsOver = true;
-            _waiting.Remove(waiting);
+            timer.IsCancelled = true;
+            _timers.Remove(timer);
         }
     }
 
     private void Run()
     {
-        while (Next() is { } due) Run(due);
+        while (WaitForNext() is { } due) Run(due);
     }
 
-    private void Run(Waiting due)
+    private void Run(ScheduledTimer due)
     {
         try
         {
@@ -110,23 +111,23 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     }
 
     /// <summary>Waits until the next timer is due, and returns it. Returns null when the actor system has terminated.</summary>
-    private Waiting? Next()
+    private ScheduledTimer? WaitForNext()
     {
-        lock (_waiting)
+        lock (_timers)
         {
-            while (!_ended)
+            while (!_isDisposed)
             {
                 var now = MonotonicClock;
-                if (_waiting.Min is not { } next) Monitor.Wait(_waiting);
-                else if (next.At > now) Monitor.Wait(_waiting, (int)Math.Min(Math.Ceiling((next.At - now).TotalMilliseconds), int.MaxValue));
+                if (_timers.Min is not { } next) Monitor.Wait(_timers);
+                else if (next.At > now) Monitor.Wait(_timers, (int)Math.Min(Math.Ceiling((next.At - now).TotalMilliseconds), int.MaxValue));
                 else
                 {
-                    _waiting.Remove(next);
-                    if (next.Interval == Timeout.InfiniteTimeSpan) next.Cancelled.Unregister();
+                    _timers.Remove(next);
+                    if (next.Interval == Timeout.InfiniteTimeSpan) next.CancelRegistration.Unregister();
                     else
                     {
                         next.Repeat(now);
-                        _waiting.Add(next);
+                        _timers.Add(next);
                     }
                     return next;
                 }
@@ -136,12 +137,13 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     }
 
     /// <summary>Rounds a repeating timer's due time up to a common step, so that timers fire together and an idle processor wakes less often.</summary>
-    internal static TimeSpan Together(TimeSpan due, TimeSpan interval) => interval < Step ? due : new((due.Ticks + Step.Ticks - 1) / Step.Ticks * Step.Ticks);
+    internal static TimeSpan Coalesce(TimeSpan due, TimeSpan interval) =>
+        interval < CoalesceStep ? due : new((due.Ticks + CoalesceStep.Ticks - 1) / CoalesceStep.Ticks * CoalesceStep.Ticks);
 
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(36500);   // Caps the delay, so that adding it to the clock cannot overflow.
+    private static readonly TimeSpan CoalesceStep = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan DelayMax = TimeSpan.FromDays(36500);   // Caps the delay, so that adding it to the clock cannot overflow.
 
-    private sealed class Waiting(long number, TimeSpan interval, Action action, TimeSpan due)
+    private sealed class ScheduledTimer(long number, TimeSpan interval, Action action, TimeSpan due)
     {
         private TimeSpan _due = due;
 
@@ -152,22 +154,22 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
 
         public Action Action => action;
 
-        public CancellationTokenRegistration Cancelled { get; set; }
+        public CancellationTokenRegistration CancelRegistration { get; set; }
 
-        public bool IsOver { get; set; }
+        public bool IsCancelled { get; set; }
 
         /// <summary>Whether the action also runs if the actor system terminates before it is due.</summary>
-        public bool IsOwed { get; init; }
+        public bool RunsOnShutdown { get; init; }
 
         /// <summary>Schedules the next run relative to the previous due time, not to the actual run, so that delays do not accumulate.</summary>
         public void Repeat(TimeSpan now)
         {
             _due = _due + interval > now ? _due + interval : now;
-            At = Together(_due, interval);
+            At = Coalesce(_due, interval);
         }
 
-        public static readonly IComparer<Waiting> Order =
-            Comparer<Waiting>.Create(static (a, b) => a.At != b.At ? a.At.CompareTo(b.At) : a.Number.CompareTo(b.Number));
+        public static readonly IComparer<ScheduledTimer> Order =
+            Comparer<ScheduledTimer>.Create(static (a, b) => a.At != b.At ? a.At.CompareTo(b.At) : a.Number.CompareTo(b.Number));
 
         private long Number => number;
     }

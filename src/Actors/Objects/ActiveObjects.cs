@@ -15,7 +15,7 @@ internal sealed class ActiveObjects
     public int Count => _byId.Count;
 
     /// <summary>The number of objects that were asked to passivate, and have neither stopped nor declined yet.</summary>
-    public int FallingAsleep => _byId.Count - _byUse.Count;
+    public int PassivatingCount => _byId.Count - _byUse.Count;
 
     public ActiveObject? Find(ContentHash id) => _byId.GetValueOrDefault(id);
 
@@ -23,67 +23,67 @@ internal sealed class ActiveObjects
 
     public ActiveObject Add(ContentHash id, IActorRef actor, TimeSpan now)
     {
-        var added = new ActiveObject(id, actor) { Used = now };
+        var added = new ActiveObject(id, actor) { LastUsed = now };
         _byId.Add(id, added);
         _byActor.Add(actor, added);
-        _byUse.AddLast(added.Place);
+        _byUse.AddLast(added.UseNode);
         return added;
     }
 
-    public void Touch(ActiveObject o, TimeSpan now)
+    public void Touch(ActiveObject active, TimeSpan now)
     {
-        o.Used = now;
-        if (o.Waiting is not null) return;
-        _byUse.Remove(o.Place);
-        _byUse.AddLast(o.Place);
+        active.LastUsed = now;
+        if (active.QueuedMessages is not null) return;
+        _byUse.Remove(active.UseNode);
+        _byUse.AddLast(active.UseNode);
     }
 
     /// <summary>Returns up to <paramref name="countMax"/> objects that have not been used after the given time, the least recently used first.</summary>
-    public IReadOnlyList<ActiveObject> Unused(TimeSpan since, int countMax) => [.. _byUse.TakeWhile(o => o.Used <= since).Take(countMax)];
+    public IReadOnlyList<ActiveObject> UnusedSince(TimeSpan since, int countMax) => [.. _byUse.TakeWhile(active => active.LastUsed <= since).Take(countMax)];
 
     /// <summary>Marks the object as being passivated. From now on, its messages are queued.</summary>
-    public void BeginToSleep(ActiveObject o)
+    public void BeginPassivation(ActiveObject active)
     {
-        o.Waiting = new();
-        _byUse.Remove(o.Place);
+        active.QueuedMessages = new();
+        _byUse.Remove(active.UseNode);
     }
 
     /// <summary>Marks the object as active again. It counts as just used, so that other objects are asked to passivate first.</summary>
-    public void StayAwake(ActiveObject o, TimeSpan now)
+    public void CancelPassivation(ActiveObject active, TimeSpan now)
     {
-        (o.Waiting, o.GaveUp) = (null, false);
-        o.Used = now;
-        _byUse.AddLast(o.Place);
+        (active.QueuedMessages, active.IsBeingReplaced) = (null, false);
+        active.LastUsed = now;
+        _byUse.AddLast(active.UseNode);
     }
 
     public ActiveObject? Remove(ContentHash id)
     {
-        if (!_byId.Remove(id, out var gone)) return null;
-        _byActor.Remove(gone.Actor);
-        if (gone.Waiting is null) _byUse.Remove(gone.Place);
-        return gone;
+        if (!_byId.Remove(id, out var removed)) return null;
+        _byActor.Remove(removed.Actor);
+        if (removed.QueuedMessages is null) _byUse.Remove(removed.UseNode);
+        return removed;
     }
 }
 
 /// <summary>The registry's record of an object that currently has an actor.</summary>
 internal sealed class ActiveObject
 {
-    public ActiveObject(ContentHash id, IActorRef actor) => (Id, Actor, Place) = (id, actor, new(this));
+    public ActiveObject(ContentHash id, IActorRef actor) => (Id, Actor, UseNode) = (id, actor, new(this));
 
     public ContentHash Id { get; }
 
     public IActorRef Actor { get; }
 
-    public LinkedListNode<ActiveObject> Place { get; }
+    public LinkedListNode<ActiveObject> UseNode { get; }
 
-    public TimeSpan Used { get; set; }
+    public TimeSpan LastUsed { get; set; }
 
     /// <summary>Messages queued while the object is being passivated, for its current or its next actor. Null at other times.</summary>
-    public Queue<(object Message, IActorRef Sender)>? Waiting { get; set; }
+    public Queue<(object Message, IActorRef Sender)>? QueuedMessages { get; set; }
 
     /// <summary>Whether the actor is being stopped on purpose, for example because no peer had the object. Queued messages then go to a new actor.</summary>
-    public bool GaveUp { get; set; }
+    public bool IsBeingReplaced { get; set; }
 
     /// <summary>The summary that the actor sent when it passivated, or null if it has not passivated.</summary>
-    public ObjectSummary? Slept { get; set; }
+    public ObjectSummary? FinalSummary { get; set; }
 }

@@ -19,28 +19,28 @@ internal sealed class AwaitedActor : HandlerActor, IWithTimers
     public AwaitedActor(IActorRef objects, ObjectSettings settings)
     {
         ActorNote.Begin(Context, "looks for objects that are followed and not here yet");
-        Receive<Await>(wish =>
+        Receive<Await>(request =>
         {
-            if (!_awaited.Contains(wish.Id) && _awaited.Count >= settings.AwaitedMax)
+            if (!_awaited.Contains(request.Id) && _awaited.Count >= settings.AwaitedMax)
             {
                 string problem = $"{_awaited.Count} followed objects are still waiting for a peer that has them";
                 Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"{problem}: Unfollow one of them, or raise hhs.objects.awaited-max")));
                 return;
             }
-            if (_awaited.Add(wish.Id)) Try(wish.Id);
+            if (_awaited.Add(request.Id)) TryOpen(request.Id);
             Sender.Tell(new Status.Success(null));
         });
         Receive<Forget>(forget => _awaited.Remove(forget.Id));
-        Receive<Again>(again => { if (_awaited.Contains(again.Id)) Try(again.Id); });
-        Receive<Tried>(tried =>
+        Receive<RetryOpen>(retry => { if (_awaited.Contains(retry.Id)) TryOpen(retry.Id); });
+        Receive<OpenResult>(result =>
         {
-            if (tried.IsHere) _awaited.Remove(tried.Id);
-            else if (_awaited.Contains(tried.Id)) Timers.StartSingleTimer(tried.Id, new Again(tried.Id), Pause);
+            if (result.IsHere) _awaited.Remove(result.Id);
+            else if (_awaited.Contains(result.Id)) Timers.StartSingleTimer(result.Id, new RetryOpen(result.Id), RetryDelay);
         });
 
         // The request needs a timeout, because a registry that has restarted does not reply.
-        void Try(ContentHash id) => objects.Ask(new ObjectsProtocol.Open(id), settings.FetchTimeout + AnswerWithin)
-            .PipeTo(Self, success: answer => new Tried(id, answer is ObjectProtocol.Status), failure: _ => new Tried(id, false));
+        void TryOpen(ContentHash id) => objects.Ask(new ObjectsProtocol.Open(id), settings.FetchTimeout + ReplyTimeout)
+            .PipeTo(Self, success: answer => new OpenResult(id, answer is ObjectProtocol.Status), failure: _ => new OpenResult(id, false));
     }
 
     /// <summary>Requests that the object be fetched as soon as a peer has it.</summary>
@@ -50,14 +50,14 @@ internal sealed class AwaitedActor : HandlerActor, IWithTimers
     /// <summary>Stops the attempts to fetch the object.</summary>
     internal sealed record Forget(ContentHash Id);
 
-    private sealed record Again(ContentHash Id);
+    private sealed record RetryOpen(ContentHash Id);
 
-    private sealed record Tried(ContentHash Id, bool IsHere);
+    private sealed record OpenResult(ContentHash Id, bool IsHere);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The delay between two attempts.</summary>
-    internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(30);
 }

@@ -46,10 +46,10 @@ namespace Hhs.Actors.Objects;
     private readonly ObjectServices _services;
     private readonly PayloadStore _payloads;
     private Epoch _epoch;
-    private string? _readOnly;
-    private string? _away;   // Why the store was unavailable at the last read. Null while a read is running, and after it has succeeded.
-    private object? _received;
-    private Reject _stopped = new(RejectCode.Declined, "the object was stopped");
+    private string? _readOnlyReason;
+    private string? _outageReason;   // Why the store was unavailable at the last read. Null while a read is running, and after it has succeeded.
+    private object? _currentMessage;
+    private Reject _stopReason = new(RejectCode.Declined, "the object was stopped");
     private readonly ObservedObjects _observed;
     private ObjectMachine _machine = null!;   // Set when the object has been loaded, as are _traced and _seals.
     private TracedEntries _traced = null!;
@@ -60,11 +60,11 @@ namespace Hhs.Actors.Objects;
     private readonly HashSet<IActorRef> _followers = [];
     // For each referenced object, the actor that has answered the request to follow it.
     private readonly Dictionary<ContentHash, IActorRef> _following = [];
-    private long _soughtSince;   // The timestamp at which the search for the newest referenced object began.
+    private long _searchStarted;   // The timestamp at which the search for the newest referenced object began.
     private int _partFollowers;   // The number of peers with a partial copy, as last reported to the metric.
-    private bool _isToReadAgain;
+    private bool _mustReload;
     private long _lastUsed = Stopwatch.GetTimestamp();
-    private bool _toldGrown, _releasing;
+    private bool _hasReportedGrowth, _releasing;
 
     /// <summary>Returns the props of the actor for the object with the given id.</summary>
     public static Props Props(ContentHash id, ObjectServices services) =>
@@ -78,7 +78,7 @@ namespace Hhs.Actors.Objects;
         _observed = new(services);
         var self = Self;
         _intake = new EntryIntake(
-            target: () => Replica.Object, () => self.Tell(JudgeNext.Instance), EntryIntake.OnAllCoresAsync, VerifiedTogetherMin);
+            target: () => Replica.Object, () => self.Tell(ValidateNext.Instance), EntryIntake.VerifyInParallelAsync, ParallelVerifyMin);
         Become(_note.Enter(Opening));
     }
 
@@ -90,42 +90,42 @@ namespace Hhs.Actors.Objects;
 
     private Replica Replica => _machine.Local.Replica;
 
-    private DurableReplica Durable => _machine.Local.Durable;
+    private DurablePrefix Durable => _machine.Local.Durable;
 
     // Lifecycle
 
     /// <inheritdoc/>
-    protected override void PreStart() => BeginToRead();
+    protected override void PreStart() => StartLoading();
 
     // A journal that has failed permanently refuses every write until the node restarts. The object becomes read-only, because each further attempt
     // would only force another reload. A full store may have space again later.
     /// <inheritdoc/>
     protected override void PostRestart(Exception reason)
     {
-        if (reason is NotStoredException { MayPass: true } passing) WaitForRoom(passing.Fault);
-        else if (reason is NotStoredException { IsOfTheStore: true } refusal) _readOnly = refusal.Message;
+        if (reason is NotStoredException { IsTransient: true } transient) WaitForFreeSpace(transient.Fault);
+        else if (reason is NotStoredException { AffectsWholeStore: true } refusal) _readOnlyReason = refusal.Message;
         base.PostRestart(reason);
     }
 
-    private void WaitForRoom(JournalFault fault)
+    private void WaitForFreeSpace(JournalFault fault)
     {
         // During a server outage, loading the object already waits for the server.
         if (_services.Journal is IServerStore && fault != JournalFault.Full) return;
         _intake.Pause();
-        Timers.StartSingleTimer(nameof(RoomAgain), RoomAgain.Instance, TryRoomAfter);
+        Timers.StartSingleTimer(nameof(ResumeIntake), ResumeIntake.Instance, ResumeIntakeAfter);
     }
 
     // If a call throws, its caller gets a refusal. The messages behind it are answered by the restarted actor, or by the registry as dead letters.
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
-        _received = message;
+        _currentMessage = message;
         if (message is ObjectProtocol.Awaited awaited)
         {
             if (awaited.IsLate) return true;
             message = awaited.Question;
         }
-        bool countsAsUse = message is ObjectProtocol.Offered || ObjectProtocol.IsQuestion(message);
+        bool countsAsUse = message is ObjectProtocol.Offered || ObjectProtocol.IsRequest(message);
         if (countsAsUse) _lastUsed = Stopwatch.GetTimestamp();
         try
         {
@@ -133,7 +133,7 @@ namespace Hhs.Actors.Objects;
         }
         catch (Exception failure)
         {
-            if (ObjectProtocol.IsQuestion(message)) Sender.Tell(Refusal(RejectCode.Declined, $"the object failed: {failure.Message}"));
+            if (ObjectProtocol.IsRequest(message)) Sender.Tell(Refusal(RejectCode.Declined, $"the object failed: {failure.Message}"));
             throw;
         }
     }
@@ -142,21 +142,21 @@ namespace Hhs.Actors.Objects;
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        KeepIndex();
+        SaveIndex();
         CountPartFollowers(0);
-        _machine?.End(_stopped, forSubscribers: new(RejectCode.Declined, $"{_stopped.Detail}: subscribe again"));
+        _machine?.End(_stopReason, forSubscribers: new(RejectCode.Declined, $"{_stopReason.Detail}: subscribe again"));
         _intake.End();
         foreach (var follower in _followers) follower.Tell(ObjectProtocol.FollowLost.Instance);
     }
 
     // Saves the object's index, except in a shared store, where another node may own the object by now.
-    private void KeepIndex()
+    private void SaveIndex()
     {
         if (_machine is null || _services.IsShared) return;
-        if (_readOnly is not null || Durable.Count < Replica.Log.Count) return;
+        if (_readOnlyReason is not null || Durable.Count < Replica.Log.Count) return;
         try
         {
-            StoredReplica.KeepIndex(_services.Journal, Replica);
+            ReplicaStorage.SaveIndex(_services.Journal, Replica);
         }
         catch (JournalException)   // The index is rebuilt at the next load.
         {
@@ -170,42 +170,42 @@ namespace Hhs.Actors.Objects;
 
     // Loading the object
 
-    private void BeginToRead()
+    private void StartLoading()
     {
-        _away = null;
-        StoreThreads.AskAsync(Context.System, Read).PipeTo(Self, success: opened => opened, failure: cause => new NotOpened(cause));
+        _outageReason = null;
+        StoreThreads.RunAsync(Context.System, Load).PipeTo(Self, success: opened => opened, failure: cause => new OpenFailed(cause));
     }
 
     // Runs on a store thread. It must not touch state that the actor uses in the Opening phase.
-    private Opened Read()
+    private Opened Load()
     {
         var epoch = _services.Journal.Acquire(_id);   // Acquire the object before reading it, so that no other writer can add entries after the read.
-        var replica = StoredReplica.Read(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
+        var replica = ReplicaStorage.Load(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
         _observed.Observe(replica.References);
-        QuietObjects.Note(_services.Journal, replica.Object);
+        AttachmentIndex.Add(_services.Journal, replica.Object);
         return new(epoch, replica);
     }
 
     private void Opening()
     {
         Receive<Opened>(OnOpened);
-        Receive<NotOpened>(failed => OnNotOpened(failed.Cause));
-        Receive<OpenAgain>(_ => BeginToRead());
+        Receive<OpenFailed>(failed => OnOpenFailed(failed.Cause));
+        Receive<OpenAgain>(_ => StartLoading());
         // Stop only while no read is running, because a read could acquire the object again.
-        Receive<Release>(_ => Context.Stop(Self), _ => _away is not null);
+        Receive<Release>(_ => Context.Stop(Self), _ => _outageReason is not null);
         ReceiveAny(message =>
         {
-            if (_away is not null && ObjectProtocol.IsQuestion(message)) Sender.Tell(Refusal(RejectCode.NotStored, _away));
+            if (_outageReason is not null && ObjectProtocol.IsRequest(message)) Sender.Tell(Refusal(RejectCode.NotStored, _outageReason));
             else Stash.Stash();
         });
     }
 
     // A database outage is not a failure of the object. Waiting callers get a refusal, and peers can sync the object when the database is back.
-    private void OnNotOpened(Exception cause)
+    private void OnOpenFailed(Exception cause)
     {
-        bool isServerOutage = cause is JournalException { MayPass: true } && _services.Journal is IServerStore;
+        bool isServerOutage = cause is JournalException { IsTransient: true } && _services.Journal is IServerStore;
         if (!isServerOutage) ExceptionDispatchInfo.Throw(cause);
-        _away = cause.Message;
+        _outageReason = cause.Message;
         Stash.UnstashAll();
         Timers.StartSingleTimer(nameof(OpenAgain), new OpenAgain(), OpenAgainAfter);
     }
@@ -215,35 +215,35 @@ namespace Hhs.Actors.Objects;
         _epoch = opened.Epoch;
         var local = new LocalObject(opened.Replica, _payloads)
         {
-            Reader = _services.Identity,
-            CallFailed = LogsCalls(Context.GetLogger(), _id),
+            DecryptionKey = _services.Identity,
+            CallFailed = CallFailureLogger(Context.GetLogger(), _id),
         };
         local.Durable.AdvanceTo(opened.Replica.Log.Count);
         _traced = new(local);
         _machine = new ObjectMachine(local, _services.SetupWith(_observed), CarryOut)
         {
-            ReadOnly = _readOnly,
+            ReadOnlyReason = _readOnlyReason,
             Admit = _traced.Admit,
         };
         _seals = new(local);
         Become(_note.Enter(Open));
         _gossip = Context.ActorOf(GossipActor.Props(Durable, _services.ForGossip), "gossip");
-        if (_observed.Ids.Count > 0) BeginToFollow();
+        if (_observed.Ids.Count > 0) StartFollowing();
         Stash.UnstashAll();
-        if (_machine.MayOweUpkeep) Self.Tell(LookForOwed.Instance);
+        if (_machine.MayNeedUpkeep) Self.Tell(CheckUpkeep.Instance);
     }
 
     private void Open()
     {
         ReceiveWriting();
         ReceiveReferences();
-        ReceiveOriginal();
-        ReceiveSleep();
-        Receive<Terminated>(gone =>
+        ReceiveRuleChanges();
+        ReceivePassivation();
+        Receive<Terminated>(terminated =>
         {
-            _machine.Forget(gone.ActorRef);
-            _followers.Remove(gone.ActorRef);
-            OnObservedEnded(gone.ActorRef);
+            _machine.RemoveCaller(terminated.ActorRef);
+            _followers.Remove(terminated.ActorRef);
+            OnObservedEnded(terminated.ActorRef);
         });
         ReceiveInputs();
     }
@@ -255,10 +255,10 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectProtocol.GetProgress>(_ => _gossip.Forward(new ObjectProtocol.AwaitProgress(SyncGoal.None, null)));
         Receive<ObjectProtocol.GetProgressWith>(get => _gossip.Forward(new ObjectProtocol.AwaitProgress(SyncGoal.None, get.Keys)));
         Receive<ObjectProtocol.AwaitProgress>(question => _gossip.Forward(question));
-        Receive<GossipActor.FetchFailed>(failed => _machine.CannotCome(failed.Why));
-        Receive<SyncEffect.PartAsked>(asked =>
+        Receive<GossipActor.FetchFailed>(failed => _machine.FetchFailed(failed.Why));
+        Receive<SyncEffect.PartRequested>(request =>
         {
-            _machine.PartAsked(asked.From, asked.Message);
+            _machine.OnPartMessage(request.From, request.Message);
             CountPartFollowers(_machine.PartFollowers);
         });
         Receive<GossipActor.PartLeft>(left =>
@@ -267,11 +267,11 @@ namespace Hhs.Actors.Objects;
             CountPartFollowers(_machine.PartFollowers);
         });
         Receive<ObjectTimer>(timer => _machine.TimerFired(timer));
-        Receive<LookForOwed>(_ => _machine.LookForOwed());
+        Receive<CheckUpkeep>(_ => _machine.CheckUpkeep());
         Receive<object>(message =>
         {
             if (message is ObjectProtocol.Subscribe) Context.Watch(Sender);
-            return _machine.Say(_received!, Sender);
+            return _machine.Submit(_currentMessage!, Sender);
         });
     }
 
@@ -281,34 +281,34 @@ namespace Hhs.Actors.Objects;
         {
             case ObjectEffect.Answer(IActorRef to, var message): to.Tell(message); break;
             case ObjectEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
-            case ObjectEffect.AskAgain:
-                foreach (var (question, asker) in _machine.TakeWaiting()) Self.Tell(question, (IActorRef)asker);
+            case ObjectEffect.RetryWaiting:
+                foreach (var (question, caller) in _machine.TakeWaiting()) Self.Tell(question, (IActorRef)caller);
                 break;
             case ObjectEffect.GiveUp(var why):
-                _stopped = new(RejectCode.Declined, why.Detail);
+                _stopReason = new(RejectCode.Declined, why.Detail);
                 Context.Parent.Tell(new ObjectsProtocol.GaveUp(_id));
                 break;
             case ObjectEffect.Gossip(var verdicts, IActorRef offeredBy): offeredBy.Tell(verdicts); break;
             case ObjectEffect.Gossip(var stored, null): _gossip.Tell(_traced.Stored(stored)); break;
-            case ObjectEffect.Grew(var entries): OnGrown(entries); break;
+            case ObjectEffect.NotifyDependents(var entries): OnEntriesStored(entries); break;
             case ObjectEffect.RefuseSoon(IActorRef to, var refusal): ObjectServices.RefuseSoon(Context, to, refusal); break;
             case ObjectEffect.RetryDeferred: _gossip.Tell(GossipActor.Retry.Instance); break;
-            case ObjectEffect.Seek seek: _gossip.Tell(new GossipActor.Fetch(seek.PiecesMax)); break;
-            case ObjectEffect.Store(var mayBeAtOnce):
-                if (Durable.Count == 0) QuietObjects.Note(_services.Journal, Replica.Object);
-                StoreNext(mayBeAtOnce);
+            case ObjectEffect.Fetch seek: _gossip.Tell(new GossipActor.Fetch(seek.PiecesMax)); break;
+            case ObjectEffect.Store(var mayStoreInline):
+                if (Durable.Count == 0) AttachmentIndex.Add(_services.Journal, Replica.Object);
+                StoreNext(mayStoreInline);
                 break;
-            case ObjectEffect.Tell(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
-            case ObjectEffect.TellPart: _gossip.Tell(effect); break;
-            case ObjectEffect.Warn(var what): Context.GetLogger().Warning("Object {0}: {1}", _id, what); break;
+            case ObjectEffect.Notify(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
+            case ObjectEffect.SendToPartialCopy: _gossip.Tell(effect); break;
+            case ObjectEffect.Warn(var warning): Context.GetLogger().Warning("Object {0}: {1}", _id, warning); break;
             case ObjectEffect.Wrote: break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
         }
     }
 
-    private void OnGrown(IReadOnlyList<JournalEntry> entries)
+    private void OnEntriesStored(IReadOnlyList<JournalEntry> entries)
     {
-        TellGrown();
+        ReportGrowth();
         ReportContradictingSeals();
         foreach (var follower in _followers) follower.Tell(new ObjectProtocol.Grew(_id, Durable.Count, entries));
     }
@@ -319,10 +319,10 @@ namespace Hhs.Actors.Objects;
         Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, authority, seals));
     }
 
-    private void CountPartFollowers(int now)
+    private void CountPartFollowers(int count)
     {
-        if (now != _partFollowers) PartMetrics.Followed(now - _partFollowers);
-        _partFollowers = now;
+        if (count != _partFollowers) PartMetrics.Followed(count - _partFollowers);
+        _partFollowers = count;
     }
 
     // Writing: entries wait in the intake queue, the machine validates them, and the journal stores them.
@@ -333,39 +333,39 @@ namespace Hhs.Actors.Objects;
         {
             var from = Sender;
             var admit = offered.IsTraced ? _machine.Admit : null;
-            bool canSkipQueue = offered.Entries.Count == 1 && IsAlone && !_intake.IsPaused;
+            bool canSkipQueue = offered.Entries.Count == 1 && HasNoBacklog && !_intake.IsPaused;
             if (canSkipQueue) _machine.Judge(offered.Entries, from, admit);
             else _intake.Add(offered.Entries, () => _machine.Judge(offered.Entries, from, admit));
         });
         Receive<ObjectProtocol.Take>(take =>
         {
-            var (from, asked) = (Sender, _received!);
+            var (from, request) = (Sender, _currentMessage!);
             _intake.Resume();   // A local import tests whether the store has space again.
-            _intake.Add(take.Entries, () => _machine.Say(asked, from), () => from.Tell(new ObjectProtocol.Refused(_stopped)));
+            _intake.Add(take.Entries, () => _machine.Submit(request, from), () => from.Tell(new ObjectProtocol.Refused(_stopReason)));
         });
-        Receive<JudgeNext>(_ => _intake.Next());
+        Receive<ValidateNext>(_ => _intake.ProcessNext());
         // Any other tag belongs to a write from before a restart.
         Receive<JournalProtocol.Appended>(stored => { if (stored.Tag == _storing) OnStored(); });
-        Receive<JournalProtocol.AppendFailed>(OnNotStored);
+        Receive<JournalProtocol.AppendFailed>(OnAppendFailed);
         Receive<StoreAgain>(_ => Append());
-        Receive<RoomAgain>(_ => _intake.Resume());
+        Receive<ResumeIntake>(_ => _intake.Resume());
     }
 
     // True if no other message or entry is waiting. Then nothing could be batched with the current write, and a blocking write delays nothing.
-    private bool IsAlone => ((ActorCell)Context).NumberOfMessages == 0 && _intake.IsEmpty;
+    private bool HasNoBacklog => ((ActorCell)Context).NumberOfMessages == 0 && _intake.IsEmpty;
 
     private bool IsAllStored => _storing is null && !_machine.Local.HasUnstored;
 
-    private void StoreNext(bool mayBeAtOnce)
+    private void StoreNext(bool mayStoreInline)
     {
         ObserveReferences();
         if (_storing is not null) return;
         _storing = _machine.Local.TakeNextUnstored();
-        bool isLone = mayBeAtOnce && _storing.Count == 1 && IsAlone;
+        bool isSingleWrite = mayStoreInline && _storing.Count == 1 && HasNoBacklog;
         // On a relay, writes must go through the journal actor, which reports the hosted sizes to the relay.
-        bool atOnce = isLone && _services.Relay.IsNobody();
-        var store = atOnce ? _services.Journal as IAppendsAlone : null;
-        if (store is not null && store.TryAppendAlone(new(_id, _storing, _epoch))) OnStored();
+        bool storeInline = isSingleWrite && _services.Relay.IsNobody();
+        var store = storeInline ? _services.Journal as IInlineAppender : null;
+        if (store is not null && store.TryAppendInline(new(_id, _storing, _epoch))) OnStored();
         else Append();
     }
 
@@ -379,10 +379,10 @@ namespace Hhs.Actors.Objects;
         _storing = null;
         _machine.Stored(entries);
         StopIfReleased();
-        ReadAgainIfStored();
+        ReloadIfStored();
     }
 
-    private void OnNotStored(JournalProtocol.AppendFailed failed)
+    private void OnAppendFailed(JournalProtocol.AppendFailed failed)
     {
         if (failed.Tag != _storing) return;   // The reply belongs to a write from before a restart.
         if (failed.Fault == JournalFault.Overloaded)
@@ -392,7 +392,7 @@ namespace Hhs.Actors.Objects;
             return;
         }
         bool isOfThisObject = failed.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced;
-        _stopped = new(isOfThisObject ? RejectCode.Declined : RejectCode.NotStored, $"the journal refused: {failed.Reason}");
+        _stopReason = new(isOfThisObject ? RejectCode.Declined : RejectCode.NotStored, $"the journal refused: {failed.Reason}");
         // After damage or an I/O error, part of the batch may have been stored.
         _machine.IsBatchRefused = failed.Fault is not (JournalFault.Corrupt or JournalFault.InputOutput);
         _traced.NotStored(failed.Reason);
@@ -404,7 +404,7 @@ namespace Hhs.Actors.Objects;
     private void ReceiveReferences()
     {
         Receive<ObjectProtocol.Follow>(_ => OnFollow());
-        Receive<ObjectProtocol.Grew>(OnGrew);
+        Receive<ObjectProtocol.Grew>(OnReferenceGrew);
         Receive<FollowAgain>(_ => OnFollowAgain());
         Receive<ObjectProtocol.FollowLost>(_ => OnObservedEnded(Sender));
     }
@@ -412,23 +412,23 @@ namespace Hhs.Actors.Objects;
     // Validation needs the logs of the referenced objects. This keeps copies of them, and has missing objects fetched.
     private void ObserveReferences()
     {
-        if (_observed.Observe(Replica.References)) BeginToFollow();
+        if (_observed.Observe(Replica.References)) StartFollowing();
     }
 
-    private void BeginToFollow()
+    private void StartFollowing()
     {
-        _soughtSince = Stopwatch.GetTimestamp();
+        _searchStarted = Stopwatch.GetTimestamp();
         FollowObserved();
     }
 
     private void FollowObserved()
     {
         _observed.Follow(_id, Context.Parent);
-        FollowLater();
+        ScheduleFollowRetry();
     }
 
     // Repeats the request until every referenced object has answered, because a request is lost if a cluster node fails.
-    private void FollowLater()
+    private void ScheduleFollowRetry()
     {
         if (_observed.Ids.All(_following.ContainsKey)) Timers.Cancel(nameof(FollowAgain));
         else Timers.StartSingleTimer(nameof(FollowAgain), FollowAgain.Instance, FollowAgainAfter);
@@ -440,27 +440,27 @@ namespace Hhs.Actors.Objects;
         var missing = _observed.Ids.FirstOrDefault(id => !_observed.TryGet(id, out _));
         if (missing == default) return;
         // Peers get the usual fetch timeout to supply the missing object. A call whose deadline may pass before the next check is refused now.
-        bool isGivenUp = Stopwatch.GetElapsedTime(_soughtSince) >= _services.Settings.FetchTimeout;
+        bool isTimedOut = Stopwatch.GetElapsedTime(_searchStarted) >= _services.Settings.FetchTimeout;
         _machine.RefuseWaiting(
             new(RejectCode.Declined, $"object {missing}, which this one depends on, is not here yet: connect to a peer that has it, and ask again"),
-            question => isGivenUp || (question is ObjectProtocol.Awaited awaited && awaited.Left < FollowAgainAfter * 2));
+            question => isTimedOut || (question is ObjectProtocol.Awaited awaited && awaited.Left < FollowAgainAfter * 2));
     }
 
-    private void OnGrew(ObjectProtocol.Grew grew)
+    private void OnReferenceGrew(ObjectProtocol.Grew grew)
     {
         bool isNewSender = _following.TryAdd(grew.Id, Sender) || !_following[grew.Id].Equals(Sender);
         if (isNewSender)
         {
             _following[grew.Id] = Context.Watch(Sender);   // An actor on another cluster node can disappear without sending FollowLost.
-            FollowLater();
+            ScheduleFollowRetry();
         }
-        if (_observed.Grew(grew)) _machine.ReferencesGrew();
+        if (_observed.CatchUp(grew)) _machine.DependenciesChanged();
     }
 
     private void OnObservedEnded(IActorRef ended)
     {
         foreach (var id in _following.Where(f => f.Value.Equals(ended)).Select(f => f.Key).ToArray()) _following.Remove(id);
-        FollowLater();
+        ScheduleFollowRetry();
     }
 
     private void OnFollow()
@@ -473,7 +473,7 @@ namespace Hhs.Actors.Objects;
     // Choosing the rules of a TypeScript version, if the log does not show which version applies.
     // The actor restarts, so that the object is read again by those rules and the gossip actor forgets earlier refusals.
 
-    private void ReceiveOriginal()
+    private void ReceiveRuleChanges()
     {
         Receive<ObjectProtocol.ShareWith>(share =>
         {
@@ -482,46 +482,46 @@ namespace Hhs.Actors.Objects;
                 Sender.Tell(new ObjectProtocol.Refused(why));
                 return;
             }
-            StoredReplica.KeepOriginal(_services.Journal, _id, share.Original);
-            Self.Tell(ReadAgain.Instance);   // Queue the restart before replying, so that the caller's next message sees the new rules.
+            ReplicaStorage.SaveOriginalVersion(_services.Journal, _id, share.Original);
+            Self.Tell(Reload.Instance);   // Queue the restart before replying, so that the caller's next message sees the new rules.
             Sender.Tell(new ObjectProtocol.Applied(_id));
         });
-        Receive<ReadAgain>(_ =>
+        Receive<Reload>(_ =>
         {
-            (_isToReadAgain, _stopped) = (true, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
+            (_mustReload, _stopReason) = (true, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
             _machine.Close();
-            ReadAgainIfStored();
+            ReloadIfStored();
         });
     }
 
-    private void ReadAgainIfStored()
+    private void ReloadIfStored()
     {
-        if (_isToReadAgain && IsAllStored) throw new ReadAgainException();
+        if (_mustReload && IsAllStored) throw new ReloadException();
     }
 
     // Passivation: the actor stops if the registry asks, the object is idle, and the gossip actor has handed over its peers.
 
-    private void ReceiveSleep()
+    private void ReceivePassivation()
     {
         Receive<EndUnknown>(_ =>
         {
             bool isInUse = Replica.Log.Count > 0 || _machine.HasWaiting || !_intake.IsEmpty;
-            if (isInUse) StayAwake();
+            if (isInUse) DeclinePassivation();
             else Context.Stop(Self);
         });
         Receive<Release>(_ =>
         {
-            _machine.TendIfDue();   // Do pending upkeep now, because the next owner may leave the object passivated.
+            _machine.RunScheduledUpkeep();   // Do pending upkeep now, because the next owner may leave the object passivated.
             _machine.Close();
-            (_releasing, _stopped) = (true, new(RejectCode.Declined, "the object moves to another node"));
+            (_releasing, _stopReason) = (true, new(RejectCode.Declined, "the object moves to another node"));
             StopIfReleased();
         });
         Receive<Passivate>(passivate =>
         {
-            if (IsNeeded || Stopwatch.GetElapsedTime(_lastUsed) < passivate.IdleFor) StayAwake();
+            if (IsNeeded || Stopwatch.GetElapsedTime(_lastUsed) < passivate.IdleFor) DeclinePassivation();
             else _gossip.Tell(new GossipActor.Leave(passivate.IdleFor));
         });
-        Receive<GossipActor.Stays>(_ => StayAwake());
+        Receive<GossipActor.Stays>(_ => DeclinePassivation());
         // The registry has queued all messages since it asked for passivation, so the object cannot have changed meanwhile.
         Receive<GossipActor.Left>(_ =>
         {
@@ -531,26 +531,26 @@ namespace Hhs.Actors.Objects;
     }
 
     // Whether the actor must stay active. A follower is the actor of another object that depends on this object.
-    private bool IsNeeded => _machine.IsNeeded || _followers.Count > 0 || !_intake.IsEmpty || _intake.IsPaused;
+    private bool IsNeeded => _machine.MustStayLoaded || _followers.Count > 0 || !_intake.IsEmpty || _intake.IsPaused;
 
     private void StopIfReleased()
     {
-        if (_releasing && (_readOnly is not null || IsAllStored)) Context.Stop(Self);
+        if (_releasing && (_readOnlyReason is not null || IsAllStored)) Context.Stop(Self);
     }
 
-    private void StayAwake() => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id));
+    private void DeclinePassivation() => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id));
 
-    private void TellGrown()
+    private void ReportGrowth()
     {
-        if (_toldGrown) return;
-        _toldGrown = true;
-        _services.Sleepers.Tell(new PassivationProtocol.Grew(_id));
+        if (_hasReportedGrowth) return;
+        _hasReportedGrowth = true;
+        _services.Passivation.Tell(new PassivationProtocol.Grew(_id));
     }
 
     // Helpers
 
     /// <summary>Returns a callback that logs a call's exception, including the stack trace that the caller does not get.</summary>
-    internal static Action<Exception> LogsCalls(ILoggingAdapter log, ContentHash id) =>
+    internal static Action<Exception> CallFailureLogger(ILoggingAdapter log, ContentHash id) =>
         failure => log.Error(failure, "A call to object {0} failed", id);
 
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));
@@ -579,29 +579,29 @@ namespace Hhs.Actors.Objects;
     {
         public JournalFault Fault { get; } = failed.Fault;
 
-        public bool MayPass { get; } = failed.MayPass;
+        public bool IsTransient { get; } = failed.IsTransient;
 
         /// <summary>Whether the fault affects the whole store, and not only this object. The journal has already logged such a fault.</summary>
-        public bool IsOfTheStore => Fault is not (JournalFault.MissingPredecessor or JournalFault.Fenced);
+        public bool AffectsWholeStore => Fault is not (JournalFault.MissingPredecessor or JournalFault.Fenced);
     }
 
     /// <summary>Thrown to restart the actor, so that it reloads the object. All admitted entries are stored by then.</summary>
-    internal sealed class ReadAgainException : Exception;
+    internal sealed class ReloadException : Exception;
 
     private sealed record Opened(Epoch Epoch, Replica Replica);
 
-    private sealed record NotOpened(Exception Cause);
+    private sealed record OpenFailed(Exception Cause);
 
     private sealed record OpenAgain;
 
-    private sealed record LookForOwed
+    private sealed record CheckUpkeep
     {
-        public static readonly LookForOwed Instance = new();
+        public static readonly CheckUpkeep Instance = new();
     }
 
-    private sealed record JudgeNext
+    private sealed record ValidateNext
     {
-        public static readonly JudgeNext Instance = new();
+        public static readonly ValidateNext Instance = new();
     }
 
     private sealed record StoreAgain
@@ -609,9 +609,9 @@ namespace Hhs.Actors.Objects;
         public static readonly StoreAgain Instance = new();
     }
 
-    private sealed record RoomAgain
+    private sealed record ResumeIntake
     {
-        public static readonly RoomAgain Instance = new();
+        public static readonly ResumeIntake Instance = new();
     }
 
     private sealed record FollowAgain
@@ -619,14 +619,14 @@ namespace Hhs.Actors.Objects;
         public static readonly FollowAgain Instance = new();
     }
 
-    private sealed record ReadAgain
+    private sealed record Reload
     {
-        public static readonly ReadAgain Instance = new();
+        public static readonly Reload Instance = new();
     }
 
-    private const int VerifiedTogetherMin = 8;   // For fewer entries, waking other threads costs more than parallel signature checks save.
+    private const int ParallelVerifyMin = 8;   // For fewer entries, waking other threads costs more than parallel signature checks save.
     private static readonly TimeSpan StoreAgainAfter = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan TryRoomAfter = TimeSpan.FromSeconds(10);   // Long, because each failed attempt reloads the object.
+    private static readonly TimeSpan ResumeIntakeAfter = TimeSpan.FromSeconds(10);   // Long, because each failed attempt reloads the object.
     private static readonly TimeSpan FollowAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromMilliseconds(250);
 }

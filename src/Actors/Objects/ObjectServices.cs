@@ -38,38 +38,39 @@ public sealed record ObjectServices(
     internal bool IsOffline { get; init; }
 
     /// <summary>The key ids of the peers in the settings. Partial copies trust the snapshots that these peers sign.</summary>
-    internal IReadOnlyList<KeyId> NamedPeers { get; init; } = [];
+    internal IReadOnlyList<KeyId> ConfiguredPeers { get; init; } = [];
 
     /// <summary>Whether other nodes use the same store. If so, this node serves an object only after <see cref="ObjectsProtocol.Acquire"/>.</summary>
     internal bool IsShared { get; init; }
 
     /// <summary>How long this node waits before it acquires an object again, after another writer has taken the object (fencing).</summary>
-    internal TimeSpan LeftAfterFenced { get; init; }
+    internal TimeSpan FencedDelay { get; init; }
 
     /// <summary>Returns the time and author name to record with a caller's write. If null, neither is recorded.</summary>
     internal Func<object, Stamp>? StampFor { get; init; }
 
-    /// <inheritdoc cref="ReplicaSetup.MayName"/>
+    /// <inheritdoc cref="ObjectMachineSetup.OnAttachmentReferences"/>
     internal Action<ContentHash>? MayName { get; init; }
 
     /// <summary>The memory budget for pending entries, which all objects share.</summary>
-    internal WaitingRoom WaitingRoom { get; } = new(Sync.WaitingBytesOfAllMax);
+    internal WaitingEntriesBudget WaitingRoom { get; } = new(Sync.WaitingBytesOfAllMax);
 
     /// <summary>The passivation actor, which talks to peers on behalf of passivated objects. The registry sets this property.</summary>
-    internal IActorRef Sleepers { get; init; } = ActorRefs.Nobody;
+    internal IActorRef Passivation { get; init; } = ActorRefs.Nobody;
 
-    internal GossipSetup ForGossip => new(Mesh, Sleepers, Random, Sync, WaitingRoom, Settings.FetchTimeout);
+    internal GossipSetup ForGossip => new(Mesh, Passivation, Random, Sync, WaitingRoom, Settings.FetchTimeout);
 
     /// <summary>Returns the dependencies of one object's state machine, with a clock that starts now.</summary>
-    internal ReplicaSetup SetupWith(IForeignObjects observed)
+    internal ObjectMachineSetup SetupWith(IForeignObjects observed)
     {
         long started = Stopwatch.GetTimestamp();
-        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline, StampFor = StampFor, MayName = MayName };
+        return new(observed, Identity, Random, () =>
+            Stopwatch.GetElapsedTime(started)) { IsOffline = IsOffline, StampFor = StampFor, OnAttachmentReferences = MayName };
     }
 
     /// <summary>Sends a refusal after a short delay, because a local write that is still in progress may satisfy the call first.</summary>
-    internal static void RefuseSoon(IActorContext context, IActorRef asker, ObjectProtocol.Refused refusal) =>
-        context.System.Scheduler.ScheduleTellOnce(OfflineWait, asker, refusal, context.Self);
+    internal static void RefuseSoon(IActorContext context, IActorRef caller, ObjectProtocol.Refused refusal) =>
+        context.System.Scheduler.ScheduleTellOnce(RefusalDelay, caller, refusal, context.Self);
 
-    private static readonly TimeSpan OfflineWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RefusalDelay = TimeSpan.FromSeconds(2);
 }

@@ -29,13 +29,13 @@ namespace Hhs.Actors.Objects;
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveObjects _active = new();
-    private readonly HashSet<ContentHash> _asleep = [];
+    private readonly HashSet<ContentHash> _passivated = [];
     private readonly HashSet<ContentHash> _failed = [];   // A failed object is loaded from the store again when it is next used.
     private readonly PendingDrops _drops = new();
     private readonly ContradictionReporter _contradictions;
     private readonly ObjectOwnership _ownership;
     private readonly Dictionary<ContentHash, PartTerms> _parts = [];
-    private readonly Queue<PassivationProtocol.Wake> _wakes = new();
+    private readonly Queue<PassivationProtocol.Wake> _pendingActivations = new();
     private ObjectServices _services;
 
     /// <summary>Returns the props of a node's registry.</summary>
@@ -58,12 +58,12 @@ namespace Hhs.Actors.Objects;
         Receive<JournalProtocol.Dropped>(gone => OnDropped(gone.ObjectId));
         Receive<JournalProtocol.DropFailed>(failed => OnDropEnded(failed.ObjectId, new ObjectsProtocol.DropFailed(failed.ObjectId, failed.Reason)));
         Receive<ObjectsProtocol.ToObject>(OnToObject);
-        Receive<ObjectsProtocol.GetObjects>(_ => List(_services.Journal));
+        Receive<ObjectsProtocol.GetObjects>(_ => ListStored(_services.Journal));
         Receive<ObjectsProtocol.Contradicted>(space => _contradictions.Report(space.Id, space.SealAuthority, space.Seals));
-        Receive<Gone>(gone => OnGone(gone.Id));
-        ReceiveSleep();
+        Receive<ChildStopped>(gone => OnChildStopped(gone.Id));
+        ReceivePassivation();
         ReceiveParts();
-        ReceiveSharing();
+        ReceiveOwnership();
         Receive<DeadLetter>(OnDeadLetter);
     }
 
@@ -76,17 +76,17 @@ namespace Hhs.Actors.Objects;
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
-        var sleepers = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared));
-        _services = _services with { Sleepers = Context.ActorOf(sleepers, "sleepers") };
+        var passivationProps = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared));
+        _services = _services with { Passivation = Context.ActorOf(passivationProps, "sleepers") };
         // An object without usable entries is treated as missing. With a shared store, no objects are listed, because each is acquired individually.
-        ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(o => o.EntryCount > 0)];
-        _asleep.UnionWith(stored.Select(o => o.ObjectId));
-        _services.Sleepers.Tell(new PassivationProtocol.Asleep(stored));
-        var quiet = stored.Length == 0 ? [] : QuietObjects.In(_services.Journal).Keys.ToHashSet();
+        ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(active => active.EntryCount > 0)];
+        _passivated.UnionWith(stored.Select(active => active.ObjectId));
+        _services.Passivation.Tell(new PassivationProtocol.Asleep(stored));
+        var quiet = stored.Length == 0 ? [] : AttachmentIndex.All(_services.Journal).Keys.ToHashSet();
         var inOrder = PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal);
-        _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. inOrder], _services.Sleepers) { Quiet = quiet });
-        BeginParts();
-        BeginToTick();
+        _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. inOrder], _services.Passivation) { Quiet = quiet });
+        ActivateStoredParts();
+        StartTicking();
     }
 
     /// <inheritdoc/>
@@ -103,25 +103,26 @@ namespace Hhs.Actors.Objects;
     {
         // The object moves to another node, so it must not restart on this node.
         bool isReleased = _active.Find(Sender) is { } one && _ownership.IsReleasing(one.Id);
-        if (failure is ObjectActor.NotStoredException { MayPass: true }) return isReleased ? Directive.Stop : Directive.Restart;
-        if (failure is ObjectActor.ReadAgainException)
+        if (failure is ObjectActor.NotStoredException { IsTransient: true }) return isReleased ? Directive.Stop : Directive.Restart;
+        if (failure is ObjectActor.ReloadException)
         {
             if (_active.Find(Sender) is { } again) Self.Tell(new ObjectsProtocol.StaysAwake(again.Id));
             return Directive.Restart;
         }
-        if (failure is not ObjectActor.NotStoredException { IsOfTheStore: true }) _log.Error(failure, "Object {0} failed", Sender.Path.Name);
+        if (failure is not ObjectActor.NotStoredException { AffectsWholeStore: true }) _log.Error(failure, "Object {0} failed", Sender.Path.Name);
         // The passivation actor resumes, because its state came in messages that would not be sent again.
-        if (Sender.Equals(_services.Sleepers)) return Directive.Resume;
+        if (Sender.Equals(_services.Passivation)) return Directive.Resume;
         var cause = failure is ActorInitializationException ? failure.InnerException : failure;
         if (cause is not (JournalException or ObjectActor.NotStoredException))
         {
-            if (_active.Find(Sender) is { Waiting: null } broken) _active.BeginToSleep(broken);   // Queue later messages for the object's next actor.
+            // Queue later messages for the object's next actor.
+            if (_active.Find(Sender) is { QueuedMessages: null } broken) _active.BeginPassivation(broken);
             return Directive.Stop;
         }
         if (isReleased) return Directive.Stop;
         if (_services.IsShared && _active.Find(Sender) is { } lost && cause is ObjectActor.NotStoredException { Fault: JournalFault.Fenced })
         {
-            _ownership.OnFenced(lost.Id, Now, _services.LeftAfterFenced);
+            _ownership.OnFenced(lost.Id, Now, _services.FencedDelay);
             return Directive.Stop;
         }
         // A restart cancels a pending request to passivate.
@@ -132,9 +133,9 @@ namespace Hhs.Actors.Objects;
     // Creating, dropping and routing
 
     // Lists the objects on a store thread, so that active objects keep working during a database outage.
-    private void List(IJournal journal) => StoreThreads.AskAsync(Context.System, () => journal.Objects).PipeTo(
+    private void ListStored(IJournal journal) => StoreThreads.RunAsync(Context.System, () => journal.Objects).PipeTo(
         Sender,
-        success: stored => new ObjectsProtocol.Objects([.. stored.OrderBy(o => o.ObjectId).Select(o => (o.ObjectId, o.EntryCount))]),
+        success: stored => new ObjectsProtocol.Objects([.. stored.OrderBy(active => active.ObjectId).Select(active => (active.ObjectId, active.EntryCount))]),
         failure: cause => new ObjectProtocol.Refused(new(RejectCode.NotStored, cause.Message)));
 
     private void OnCreate(ObjectsProtocol.Create create)
@@ -154,8 +155,8 @@ namespace Hhs.Actors.Objects;
     // The relay decides whether a hosted object may make this node fetch another object. If so, the relay repeats the request without the By field.
     private void OnFollow(ObjectsProtocol.Follow follow)
     {
-        if (TryPassOn(follow) || _drops.TryHold(follow.Id, follow, Sender)) return;
-        if (follow.By is not null && !_services.Relay.IsNobody() && !IsHere(follow.Id)) _services.Relay.Forward(follow);
+        if (TryForwardToOwner(follow) || _drops.TryHold(follow.Id, follow, Sender)) return;
+        if (follow.By is not null && !_services.Relay.IsNobody() && !IsKnown(follow.Id)) _services.Relay.Forward(follow);
         else Deliver(follow.Id, ObjectProtocol.Follow.Instance);
     }
 
@@ -169,18 +170,18 @@ namespace Hhs.Actors.Objects;
 
     private void DropStored(ContentHash id)
     {
-        _asleep.Remove(id);
+        _passivated.Remove(id);
         _failed.Remove(id);
         Forget(id);
         try
         {
             DropPart(id);
-            if (!_services.IsShared) DroppedKeys.ForgetBeforeEntries(_services.Journal, id);
+            if (!_services.IsShared) ObjectSettingsCleanup.DeleteBeforeEntries(_services.Journal, id);
             _services.JournalActor.Tell(new JournalProtocol.Drop(id));
         }
-        catch (JournalException away) when (away.MayPass)
+        catch (JournalException outage) when (outage.IsTransient)
         {
-            Self.Tell(new JournalProtocol.DropFailed(id, away.Message));
+            Self.Tell(new JournalProtocol.DropFailed(id, outage.Message));
         }
     }
 
@@ -188,7 +189,7 @@ namespace Hhs.Actors.Objects;
     {
         try
         {
-            QuietObjects.Forget(_services.Journal, id);
+            AttachmentIndex.Remove(_services.Journal, id);
         }
         catch (JournalException)   // A leftover mark is harmless: it is still true if the attachment is fetched again.
         {
@@ -198,73 +199,73 @@ namespace Hhs.Actors.Objects;
 
     private void OnDropEnded(ContentHash id, object answer)
     {
-        var (askers, held) = _drops.End(id);
-        foreach (var asker in askers) asker.Tell(answer);
+        var (callers, held) = _drops.End(id);
+        foreach (var caller in callers) caller.Tell(answer);
         foreach (var (message, sender) in held) Self.Tell(message, sender);
     }
 
     private void Forget(ContentHash id)
     {
-        _services.Sleepers.Tell(new PassivationProtocol.Gone(id));
-        _services.Mesh.Tell(new MeshProtocol.CloseTopic(id, _services.Sleepers));   // Closes the topic if the passivation actor still has it.
+        _services.Passivation.Tell(new PassivationProtocol.Gone(id));
+        _services.Mesh.Tell(new MeshProtocol.CloseTopic(id, _services.Passivation));   // Closes the topic if the passivation actor still has it.
     }
 
     private void OnToObject(ObjectsProtocol.ToObject envelope)
     {
-        bool canBegin = envelope.Message is ObjectProtocol.Take or ObjectProtocol.Awaited { Question: ObjectProtocol.Take };
-        if (canBegin && _drops.TryHold(envelope.Id, envelope, Sender)) return;
-        if (canBegin || IsHere(envelope.Id) || _parts.ContainsKey(envelope.Id)) Deliver(envelope.Id, envelope.Message);
+        bool canCreate = envelope.Message is ObjectProtocol.Take or ObjectProtocol.Awaited { Question: ObjectProtocol.Take };
+        if (canCreate && _drops.TryHold(envelope.Id, envelope, Sender)) return;
+        if (canCreate || IsKnown(envelope.Id) || _parts.ContainsKey(envelope.Id)) Deliver(envelope.Id, envelope.Message);
         else Sender.Tell(ObjectProtocol.NotHere(envelope.Id));
     }
 
-    private bool IsHere(ContentHash id) => _active.Find(id) is not null || _asleep.Contains(id) || _failed.Contains(id);
+    private bool IsKnown(ContentHash id) => _active.Find(id) is not null || _passivated.Contains(id) || _failed.Contains(id);
 
     private void Deliver(ContentHash id, object message)
     {
         var target = _active.Find(id) ?? Activate(id);
         _active.Touch(target, Now);
-        if (target.Waiting is { } waiting) waiting.Enqueue((message, Sender));
+        if (target.QueuedMessages is { } waiting) waiting.Enqueue((message, Sender));
         else target.Actor.Forward(message);
-        MakeRoom();
+        EnforceActiveLimit();
     }
 
     private ActiveObject Activate(ContentHash id)
     {
-        if (_asleep.Remove(id)) _services.Sleepers.Tell(new PassivationProtocol.Woken(id));
+        if (_passivated.Remove(id)) _services.Passivation.Tell(new PassivationProtocol.Woken(id));
         _failed.Remove(id);
         var props = _parts.TryGetValue(id, out var terms) ? PartActor.Props(id, terms, _services) : ObjectActor.Props(id, _services);
         var actor = Context.ActorOf(props, ActorName(id));
-        Context.WatchWith(actor, new Gone(id));
+        Context.WatchWith(actor, new ChildStopped(id));
         return _active.Add(id, actor, Now);
     }
 
-    private void OnGone(ContentHash id)
+    private void OnChildStopped(ContentHash id)
     {
         if (_active.Remove(id) is not { } gone) return;
         bool dropped = _drops.Contains(id);
         if (dropped) DropStored(id);
-        if (gone.Slept is { } summary && !dropped)
+        if (gone.FinalSummary is { } summary && !dropped)
         {
-            _asleep.Add(id);
-            if (gone.Waiting is not { Count: > 0 } waiting) _services.Sleepers.Tell(new PassivationProtocol.Asleep([summary]));
+            _passivated.Add(id);
+            if (gone.QueuedMessages is not { Count: > 0 } waiting) _services.Passivation.Tell(new PassivationProtocol.Asleep([summary]));
             else foreach (var (message, sender) in waiting) (_active.Find(id) ?? Activate(id)).Actor.Tell(message, sender);
         }
         else
         {
             Forget(id);
-            bool moves = _ownership.IsReleasing(id);
-            if (moves) Drain(id);
-            bool wasToEnd = moves || dropped || gone.GaveUp;
-            bool isOurs = !_services.IsShared || _ownership.Owns(id);
-            bool hasFailed = !wasToEnd && isOurs;
+            bool isMoving = _ownership.IsReleasing(id);
+            if (isMoving) Drain(id);
+            bool wasExpected = isMoving || dropped || gone.IsBeingReplaced;
+            bool isOwned = !_services.IsShared || _ownership.Owns(id);
+            bool hasFailed = !wasExpected && isOwned;
             if (hasFailed) _failed.Add(id);
-            foreach (var (message, sender) in gone.Waiting ?? [])
+            foreach (var (message, sender) in gone.QueuedMessages ?? [])
             {
-                if (hasFailed || (gone.GaveUp && !moves)) (_active.Find(id) ?? Activate(id)).Actor.Tell(message, sender);
-                else if (ObjectProtocol.IsQuestion(message)) sender.Tell(HasStopped(ActorName(id)));
+                if (hasFailed || (gone.IsBeingReplaced && !isMoving)) (_active.Find(id) ?? Activate(id)).Actor.Tell(message, sender);
+                else if (ObjectProtocol.IsRequest(message)) sender.Tell(StoppedRefusal(ActorName(id)));
             }
         }
-        ServeWakes();
+        ActivatePending();
     }
 
     // A call to a stopped object gets a refusal, so that the caller does not wait forever.
@@ -273,23 +274,23 @@ namespace Hhs.Actors.Objects;
     {
         switch (letter.Message)
         {
-            case var question when ObjectProtocol.IsQuestion(question) && Self.Path.Equals(letter.Recipient.Path.Parent):
-                letter.Sender.Tell(HasStopped(letter.Recipient.Path.Name));
+            case var question when ObjectProtocol.IsRequest(question) && Self.Path.Equals(letter.Recipient.Path.Parent):
+                letter.Sender.Tell(StoppedRefusal(letter.Recipient.Path.Name));
                 break;
-            case MeshProtocol.PeerLeft { Next: { } next } left when next.Equals(_services.Sleepers):
+            case MeshProtocol.PeerLeft { Next: { } next } left when next.Equals(_services.Passivation):
                 next.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, []));
                 break;
-            case MeshProtocol.TopicMessage message when IsFromUs(letter.Recipient) && IsAsleep(ContentHash.Parse(message.Topic)):
-                _services.Sleepers.Tell(message, letter.Sender);
+            case MeshProtocol.TopicMessage message when IsGrandchild(letter.Recipient) && IsPassivated(ContentHash.Parse(message.Topic)):
+                _services.Passivation.Tell(message, letter.Sender);
                 break;
         }
     }
 
-    private bool IsFromUs(IActorRef recipient) => Self.Path.Equals(recipient.Path.Parent.Parent);
+    private bool IsGrandchild(IActorRef recipient) => Self.Path.Equals(recipient.Path.Parent.Parent);
 
-    private bool IsAsleep(ContentHash id) => _asleep.Contains(id) || _active.Find(id) is { Slept: not null };
+    private bool IsPassivated(ContentHash id) => _passivated.Contains(id) || _active.Find(id) is { FinalSummary: not null };
 
-    private static ObjectProtocol.Refused HasStopped(string name) => new(new(RejectCode.Declined, $"object {name} has stopped; the log says why"));
+    private static ObjectProtocol.Refused StoppedRefusal(string name) => new(new(RejectCode.Declined, $"object {name} has stopped; the log says why"));
 
     // Returns the id as an actor name. Actor paths cannot contain '/' or '+'.
     internal static string ActorName(ContentHash id) => id.ToString().Replace('/', '_').Replace('+', '-');
@@ -297,84 +298,85 @@ namespace Hhs.Actors.Objects;
     // Passivation: an object is asked to stop after ObjectSettings.PassivateAfter without use, or sooner if more than ActiveMax are active.
     // The object can decline: see ObjectMachine.IsNeeded.
 
-    private void ReceiveSleep()
+    private void ReceivePassivation()
     {
         Receive<PassivationProtocol.Wake>(OnWake);
         Receive<ObjectsProtocol.GaveUp>(gaveUp => OnGaveUp(gaveUp.Id));
         Receive<ObjectsProtocol.StaysAwake>(stays => OnStaysAwake(stays.Id));
-        Receive<ObjectsProtocol.FellAsleep>(fell => { if (_active.Find(fell.Summary.ObjectId) is { } o) o.Slept = fell.Summary; });
+        Receive<ObjectsProtocol.FellAsleep>(fell => { if (_active.Find(fell.Summary.ObjectId) is { } active) active.FinalSummary = fell.Summary; });
         Receive<Tick>(_ => OnTick());
-        Receive<RoomTick>(_ => OnRoomTick());
+        Receive<CapacityTick>(_ => OnCapacityTick());
     }
 
-    private void BeginToTick()
+    private void StartTicking()
     {
-        long every = Math.Clamp((_services.Settings.PassivateAfter / 4).Ticks, TickEveryMin.Ticks, TickEvery.Ticks);
-        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, new TimeSpan(every));
+        long intervalTicks = Math.Clamp((_services.Settings.PassivateAfter / 4).Ticks, TickIntervalMin.Ticks, TickIntervalMax.Ticks);
+        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, new TimeSpan(intervalTicks));
     }
 
     private void OnWake(PassivationProtocol.Wake wake)
     {
-        if (!_asleep.Contains(wake.Id)) return;
-        if (_active.Count < MostFor(wake.Cause)) Activate(wake.Id);
-        else _wakes.Enqueue(wake);
-        MakeRoom();
+        if (!_passivated.Contains(wake.Id)) return;
+        if (_active.Count < ActiveLimitFor(wake.Cause)) Activate(wake.Id);
+        else _pendingActivations.Enqueue(wake);
+        EnforceActiveLimit();
     }
 
     // A quarter of the capacity is reserved for requests from peers. Otherwise full nodes that wait for each other's replies would all time out.
-    private int MostFor(WakeCause cause) =>
+    private int ActiveLimitFor(WakeCause cause) =>
         cause == WakeCause.Asked ? _services.Settings.ActiveMax : Math.Max(1, _services.Settings.ActiveMax - (_services.Settings.ActiveMax / 4));
 
-    private void ServeWakes()
+    private void ActivatePending()
     {
-        for (int i = _wakes.Count; i > 0 && _active.Count < _services.Settings.ActiveMax; i--) OnWake(_wakes.Dequeue());
+        for (int i = _pendingActivations.Count; i > 0 && _active.Count < _services.Settings.ActiveMax; i--) OnWake(_pendingActivations.Dequeue());
     }
 
     private void OnTick()
     {
         var now = Now;
-        foreach (var idle in _active.Unused(now - _services.Settings.PassivateAfter, PassivateAtOnce)) AskToSleep(idle, _services.Settings.PassivateAfter);
-        _ownership.CheckUnused(Now, _services.Sleepers);
+        foreach (var idle in _active.UnusedSince(now - _services.Settings.PassivateAfter, PassivatePerTickMax))
+            RequestPassivation(idle, _services.Settings.PassivateAfter);
+        _ownership.CheckUnused(Now, _services.Passivation);
     }
 
-    private void OnRoomTick()
+    private void OnCapacityTick()
     {
-        MakeRoom();
-        ServeWakes();
+        EnforceActiveLimit();
+        ActivatePending();
     }
 
     // Passivates objects if too many are active. Objects that are in use may decline, so a timer retries until the count is within the limit.
-    private void MakeRoom()
+    private void EnforceActiveLimit()
     {
-        int most = _wakes.Count > 0 ? MostFor(WakeCause.Announced) : _services.Settings.ActiveMax;
-        int tooMany = _active.Count + _wakes.Count - most;
+        int limit = _pendingActivations.Count > 0 ? ActiveLimitFor(WakeCause.Announced) : _services.Settings.ActiveMax;
+        int tooMany = _active.Count + _pendingActivations.Count - limit;
         if (tooMany <= 0) return;
-        if (!Timers.IsTimerActive(nameof(RoomTick))) Timers.StartSingleTimer(nameof(RoomTick), RoomTick.Instance, JustUsed);
-        int excess = tooMany - _active.FallingAsleep;
-        if (excess > 0) foreach (var idle in _active.Unused(Now - JustUsed, excess)) AskToSleep(idle, JustUsed);
+        if (!Timers.IsTimerActive(nameof(CapacityTick))) Timers.StartSingleTimer(nameof(CapacityTick), CapacityTick.Instance, IdleMin);
+        int excess = tooMany - _active.PassivatingCount;
+        if (excess > 0) foreach (var idle in _active.UnusedSince(Now - IdleMin, excess)) RequestPassivation(idle, IdleMin);
     }
 
     // The actor records a use slightly later than the registry does. The idle time is shortened by that delay, so that an idle actor does not decline.
-    private void AskToSleep(ActiveObject o, TimeSpan idleFor)
+    private void RequestPassivation(ActiveObject active, TimeSpan idleFor)
     {
-        _active.BeginToSleep(o);
-        o.Actor.Tell(new ObjectActor.Passivate(idleFor - (idleFor / 4 < PassedOnWithin ? idleFor / 4 : PassedOnWithin)));
+        _active.BeginPassivation(active);
+        active.Actor.Tell(new ObjectActor.Passivate(idleFor - (idleFor / 4 < ForwardingDelayMax ? idleFor / 4 : ForwardingDelayMax)));
     }
 
     // No peer had the object. Later calls are queued for a new actor, which asks the peers again.
     private void OnGaveUp(ContentHash id)
     {
-        if (_active.Find(id) is not { Waiting: null } o) return;   // The actor is already being asked to passivate, and will decline.
-        _active.BeginToSleep(o);
-        o.GaveUp = true;
-        o.Actor.Tell(ObjectActor.EndUnknown.Instance);
+        if (_active.Find(id) is not { QueuedMessages: null } active) return;   // The actor is already being asked to passivate, and will decline.
+        _active.BeginPassivation(active);
+        active.IsBeingReplaced = true;
+        active.Actor.Tell(ObjectActor.EndUnknown.Instance);
     }
 
     private void OnStaysAwake(ContentHash id)
     {
-        if (_active.Find(id) is not { Waiting: { } waiting } o) return;
-        _active.StayAwake(o, Now);
-        foreach (var (message, sender) in waiting) o.Actor.Tell(message, sender);
+        if (_active.Find(id) is not { QueuedMessages: { } waiting } active) return;
+        _active.CancelPassivation(active, Now);
+        foreach (var (message, sender) in waiting) active.Actor.Tell(message, sender);
     }
 
     // Partial copies. They stay active as long as the node runs, because a passivated partial copy would not be kept up to date.
@@ -396,13 +398,13 @@ namespace Hhs.Actors.Objects;
     }
 
     // A cluster has no partial copies, because its sharding only knows full copies.
-    private void BeginParts()
+    private void ActivateStoredParts()
     {
         if (_services.IsShared) return;
         foreach (var id in StoredPart.All(_services.Journal))
         {
             // If part of the log is stored, resume only a copy that is still fetching its history. Its snapshot and local writes are stored beside the log.
-            if (new StoredPart(_services.Journal, id).Terms is not { } terms || (_asleep.Contains(id) && !terms.ThenWhole)) continue;
+            if (new StoredPart(_services.Journal, id).Terms is not { } terms || (_passivated.Contains(id) && !terms.ThenWhole)) continue;
             _parts.Add(id, terms);
             Activate(id);
         }
@@ -412,7 +414,7 @@ namespace Hhs.Actors.Objects;
     private void OnTakePart(ObjectsProtocol.TakePart take)
     {
         if (_drops.TryHold(take.Id, take, Sender)) return;
-        if (_services.IsShared || (!_parts.ContainsKey(take.Id) && IsHere(take.Id)))
+        if (_services.IsShared || (!_parts.ContainsKey(take.Id) && IsKnown(take.Id)))
         {
             string why = _services.IsShared ? "the nodes of a cluster hold only full copies" : "a full copy is here, or is being fetched";
             Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"cannot make a partial copy of object {take.Id}: {why}")));
@@ -423,12 +425,12 @@ namespace Hhs.Actors.Objects;
             Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"partial copies of {PartsMax} objects are here: drop one of them")));
             return;
         }
-        bool isHere = _parts.TryGetValue(take.Id, out var had);
-        if (!isHere || !IsSame(had!, take.Terms))
+        bool isHere = _parts.TryGetValue(take.Id, out var previous);
+        if (!isHere || !IsSame(previous!, take.Terms))
         {
             var stored = new StoredPart(_services.Journal, take.Id);
             // A selection that the object's type does not support must not replace the existing partial copy.
-            if (isHere && stored.Head is { } head && take.Terms.WhyNotOf(head.Claim.Head.TypeId) is { } why)
+            if (isHere && stored.Head is { } head && take.Terms.CheckType(head.Claim.Head.TypeId) is { } why)
             {
                 Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, why)));
                 return;
@@ -436,11 +438,11 @@ namespace Hhs.Actors.Objects;
             stored.Terms = take.Terms;
             _parts[take.Id] = take.Terms;
             if (!isHere) PartMetrics.Held(1);
-            if (_active.Find(take.Id) is { Waiting: null } other)
+            if (_active.Find(take.Id) is { QueuedMessages: null } other)
             {
                 // Replace the actor. The new actor uses the new selection, and gets the messages that are queued meanwhile.
-                _active.BeginToSleep(other);
-                other.GaveUp = true;
+                _active.BeginPassivation(other);
+                other.IsBeingReplaced = true;
                 Context.Stop(other.Actor);
             }
         }
@@ -459,20 +461,20 @@ namespace Hhs.Actors.Objects;
 
     // Ownership of objects in a store that several nodes share: see ObjectOwnership.
 
-    private void ReceiveSharing()
+    private void ReceiveOwnership()
     {
         Receive<ObjectsProtocol.Acquire>(acquire =>
         {
             var left = _ownership.BeginAcquire(acquire.Id, Sender, Now);
-            if (left > TimeSpan.Zero) Timers.StartSingleTimer(acquire.Id, new Look(acquire.Id), left);
-            else LookFor(acquire.Id);
+            if (left > TimeSpan.Zero) Timers.StartSingleTimer(acquire.Id, new CheckStored(acquire.Id), left);
+            else CheckIfStored(acquire.Id);
         });
-        Receive<Look>(look => LookFor(look.Id));
-        Receive<Looked>(OnLooked);
-        Receive<NotLooked>(failed =>
+        Receive<CheckStored>(check => CheckIfStored(check.Id));
+        Receive<StoredChecked>(OnStoredChecked);
+        Receive<CheckFailed>(failed =>
         {
             _log.Warning("Object {0} cannot be acquired yet: {1}", failed.Id, failed.Cause.Message);
-            Timers.StartSingleTimer(failed.Id, new Look(failed.Id), LookAgainAfter);
+            Timers.StartSingleTimer(failed.Id, new CheckStored(failed.Id), CheckRetryDelay);
         });
         Receive<PassivationProtocol.NobodyTakesPart>(alone => _ownership.ReportIfUnused(alone.Id, Now));
         Receive<ObjectsProtocol.Release>(release => OnRelease(release.Id));
@@ -480,20 +482,20 @@ namespace Hhs.Actors.Objects;
     }
 
     // Checks on a store thread whether the object is stored, so that a database outage does not block the registry.
-    private void LookFor(ContentHash id)
+    private void CheckIfStored(ContentHash id)
     {
         if (!_ownership.TryContinueAcquire(id)) return;
         var journal = _services.Journal;
-        StoreThreads.AskAsync(Context.System, () => journal.BytesOf(id) > 0)
-            .PipeTo(Self, success: stored => new Looked(id, stored), failure: cause => new NotLooked(id, cause));
+        StoreThreads.RunAsync(Context.System, () => journal.BytesOf(id) > 0)
+            .PipeTo(Self, success: stored => new StoredChecked(id, stored), failure: cause => new CheckFailed(id, cause));
     }
 
-    private void OnLooked(Looked looked)
+    private void OnStoredChecked(StoredChecked result)
     {
-        if (_ownership.CompleteAcquire(looked.Id) is not { } owner) return;
-        if (looked.IsStored && _active.Find(looked.Id) is null) Activate(looked.Id);
-        owner.Tell(new ObjectsProtocol.Acquired(looked.Id));
-        MakeRoom();
+        if (_ownership.CompleteAcquire(result.Id) is not { } owner) return;
+        if (result.IsStored && _active.Find(result.Id) is null) Activate(result.Id);
+        owner.Tell(new ObjectsProtocol.Acquired(result.Id));
+        EnforceActiveLimit();
     }
 
     private void OnRelease(ContentHash id)
@@ -503,7 +505,7 @@ namespace Hhs.Actors.Objects;
         if (_active.Find(id) is not null) Deliver(id, ObjectActor.Release.Instance);
         else
         {
-            _asleep.Remove(id);
+            _passivated.Remove(id);
             _failed.Remove(id);
             Forget(id);
             Drain(id);
@@ -514,7 +516,7 @@ namespace Hhs.Actors.Objects;
     private void Drain(ContentHash id) => _services.JournalActor.Tell(new JournalProtocol.Drain(id));
 
     // In a cluster, an object may refer to an object that another node owns. Returns true if the request was forwarded for that reason.
-    private bool TryPassOn(ObjectsProtocol.Follow follow)
+    private bool TryForwardToOwner(ObjectsProtocol.Follow follow)
     {
         if (!_services.IsShared || _ownership.Owns(follow.Id)) return false;
         Context.Parent.Forward(follow);
@@ -534,7 +536,7 @@ namespace Hhs.Actors.Objects;
             ChildRestartStats stats,
             IReadOnlyCollection<ChildRestartStats> children)
         {
-            bool isFailure = cause is not (ObjectActor.NotStoredException { MayPass: true } or ObjectActor.ReadAgainException);
+            bool isFailure = cause is not (ObjectActor.NotStoredException { IsTransient: true } or ObjectActor.ReloadException);
             if (restart && !isFailure) RestartChild(child, cause, suspendFirst: false);
             else base.ProcessFailure(context, restart, child, cause, stats, children);
         }
@@ -545,29 +547,29 @@ namespace Hhs.Actors.Objects;
         }
     }
 
-    private sealed record Gone(ContentHash Id);
+    private sealed record ChildStopped(ContentHash Id);
 
     private sealed record Tick
     {
         public static readonly Tick Instance = new();
     }
 
-    private sealed record RoomTick
+    private sealed record CapacityTick
     {
-        public static readonly RoomTick Instance = new();
+        public static readonly CapacityTick Instance = new();
     }
 
-    private sealed record Look(ContentHash Id);
+    private sealed record CheckStored(ContentHash Id);
 
-    private sealed record Looked(ContentHash Id, bool IsStored);
+    private sealed record StoredChecked(ContentHash Id, bool IsStored);
 
-    private sealed record NotLooked(ContentHash Id, Exception Cause);
+    private sealed record CheckFailed(ContentHash Id, Exception Cause);
 
     private const int PartsMax = 1024;
-    private const int PassivateAtOnce = 256;
-    private static readonly TimeSpan PassedOnWithin = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan JustUsed = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan TickEvery = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan TickEveryMin = TimeSpan.FromMilliseconds(10);   // Faster ticks would pile up on a slow machine.
-    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
+    private const int PassivatePerTickMax = 256;
+    private static readonly TimeSpan ForwardingDelayMax = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan IdleMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TickIntervalMax = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TickIntervalMin = TimeSpan.FromMilliseconds(10);   // Faster ticks would pile up on a slow machine.
+    private static readonly TimeSpan CheckRetryDelay = TimeSpan.FromSeconds(1);
 }

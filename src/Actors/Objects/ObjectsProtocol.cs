@@ -21,7 +21,7 @@ public static class ObjectsProtocol
 
         /// <summary>Returns the request with an encrypted payload if the object is private, and otherwise unchanged.</summary>
         internal Create Sealed(ObjectServices services) => IsPrivate
-            ? this with { Payload = new OwnPerson(services.Journal, services.Identity).Seal(Payload), IsPrivate = false } : this;
+            ? this with { Payload = new DeviceUser(services.Journal, services.Identity).Seal(Payload), IsPrivate = false } : this;
     }
 
     /// <summary>Loads an object from the store, or fetches it from peers.</summary>

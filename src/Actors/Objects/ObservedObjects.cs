@@ -28,9 +28,9 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
     /// <summary>Starts to observe the objects. Returns true if at least one of them was added.</summary>
     public bool Observe(IEnumerable<ContentHash> ids)
     {
-        bool more = false;
-        foreach (var id in ids) more |= Observe(id);
-        return more;
+        bool anyAdded = false;
+        foreach (var id in ids) anyAdded |= Observe(id);
+        return anyAdded;
     }
 
     /// <summary>Starts to observe the object. Returns false if it is already observed, or if the limit is reached.</summary>
@@ -42,32 +42,32 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
         return true;
     }
 
-    /// <summary>Asks the registry to open the observed objects, and to report their new entries to the actor of <paramref name="by"/>.</summary>
-    public void Follow(ContentHash by, IActorRef registry)
+    /// <summary>Asks the registry to open the observed objects, and to report their new entries to the actor of <paramref name="observer"/>.</summary>
+    public void Follow(ContentHash observer, IActorRef registry)
     {
-        foreach (var id in Ids) registry.Tell(new ObjectsProtocol.Follow(id, by));
+        foreach (var id in Ids) registry.Tell(new ObjectsProtocol.Follow(id, observer));
     }
 
     /// <summary>Adds an observed object's newly stored entries to its copy. Returns true if the copy was behind.</summary>
-    public bool Grew(ObjectProtocol.Grew grew)
+    public bool CatchUp(ObjectProtocol.Grew grew)
     {
-        var (id, count, last) = grew;
+        var (id, count, newEntries) = grew;
         if (!_copies.TryGetValue(id, out var copy) || copy.Log.Count >= count) return false;
-        if (copy.Object is null || copy.Log.Count < count - last.Count)
+        if (copy.Object is null || copy.Log.Count < count - newEntries.Count)
         {
             Load(id);   // The copy has missed entries that were stored between its load and the first notification.
             return true;
         }
         var keys = new TagCode.KeyPool();
-        bool isTold = false;
-        foreach (var entry in last)
+        bool namesRules = false;
+        foreach (var entry in newEntries)
         {
             if (copy.Log.Contains(entry.Entry)) continue;
-            var tags = StoredReplica.DecodeTags(id, entry.Header, entry.Tags, keys);
+            var tags = ReplicaStorage.DecodeTags(id, entry.Header, entry.Tags, keys);
             copy.Log.Append(entry.Header, tags);
-            isTold |= RuleSetResolver.FindInTags(tags) is not null;
+            namesRules |= RuleSetResolver.FindInTags(tags) is not null;
         }
-        if (isTold) Load(id);   // A new entry names a rule set, so the object may have to be read by other rules.
+        if (namesRules) Load(id);   // A new entry names a rule set, so the object may have to be read by other rules.
         return true;
     }
 
@@ -76,6 +76,6 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
     private void Load(ContentHash id)
     {
         var payloads = new PayloadStore(id, services.Journal, services.Settings.PayloadCacheBytesMax / 16);
-        _copies[id] = StoredReplica.Read(id, services.Journal, payloads, services.Types);
+        _copies[id] = ReplicaStorage.Load(id, services.Journal, payloads, services.Types);
     }
 }

@@ -11,12 +11,12 @@ internal sealed class PendingDrops
     public bool Contains(ContentHash id) => _all.ContainsKey(id);
 
     /// <summary>Adds a waiting caller. Returns true if the deletion must be started, or false if it is already in progress.</summary>
-    public bool Begin(ContentHash id, IActorRef asker)
+    public bool Begin(ContentHash id, IActorRef caller)
     {
-        bool first = !_all.TryGetValue(id, out var dropping);
-        if (first) _all.Add(id, dropping = ([], []));
-        dropping.Askers.Add(asker);
-        return first;
+        bool isFirst = !_all.TryGetValue(id, out var dropping);
+        if (isFirst) _all.Add(id, dropping = ([], []));
+        dropping.Askers.Add(caller);
+        return isFirst;
     }
 
     /// <summary>Holds a message that would activate the object until the deletion ends. Returns false if the object is not being deleted.</summary>

@@ -25,10 +25,10 @@ internal sealed class TracedEntries(LocalObject local)
     public ObjectProtocol.Judged Stored(ObjectProtocol.Judged stored)
     {
         if (_admitted.Count == 0) return stored;
-        var durable = _admitted.FindAll(one => local.Durable.Contains(one.Entry));
-        _admitted.RemoveAll(one => local.Durable.Contains(one.Entry));
+        var durable = _admitted.FindAll(admitted => local.Durable.Contains(admitted.Entry));
+        _admitted.RemoveAll(admitted => local.Durable.Contains(admitted.Entry));
         EntrySpans.Stored(local.Replica.Id, durable);
-        return stored with { Traced = durable.ConvertAll(one => one.Entry) };
+        return stored with { Traced = durable.ConvertAll(admitted => admitted.Entry) };
     }
 
     /// <summary>Ends the spans of all unstored entries with an error.</summary>

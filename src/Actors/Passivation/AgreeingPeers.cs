@@ -13,36 +13,37 @@ namespace Hhs.Actors.Passivation;
 /// </remarks>
 internal sealed class AgreeingPeers
 {
-    private readonly Dictionary<PeerId, HashSet<ContentHash>> _others = [];
-    private readonly Dictionary<ContentHash, Position> _woken = [];   // For each object that is active again, the heads that it had while passivated.
+    private readonly Dictionary<PeerId, HashSet<ContentHash>> _disagreeing = [];
+    // For each object that is active again, the heads that it had while passivated.
+    private readonly Dictionary<ContentHash, Position> _activatedFrontiers = [];
 
     /// <summary>Records that a peer may not agree: it has just joined the object, or has announced heads that are not known to match.</summary>
-    public void Doubt(ContentHash id, PeerId peer)
+    public void MarkUnknown(ContentHash id, PeerId peer)
     {
-        if (!_others.TryGetValue(peer, out var ids)) _others.Add(peer, ids = []);
+        if (!_disagreeing.TryGetValue(peer, out var ids)) _disagreeing.Add(peer, ids = []);
         ids.Add(id);
     }
 
     /// <summary>Records that a peer has announced the same heads as the passivated object.</summary>
-    public void Agrees(ContentHash id, PeerId peer) => Remove(id, peer);
+    public void MarkAgreeing(ContentHash id, PeerId peer) => Remove(id, peer);
 
     /// <summary>Records that an object was activated, with the heads that it had while passivated.</summary>
-    public void Woken(ContentHash id, Position frontier) => _woken[id] = frontier;
+    public void OnActivated(ContentHash id, Position frontier) => _activatedFrontiers[id] = frontier;
 
     /// <summary>
     /// Removes a peer that leaves the passivation actor. If the peer agreed with a now active object, returns its announcement as a message.
     /// </summary>
-    public ReadOnlyMemory<byte>[] Left(ContentHash id, PeerId peer) =>
-        !Remove(id, peer) && _woken.TryGetValue(id, out var frontier) ? [Said(id, frontier)] : [];
+    public ReadOnlyMemory<byte>[] OnPeerLeft(ContentHash id, PeerId peer) =>
+        !Remove(id, peer) && _activatedFrontiers.TryGetValue(id, out var frontier) ? [EncodeFrontier(id, frontier)] : [];
 
     /// <summary>Forgets the heads of an object that was passivated again or removed.</summary>
-    public void Forget(ContentHash id) => _woken.Remove(id);
+    public void Forget(ContentHash id) => _activatedFrontiers.Remove(id);
 
     /// <summary>Forgets a peer whose session has ended.</summary>
-    public void Forget(PeerId peer) => _others.Remove(peer);
+    public void Forget(PeerId peer) => _disagreeing.Remove(peer);
 
     /// <summary>Returns the encoded sync message that announces the given heads.</summary>
-    public static ReadOnlyMemory<byte> Said(ContentHash id, Position frontier)
+    public static ReadOnlyMemory<byte> EncodeFrontier(ContentHash id, Position frontier)
     {
         var buffer = new JsonBuffer();
         new SyncMessage.NewFrontier(id, frontier).Write(buffer);
@@ -51,8 +52,8 @@ internal sealed class AgreeingPeers
 
     private bool Remove(ContentHash id, PeerId peer)
     {
-        if (!_others.TryGetValue(peer, out var ids) || !ids.Remove(id)) return false;
-        if (ids.Count == 0) _others.Remove(peer);
+        if (!_disagreeing.TryGetValue(peer, out var ids) || !ids.Remove(id)) return false;
+        if (ids.Count == 0) _disagreeing.Remove(peer);
         return true;
     }
 }

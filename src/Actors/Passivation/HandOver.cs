@@ -11,9 +11,9 @@ namespace Hhs.Actors.Passivation;
 /// </remarks>
 internal sealed class HandOver
 {
-    private readonly Dictionary<(string Topic, PeerId Peer), Waiting> _waiting = [];
+    private readonly Dictionary<(string Topic, PeerId Peer), PendingHandOver> _pending = [];
 
-    private sealed class Waiting(TimeSpan since)
+    private sealed class PendingHandOver(TimeSpan since)
     {
         public TimeSpan Since { get; } = since;
         public bool Joined { get; set; }
@@ -22,53 +22,55 @@ internal sealed class HandOver
     }
 
     /// <summary>Whether any hand-over is incomplete.</summary>
-    public bool IsAwaiting => _waiting.Count > 0;
+    public bool HasPending => _pending.Count > 0;
 
     /// <summary>
     /// Records that a peer has joined from the old actor. Returns the messages to process now, which is none until the hand-over has arrived.
     /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Joined(string topic, PeerId peer, TimeSpan now)
     {
-        Of(topic, peer, now).Joined = true;
-        return Complete(topic, peer);
+        GetOrAdd(topic, peer, now).Joined = true;
+        return TakeIfComplete(topic, peer);
     }
 
     /// <summary>Records the old actor's hand-over. Returns the messages to process now, which is none until the peer has joined.</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> Handed(PassivationProtocol.HandedOver handed, TimeSpan now)
+    public IReadOnlyList<ReadOnlyMemory<byte>> OnHandedOver(PassivationProtocol.HandedOver handed, TimeSpan now)
     {
-        var waiting = Of(handed.Topic, handed.Peer, now);
-        waiting.Earlier = [.. waiting.Earlier ?? [], .. handed.Messages];
-        return Complete(handed.Topic, handed.Peer);
+        var pending = GetOrAdd(handed.Topic, handed.Peer, now);
+        pending.Earlier = [.. pending.Earlier ?? [], .. handed.Messages];
+        return TakeIfComplete(handed.Topic, handed.Peer);
     }
 
     /// <summary>Holds the message and returns true if the peer's hand-over is incomplete.</summary>
     public bool TryHold(MeshProtocol.TopicMessage message)
     {
-        if (!_waiting.TryGetValue((message.Topic, message.Peer), out var waiting)) return false;
-        waiting.Later.Add(message);
+        if (!_pending.TryGetValue((message.Topic, message.Peer), out var pending)) return false;
+        pending.Later.Add(message);
         return true;
     }
 
     /// <summary>Removes a peer, and returns its held messages in order.</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> Left(string topic, PeerId peer) => _waiting.Remove((topic, peer), out var waiting) ? Taken(waiting) : [];
+    public IReadOnlyList<ReadOnlyMemory<byte>> TakeMessages(string topic, PeerId peer) =>
+        _pending.Remove((topic, peer), out var pending) ? ReleaseMessages(pending) : [];
 
     /// <summary>Removes and returns the hand-overs that have timed out. That happens if the old actor has failed.</summary>
-    public IReadOnlyList<(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages)> Overdue(TimeSpan now) =>
-        [.. _waiting.Where(w => now - w.Value.Since >= Patience).ToArray().Select(w => (w.Key.Topic, w.Key.Peer, Left(w.Key.Topic, w.Key.Peer)))];
+    public IReadOnlyList<(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages)> TakeOverdue(TimeSpan now) =>
+        [.. _pending.Where(w => now - w.Value.Since >= HandOverTimeout).ToArray().Select(w =>
+            (w.Key.Topic, w.Key.Peer, TakeMessages(w.Key.Topic, w.Key.Peer)))];
 
-    private Waiting Of(string topic, PeerId peer, TimeSpan now)
+    private PendingHandOver GetOrAdd(string topic, PeerId peer, TimeSpan now)
     {
-        if (!_waiting.TryGetValue((topic, peer), out var waiting)) _waiting.Add((topic, peer), waiting = new(now));
-        return waiting;
+        if (!_pending.TryGetValue((topic, peer), out var pending)) _pending.Add((topic, peer), pending = new(now));
+        return pending;
     }
 
-    private IReadOnlyList<ReadOnlyMemory<byte>> Complete(string topic, PeerId peer) =>
-        _waiting[(topic, peer)] is { Joined: true, Earlier: not null } ? Left(topic, peer) : [];
+    private IReadOnlyList<ReadOnlyMemory<byte>> TakeIfComplete(string topic, PeerId peer) =>
+        _pending[(topic, peer)] is { Joined: true, Earlier: not null } ? TakeMessages(topic, peer) : [];
 
-    private static List<ReadOnlyMemory<byte>> Taken(Waiting waiting)
+    private static List<ReadOnlyMemory<byte>> ReleaseMessages(PendingHandOver pending)
     {
-        List<ReadOnlyMemory<byte>> messages = [.. waiting.Earlier ?? []];
-        foreach (var message in waiting.Later)
+        List<ReadOnlyMemory<byte>> messages = [.. pending.Earlier ?? []];
+        foreach (var message in pending.Later)
         {
             messages.Add(message.Message);
             message.Release();
@@ -76,5 +78,5 @@ internal sealed class HandOver
         return messages;
     }
 
-    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    internal static readonly TimeSpan HandOverTimeout = TimeSpan.FromSeconds(5);
 }

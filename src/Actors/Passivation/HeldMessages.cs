@@ -20,7 +20,7 @@ internal sealed class HeldMessages(int bytesMax)
     public IReadOnlyCollection<PeerId> PeersOf(ContentHash id) => _held.TryGetValue(id, out var peers) ? peers.Keys : [];
 
     /// <summary>Records that the peer is waiting for the object to be activated, without buffering a message.</summary>
-    public void Want(ContentHash id, PeerId peer) => ListOf(id, peer);
+    public void AddWaiter(ContentHash id, PeerId peer) => ListOf(id, peer);
 
     /// <summary>Buffers a message, or returns false if a limit is reached. An announcement of heads replaces the peer's previous announcement.</summary>
     public bool TryAdd(ContentHash id, PeerId peer, ReadOnlyMemory<byte> bytes, bool isFrontier)
@@ -30,11 +30,11 @@ internal sealed class HeldMessages(int bytesMax)
         var list = ListOf(id, peer);
         if (isFrontier && list.FindIndex(m => m.IsFrontier) is >= 0 and var old)
         {
-            Count(peer, -(list[old].Bytes.Length + OverheadBytes));
+            AddBytes(peer, -(list[old].Bytes.Length + OverheadBytes));
             list.RemoveAt(old);
         }
         list.Add(new(bytes.ToArray(), isFrontier));   // Copy the bytes, because they may be a slice of a large buffer.
-        Count(peer, size);
+        AddBytes(peer, size);
         return true;
     }
 
@@ -43,7 +43,7 @@ internal sealed class HeldMessages(int bytesMax)
     {
         if (!_held.TryGetValue(id, out var peers) || !peers.Remove(peer, out var list)) return [];
         if (peers.Count == 0) _held.Remove(id);
-        Count(peer, -list.Sum(m => m.Bytes.Length + OverheadBytes));
+        AddBytes(peer, -list.Sum(m => m.Bytes.Length + OverheadBytes));
         return [.. list.Select(m => m.Bytes)];
     }
 
@@ -54,12 +54,12 @@ internal sealed class HeldMessages(int bytesMax)
         return list;
     }
 
-    private void Count(PeerId peer, int bytes)
+    private void AddBytes(PeerId peer, int bytes)
     {
         _bytes += bytes;
-        int now = _bytesOf.GetValueOrDefault(peer) + bytes;
-        if (now == 0) _bytesOf.Remove(peer);
-        else _bytesOf[peer] = now;
+        int total = _bytesOf.GetValueOrDefault(peer) + bytes;
+        if (total == 0) _bytesOf.Remove(peer);
+        else _bytesOf[peer] = total;
     }
 
     private const int OverheadBytes = 128;

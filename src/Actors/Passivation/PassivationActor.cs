@@ -36,9 +36,9 @@ namespace Hhs.Actors.Passivation;
 internal sealed class PassivationActor : HandlerActor, IWithTimers
 {
     private readonly PassivationSetup _setup;
-    private readonly Dictionary<ContentHash, Sleeper> _asleep = [];
+    private readonly Dictionary<ContentHash, PassivatedObject> _passivated = [];
     private readonly Dictionary<PeerId, (IActorRef Session, PeerKind Kind)> _peers = [];
-    private readonly Dictionary<(ContentHash Id, PeerId Peer), TimeSpan> _told = [];
+    private readonly Dictionary<(ContentHash Id, PeerId Peer), TimeSpan> _lastAnnounced = [];
     private readonly HandOver _handOver = new();
     private readonly Participants _participants = new();
     private readonly AgreeingPeers _agreeing = new();
@@ -52,16 +52,16 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "answers peers for all passivated objects");
         _setup = setup;
         _held = new(setup.Settings.SleepingBytesMax);
-        _budget = new(setup.Settings.WakesPerPeerMax, WishesMax);
+        _budget = new(setup.Settings.WakesPerPeerMax, QueuedActivationsMax);
         Receive<PassivationProtocol.Asleep>(OnAsleep);
         Receive<PassivationProtocol.Woken>(woken =>
         {
-            if (_asleep.Remove(woken.Id, out var slept) && slept.Frontier is { } frontier) _agreeing.Woken(woken.Id, frontier);
+            if (_passivated.Remove(woken.Id, out var previous) && previous.Frontier is { } frontier) _agreeing.OnActivated(woken.Id, frontier);
         });
         Receive<PassivationProtocol.Gone>(gone =>
         {
-            _asleep.Remove(gone.Id);
-            _budget.Ended(gone.Id);
+            _passivated.Remove(gone.Id);
+            _budget.Release(gone.Id);
             _participants.Forget(gone.Id);
             _agreeing.Forget(gone.Id);
         });
@@ -70,11 +70,11 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
             _budget.Grew(grew.Id);
             WakeNext();
         });
-        Receive<PassivationProtocol.WhoTakesPart>(who =>
+        Receive<PassivationProtocol.WhoTakesPart>(query =>
         {
-            if (!_participants.Any(who.Id, _peers.ContainsKey)) Sender.Tell(new PassivationProtocol.NobodyTakesPart(who.Id));
+            if (!_participants.Any(query.Id, _peers.ContainsKey)) Sender.Tell(new PassivationProtocol.NobodyTakesPart(query.Id));
         });
-        Receive<PassivationProtocol.HandedOver>(handed => ProcessAll(handed.Topic, handed.Peer, _handOver.Handed(handed, Now)));
+        Receive<PassivationProtocol.HandedOver>(handed => ProcessAll(handed.Topic, handed.Peer, _handOver.OnHandedOver(handed, Now)));
         Receive<MeshProtocol.PeerJoined>(OnJoined);
         Receive<MeshProtocol.PeerLeft>(OnLeft);
         Receive<MeshProtocol.TopicMessage>(message =>
@@ -94,30 +94,30 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     }
 
     // Half the size of an ObjectSummary, because a node can have tens of thousands of passivated objects.
-    private readonly record struct Sleeper(Position? Frontier, bool IsLarge);
+    private readonly record struct PassivatedObject(Position? Frontier, bool IsLarge);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     // The timer runs only while an activation is queued or a hand-over is incomplete.
     protected override bool AroundReceive(Receive receive, object message)
     {
-        bool isKnown = base.AroundReceive(receive, message);
-        if ((_budget.NeedsTime || _handOver.IsAwaiting) && !Timers.IsTimerActive(nameof(Tick))) Timers.StartSingleTimer(nameof(Tick), Tick.Instance, TickAfter);
-        return isKnown;
+        bool isHandled = base.AroundReceive(receive, message);
+        if ((_budget.HasQueued || _handOver.HasPending) && !Timers.IsTimerActive(nameof(Tick))) Timers.StartSingleTimer(nameof(Tick), Tick.Instance, TickAfter);
+        return isHandled;
     }
 
     private void OnAsleep(PassivationProtocol.Asleep asleep)
     {
-        _asleep.EnsureCapacity(_asleep.Count + asleep.Objects.Count);
-        foreach (var o in asleep.Objects)
+        _passivated.EnsureCapacity(_passivated.Count + asleep.Objects.Count);
+        foreach (var summary in asleep.Objects)
         {
             // A large object is announced in stages, which only the sync state machine can do.
-            _asleep[o.ObjectId] = new(o.Frontier, o.EntryCount > _setup.Sync.NativeStageEntries);
-            _agreeing.Forget(o.ObjectId);
-            if (_budget.Ended(o.ObjectId) is { } vain)
-                Charge(vain, new(RejectCode.InvalidOperation, $"announced entries of {o.ObjectId.Short} and never supplied them"), VainWakeUp);
+            _passivated[summary.ObjectId] = new(summary.Frontier, summary.EntryCount > _setup.Sync.NativeStageEntries);
+            _agreeing.Forget(summary.ObjectId);
+            if (_budget.Release(summary.ObjectId) is { } offender)
+                Charge(offender, new(RejectCode.InvalidOperation, $"announced entries of {summary.ObjectId.Short} and never supplied them"), UnsuppliedPenalty);
             // Messages that arrived while the object was being passivated are processed as if they arrived now.
-            foreach (var peer in _held.PeersOf(o.ObjectId).ToArray()) ProcessAll(o.ObjectId.ToString(), peer, _held.Take(o.ObjectId, peer));
+            foreach (var peer in _held.PeersOf(summary.ObjectId).ToArray()) ProcessAll(summary.ObjectId.ToString(), peer, _held.Take(summary.ObjectId, peer));
         }
     }
 
@@ -125,7 +125,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     {
         if (_peers.TryAdd(joined.Peer, (joined.Session, joined.Kind))) Context.Watch(joined.Session);
         var id = ContentHash.Parse(joined.Topic);
-        _agreeing.Doubt(id, joined.Peer);
+        _agreeing.MarkUnknown(id, joined.Peer);
         if (_setup.IsShared) _participants.Joined(id, joined.Peer);
         if (joined.Before is not null)
         {
@@ -133,20 +133,21 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
             ProcessAll(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             return;
         }
-        if (!_asleep.TryGetValue(id, out var sleeper)) return;   // The object is not passivated, so the next actor of the topic announces its heads.
-        if (joined.Kind == PeerKind.Native && sleeper is { IsLarge: false, Frontier: { } frontier }) Tell(id, joined.Peer, joined.Session, frontier);
-        else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.Want(id, joined.Peer);
+        if (!_passivated.TryGetValue(id, out var passivated)) return;   // The object is not passivated, so the next actor of the topic announces its heads.
+        if (joined.Kind == PeerKind.Native && passivated is { IsLarge: false, Frontier: { } frontier })
+            AnnounceFrontier(id, joined.Peer, joined.Session, frontier);
+        else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.AddWaiter(id, joined.Peer);
     }
 
     private void OnLeft(MeshProtocol.PeerLeft left)
     {
         var id = ContentHash.Parse(left.Topic);
-        _told.Remove((id, left.Peer));
+        _lastAnnounced.Remove((id, left.Peer));
         _participants.Left(id, left.Peer);
-        var late = _handOver.Left(left.Topic, left.Peer);
+        var late = _handOver.TakeMessages(left.Topic, left.Peer);
         var held = _held.Take(id, left.Peer);
-        var agreed = _agreeing.Left(id, left.Peer);
-        if (left.Next is not null) _budget.Heard(id, left.Peer);
+        var agreed = _agreeing.OnPeerLeft(id, left.Peer);
+        if (left.Next is not null) _budget.MarkDelivered(id, left.Peer);
         left.Next?.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, [.. agreed, .. late, .. held]), Self);
     }
 
@@ -167,27 +168,27 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private void Process(string topic, PeerId peer, ReadOnlyMemory<byte> bytes)
     {
         var id = ContentHash.Parse(topic);
-        if (PartMessage.IsOne(bytes.Span))
+        if (PartMessage.IsPartMessage(bytes.Span))
         {
-            if (_asleep.ContainsKey(id)) HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier: false);
+            if (_passivated.ContainsKey(id)) HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier: false);
             else Hold(id, peer, bytes, isFrontier: false);
             return;
         }
         if (!TryDecode(id, bytes, out var message, out bool isFrontier, out var why))
         {
-            Charge(peer, why, Malformed);
+            Charge(peer, why, MalformedPenalty);
             return;
         }
-        if (message is SyncMessage.NewFrontier && _peers.ContainsKey(peer)) _agreeing.Doubt(id, peer);
-        if (!_asleep.TryGetValue(id, out var sleeper))
+        if (message is SyncMessage.NewFrontier && _peers.ContainsKey(peer)) _agreeing.MarkUnknown(id, peer);
+        if (!_passivated.TryGetValue(id, out var passivated))
         {
             Hold(id, peer, bytes, isFrontier);   // The message will be handed over to the object's gossip actor.
             return;
         }
         switch (message)
         {
-            case SyncMessage.NewFrontier(var dag, var frontier) when dag == id && frontier.Equals(sleeper.Frontier): _agreeing.Agrees(id, peer); break;
-            case SyncMessage.NewFrontier(var dag, var frontier): if (dag == id) OnDiffering(id, peer, sleeper, frontier, bytes, isFrontier); break;
+            case SyncMessage.NewFrontier(var dag, var frontier) when dag == id && frontier.Equals(passivated.Frontier): _agreeing.MarkAgreeing(id, peer); break;
+            case SyncMessage.NewFrontier(var dag, var frontier): if (dag == id) OnDifferentFrontier(id, peer, passivated, frontier, bytes, isFrontier); break;
             case SyncMessage.HeaderRequest or SyncMessage.InitRequest or SyncMessage.PayloadRequest:
                 HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier);
                 break;
@@ -199,7 +200,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private static bool TryDecode(ContentHash id, ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out SyncMessage? message, out bool isFrontier, out Reject why)
     {
         isFrontier = false;
-        if (!EntriesMessage.IsOne(bytes.Span))
+        if (!EntriesMessage.IsEntriesMessage(bytes.Span))
         {
             bool isMessage = SyncMessage.TryDecode(bytes.Span, out message, out why);
             isFrontier = message is SyncMessage.NewFrontier;
@@ -208,28 +209,29 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         message = new SyncMessage.Unknown("entries");
         if (!EntriesMessage.TryOpen(bytes, out var entries, out why)) return false;
         if (entries.RequestId is not null) return true;
-        if (!entries.TryRead(out var brought, out var frontier, out why)) return false;
+        if (!entries.TryRead(out var received, out var frontier, out why)) return false;
         message = new SyncMessage.NewFrontier(id, frontier);
-        isFrontier = brought.Count == 0;
+        isFrontier = received.Count == 0;
         return true;
     }
 
-    private void OnDiffering(ContentHash id, PeerId peer, Sleeper sleeper, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
+    private void OnDifferentFrontier(ContentHash id, PeerId peer, PassivatedObject passivated, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
         // A peer that is behind sends a request once it has the local heads, so the object need not be activated yet.
         // A TypeScript peer may have missed the announcement, and needs the pacing of an active object.
         bool isNative = _peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native;
-        bool canBeTold = isNative && sleeper is { IsLarge: false, Frontier: not null };
-        bool behind = canBeTold && IsKnown(id, theirs);
+        bool canAnnounce = isNative && passivated is { IsLarge: false, Frontier: not null };
+        bool behind = canAnnounce && IsKnown(id, theirs);
         if (!behind) HoldAndWake(id, peer, WakeCause.Announced, bytes, isFrontier);
-        else if (!_told.TryGetValue((id, peer), out var at) || Now - at >= _setup.Sync.RetellEvery) Tell(id, peer, _peers[peer].Session, sleeper.Frontier!);
+        else if (!_lastAnnounced.TryGetValue((id, peer), out var at) || Now - at >= _setup.Sync.RetellEvery)
+            AnnounceFrontier(id, peer, _peers[peer].Session, passivated.Frontier!);
     }
 
     private bool IsKnown(ContentHash id, Position theirs)
     {
         try
         {
-            return theirs.Count <= LookedUpMax && theirs.All(entry => _setup.Journal.Contains(id, entry));
+            return theirs.Count <= LookupsMax && theirs.All(entry => _setup.Journal.Contains(id, entry));
         }
         catch (JournalException)
         {
@@ -244,14 +246,14 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     private bool Hold(ContentHash id, PeerId peer, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
-        bool kept = _held.TryAdd(id, peer, bytes, isFrontier);
-        if (!kept) SyncMetrics.FrameDropped("too much waits for sleeping objects");
-        return kept;
+        bool isHeld = _held.TryAdd(id, peer, bytes, isFrontier);
+        if (!isHeld) SyncMetrics.FrameDropped("too much waits for sleeping objects");
+        return isHeld;
     }
 
     private bool TryWake(ContentHash id, PeerId peer, WakeCause cause)
     {
-        if (!_budget.TryAsk(id, peer, cause, Now, out bool wakeNow)) return false;
+        if (!_budget.TryRequest(id, peer, cause, Now, out bool wakeNow)) return false;
         if (wakeNow) Wake(id, cause);
         return true;
     }
@@ -260,22 +262,23 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     private void WakeNext()
     {
-        if (!_budget.NeedsTime) return;
-        foreach (var (id, cause) in _budget.Next(Now, (id, peer) => _asleep.ContainsKey(id) && _held.Has(id, peer))) Wake(id, cause);
+        if (!_budget.HasQueued) return;
+        foreach (var (id, cause) in _budget.Next(Now, (id, peer) => _passivated.ContainsKey(id) && _held.Has(id, peer))) Wake(id, cause);
     }
 
     private void OnTick()
     {
         WakeNext();
-        if (!_handOver.IsAwaiting) return;
-        foreach (var (topic, peer, messages) in _handOver.Overdue(Now)) if (_asleep.ContainsKey(ContentHash.Parse(topic))) ProcessAll(topic, peer, messages);
+        if (!_handOver.HasPending) return;
+        foreach (var (topic, peer, messages) in _handOver.TakeOverdue(Now))
+            if (_passivated.ContainsKey(ContentHash.Parse(topic))) ProcessAll(topic, peer, messages);
     }
 
-    private void Tell(ContentHash id, PeerId peer, IActorRef session, Position frontier)
+    private void AnnounceFrontier(ContentHash id, PeerId peer, IActorRef session, Position frontier)
     {
-        if (_told.Count > ToldMax) _told.Clear();
-        _told[(id, peer)] = Now;
-        session.Tell(new MeshProtocol.SendOnTopic(id.ToString(), AgreeingPeers.Said(id, frontier)), Self);
+        if (_lastAnnounced.Count > AnnouncedMax) _lastAnnounced.Clear();
+        _lastAnnounced[(id, peer)] = Now;
+        session.Tell(new MeshProtocol.SendOnTopic(id.ToString(), AgreeingPeers.EncodeFrontier(id, frontier)), Self);
     }
 
     private void Charge(PeerId peer, Reject why, int points)
@@ -284,11 +287,11 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         if (_peers.TryGetValue(peer, out var known)) known.Session.Tell(new MeshProtocol.Charge(why, points));
     }
 
-    private const int LookedUpMax = 16;
-    private const int Malformed = 10;
-    private const int ToldMax = 1 << 16;
-    private const int VainWakeUp = 2;
-    private const int WishesMax = 1 << 16;
+    private const int LookupsMax = 16;
+    private const int MalformedPenalty = 10;
+    private const int AnnouncedMax = 1 << 16;
+    private const int UnsuppliedPenalty = 2;
+    private const int QueuedActivationsMax = 1 << 16;
     private static readonly TimeSpan TickAfter = TimeSpan.FromMilliseconds(100);
 }
 

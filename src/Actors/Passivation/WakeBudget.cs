@@ -19,25 +19,25 @@ internal enum WakeCause
 /// An activation occupies a slot until the object stores new entries or is passivated again. Requests use separate slots, which expire after a moment.
 /// So two nodes that have filled each other's slots with announcements can still answer each other's requests.
 /// </remarks>
-/// <param name="placesMax">The number of slots per peer, for each of the two kinds.</param>
+/// <param name="slotsMax">The number of slots per peer, for each of the two kinds.</param>
 /// <param name="waitingMax">The maximum number of queued activations of all peers. Further activations are dropped.</param>
-internal sealed class WakeBudget(int placesMax, int waitingMax)
+internal sealed class WakeBudget(int slotsMax, int waitingMax)
 {
     private readonly Dictionary<PeerId, Peer> _peers = [];
-    private readonly Dictionary<ContentHash, Place> _places = [];
+    private readonly Dictionary<ContentHash, Slot> _slots = [];
     private int _waiting;
 
     private sealed class Peer
     {
-        public int[] Taken { get; } = new int[2];
+        public int[] SlotsUsed { get; } = new int[2];
         public Queue<(ContentHash Id, WakeCause Cause)>[] Waiting { get; } = [new(), new()];
-        public HashSet<(ContentHash, bool)> Known { get; } = [];
+        public HashSet<(ContentHash, bool)> Queued { get; } = [];
     }
 
-    private sealed record Place(PeerId By, WakeCause Cause, TimeSpan Since, bool WasHeard = false);
+    private sealed record Slot(PeerId By, WakeCause Cause, TimeSpan Since, bool WasDelivered = false);
 
     /// <summary>Whether activations are queued, so that <see cref="Next"/> must be called periodically.</summary>
-    public bool NeedsTime => _waiting > 0;
+    public bool HasQueued => _waiting > 0;
 
     /// <summary>Takes a slot for the object, or queues the activation. Returns false if the queue is full too.</summary>
     /// <param name="id">The object's id.</param>
@@ -45,41 +45,41 @@ internal sealed class WakeBudget(int placesMax, int waitingMax)
     /// <param name="cause">The reason for the activation.</param>
     /// <param name="now">The time since any fixed start.</param>
     /// <param name="wakeNow">True if a slot was free, so that the caller must activate the object now.</param>
-    public bool TryAsk(ContentHash id, PeerId by, WakeCause cause, TimeSpan now, out bool wakeNow)
+    public bool TryRequest(ContentHash id, PeerId by, WakeCause cause, TimeSpan now, out bool wakeNow)
     {
         if (!_peers.TryGetValue(by, out var peer)) _peers.Add(by, peer = new());
-        wakeNow = peer.Taken[Sort(cause)] < placesMax && peer.Waiting[Sort(cause)].Count == 0;
+        wakeNow = peer.SlotsUsed[KindOf(cause)] < slotsMax && peer.Waiting[KindOf(cause)].Count == 0;
         if (wakeNow)
         {
             Take(id, by, peer, cause, now);
             return true;
         }
-        if (peer.Known.Contains((id, cause == WakeCause.Asked))) return true;
+        if (peer.Queued.Contains((id, cause == WakeCause.Asked))) return true;
         if (_waiting >= waitingMax) return false;
-        peer.Known.Add((id, cause == WakeCause.Asked));
-        peer.Waiting[Sort(cause)].Enqueue((id, cause));
+        peer.Queued.Add((id, cause == WakeCause.Asked));
+        peer.Waiting[KindOf(cause)].Enqueue((id, cause));
         _waiting++;
         return true;
     }
 
-    /// <summary>Dequeues and returns the activations for which a slot is free. Call it periodically while <see cref="NeedsTime"/> is true.</summary>
+    /// <summary>Dequeues and returns the activations for which a slot is free. Call it periodically while <see cref="HasQueued"/> is true.</summary>
     /// <param name="now">The time since any fixed start.</param>
     /// <param name="isWanted">Returns true if the object is still passivated and the peer is still waiting for it.</param>
     public IReadOnlyList<(ContentHash Id, WakeCause Cause)> Next(TimeSpan now, Func<ContentHash, PeerId, bool> isWanted)
     {
-        foreach (var (id, place) in _places.Where(p => p.Value.Cause == WakeCause.Asked && now - p.Value.Since >= AskedFor).ToArray()) Free(id, place);
+        foreach (var (id, slot) in _slots.Where(p => p.Value.Cause == WakeCause.Asked && now - p.Value.Since >= RequestSlotDuration).ToArray()) Free(id, slot);
         var next = new List<(ContentHash, WakeCause)>();
         foreach (var (by, peer) in _peers)
         {
-            for (int sort = 0; sort < peer.Waiting.Length; sort++)
+            for (int kind = 0; kind < peer.Waiting.Length; kind++)
             {
-                while (peer.Taken[sort] < placesMax && peer.Waiting[sort].TryDequeue(out var wish))
+                while (peer.SlotsUsed[kind] < slotsMax && peer.Waiting[kind].TryDequeue(out var request))
                 {
                     _waiting--;
-                    peer.Known.Remove((wish.Id, wish.Cause == WakeCause.Asked));
-                    if (!isWanted(wish.Id, by)) continue;
-                    Take(wish.Id, by, peer, wish.Cause, now);
-                    next.Add(wish);
+                    peer.Queued.Remove((request.Id, request.Cause == WakeCause.Asked));
+                    if (!isWanted(request.Id, by)) continue;
+                    Take(request.Id, by, peer, request.Cause, now);
+                    next.Add(request);
                 }
             }
         }
@@ -89,46 +89,46 @@ internal sealed class WakeBudget(int placesMax, int waitingMax)
     /// <summary>Frees the object's slot, because new entries have arrived. The slot of a request expires by time instead.</summary>
     public void Grew(ContentHash id)
     {
-        if (_places.TryGetValue(id, out var place) && place.Cause != WakeCause.Asked) Free(id, place);
+        if (_slots.TryGetValue(id, out var slot) && slot.Cause != WakeCause.Asked) Free(id, slot);
     }
 
     /// <summary>Records that the peer's messages were handed to the active object. Only from now on can the peer be blamed for missing entries.</summary>
-    public void Heard(ContentHash id, PeerId peer)
+    public void MarkDelivered(ContentHash id, PeerId peer)
     {
-        if (_places.TryGetValue(id, out var place) && place.By == peer) _places[id] = place with { WasHeard = true };
+        if (_slots.TryGetValue(id, out var slot) && slot.By == peer) _slots[id] = slot with { WasDelivered = true };
     }
 
     /// <summary>
     /// Frees the slot of an object that was passivated or removed. Returns the peer that announced entries and never supplied them, or null.
     /// </summary>
-    public PeerId? Ended(ContentHash id)
+    public PeerId? Release(ContentHash id)
     {
-        if (!_places.TryGetValue(id, out var place)) return null;
-        Free(id, place);
-        return place is { Cause: WakeCause.Announced, WasHeard: true } ? place.By : null;
+        if (!_slots.TryGetValue(id, out var slot)) return null;
+        Free(id, slot);
+        return slot is { Cause: WakeCause.Announced, WasDelivered: true } ? slot.By : null;
     }
 
     /// <summary>Frees the slots and the queued activations of a peer that has disconnected.</summary>
     public void Forget(PeerId by)
     {
-        foreach (var (id, place) in _places.Where(p => p.Value.By == by).ToArray()) Free(id, place);
+        foreach (var (id, slot) in _slots.Where(p => p.Value.By == by).ToArray()) Free(id, slot);
         if (_peers.Remove(by, out var peer)) _waiting -= peer.Waiting.Sum(w => w.Count);
     }
 
     private void Take(ContentHash id, PeerId by, Peer peer, WakeCause cause, TimeSpan now)
     {
-        if (_places.TryGetValue(id, out var before)) Free(id, before);
-        peer.Taken[Sort(cause)]++;
-        _places[id] = new(by, cause, now);
+        if (_slots.TryGetValue(id, out var before)) Free(id, before);
+        peer.SlotsUsed[KindOf(cause)]++;
+        _slots[id] = new(by, cause, now);
     }
 
-    private void Free(ContentHash id, Place place)
+    private void Free(ContentHash id, Slot slot)
     {
-        _places.Remove(id);
-        if (_peers.TryGetValue(place.By, out var peer)) peer.Taken[Sort(place.Cause)]--;
+        _slots.Remove(id);
+        if (_peers.TryGetValue(slot.By, out var peer)) peer.SlotsUsed[KindOf(slot.Cause)]--;
     }
 
-    private static int Sort(WakeCause cause) => cause == WakeCause.Asked ? 1 : 0;
+    private static int KindOf(WakeCause cause) => cause == WakeCause.Asked ? 1 : 0;
 
-    private static readonly TimeSpan AskedFor = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RequestSlotDuration = TimeSpan.FromMilliseconds(250);
 }

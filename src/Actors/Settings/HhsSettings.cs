@@ -43,7 +43,7 @@ public sealed record HhsSettings
     internal bool IsCommandLine { get; init; }
 
     /// <summary>Cancelled when the caller stops waiting for the node to start. The node then stops waiting for its store.</summary>
-    internal CancellationToken GivenUp { get; init; }
+    internal CancellationToken StartCancellation { get; init; }
 
     /// <summary>The node's identity. If null, it is read from the identity file, which is created if needed.</summary>
     public SecretKey? Identity { get; init; }
@@ -76,7 +76,7 @@ public sealed record HhsSettings
     public bool Lan { get; init; }
 
     /// <summary>Whether local network discovery is forbidden, even for a command that would turn <see cref="Lan"/> on to find a peer.</summary>
-    internal bool IsNeverOnLan { get; init; }
+    internal bool IsLanForbidden { get; init; }
 
     /// <summary>Whether to use peer exchange, in which peers that share an object learn each other's addresses.</summary>
     public bool Introduce { get; init; } = true;
@@ -98,7 +98,7 @@ public sealed record HhsSettings
     public string Original { get; init; } = OriginalVersion.Newest;
 
     /// <see cref="Types"/> with the rules of the TypeScript version that <see cref="Original"/> selects.
-    internal TypeRegistry TypesWithRules => Types.Assuming(OriginalVersion.Find(Original));
+    internal TypeRegistry TypesWithRules => Types.WithAssumedRules(OriginalVersion.Find(Original));
 
     /// <summary>Whether to refuse peers that lack this library's key agreement, as the TypeScript implementation does.</summary>
     public bool RefuseOriginal { get; init; }
@@ -146,7 +146,7 @@ public sealed record HhsSettings
     /// <exception cref="ConfigurationException">A key is unknown, or a value is invalid. The message names the key.</exception>
     public static HhsSettings FromConfig(Config config)
     {
-        UnknownKeys.Refuse(config, Reference);
+        UnknownKeys.ThrowIfAny(config, Reference);
         config = config.WithFallback(Reference);
         var read = new SectionReader(config);
         return new()
@@ -162,7 +162,7 @@ public sealed record HhsSettings
             Introduce = read.Flag("hhs.introduce"),
             Announce = [.. config.GetStringList("hhs.announce").Select(read.Announced)],
             Trackers = [.. config.GetStringList("hhs.trackers").Select(read.Tracker)],
-            Original = read.Original("hhs.original"),
+            Original = read.TypeScriptVersion("hhs.original"),
             RefuseOriginal = read.Flag("hhs.mesh.refuse-original"),
             Journal = JournalSettings.FromConfig(config),
             Objects = new()
@@ -182,7 +182,7 @@ public sealed record HhsSettings
                 ReceiveWindowBytes = read.Bytes("hhs.transport.receive-window-bytes"),
                 SendQueueBytesMax = read.Bytes("hhs.transport.send-queue-bytes-max"),
                 InboundMax = read.Count("hhs.transport.inbound-max"),
-                InboundPerAddressMax = read.CountOrNone("hhs.transport.inbound-per-address-max"),
+                InboundPerAddressMax = read.CountOrZero("hhs.transport.inbound-per-address-max"),
                 InboundPerAddressCountsLoopback = read.Flag("hhs.transport.inbound-per-address-counts-loopback"),
                 TrustedProxies = [.. config.GetStringList("hhs.transport.trusted-proxies").Select(read.Proxy)],
                 Origins = [.. config.GetStringList("hhs.transport.origins").Select(read.Origin)],
@@ -207,30 +207,31 @@ public sealed record HhsSettings
 
     /// <summary>Returns a copy with absolute paths, because the working directory may change while the node runs.</summary>
     /// <exception cref="ArgumentException">A path is empty, or an address is not absolute. The message names the setting.</exception>
-    internal HhsSettings Rooted()
+    internal HhsSettings WithAbsolutePaths()
     {
-        RequireWhole(nameof(Listen), Listen);
-        RequireWhole(nameof(Announce), Announce);
-        RequireWhole(nameof(Peers), Peers.Select(peer => peer.Endpoint));
-        RequireWhole(nameof(Via), Via.Select(relay => relay.Endpoint));
-        RequireWhole(nameof(Trackers), Trackers.Select(tracker => tracker.Endpoint));
+        RequireAbsolute(nameof(Listen), Listen);
+        RequireAbsolute(nameof(Announce), Announce);
+        RequireAbsolute(nameof(Peers), Peers.Select(peer => peer.Endpoint));
+        RequireAbsolute(nameof(Via), Via.Select(relay => relay.Endpoint));
+        RequireAbsolute(nameof(Trackers), Trackers.Select(tracker => tracker.Endpoint));
         return this with
         {
-            DataDirectory = Whole(nameof(DataDirectory), DataDirectory), IdentityPath = Whole(nameof(IdentityPath), IdentityPath),
-            Tls = Tls with { Certificate = Whole("Tls.Certificate", Tls.Certificate), Key = Whole("Tls.Key", Tls.Key), Ca = Whole("Tls.Ca", Tls.Ca) },
+            DataDirectory = AbsolutePath(nameof(DataDirectory), DataDirectory), IdentityPath = AbsolutePath(nameof(IdentityPath), IdentityPath),
+            Tls = Tls with { Certificate = AbsolutePath("Tls.Certificate", Tls.Certificate),
+                Key = AbsolutePath("Tls.Key", Tls.Key), Ca = AbsolutePath("Tls.Ca", Tls.Ca) },
         };
     }
 
-    private static string? Whole(string setting, string? path) => path switch
+    private static string? AbsolutePath(string setting, string? path) => path switch
     {
         null => null,
         "" => throw new ArgumentException($"HhsSettings.{setting} is empty: give a path, or null for none"),
         _ => Path.GetFullPath(path),
     };
 
-    private static void RequireWhole(string setting, IEnumerable<Uri> addresses)
+    private static void RequireAbsolute(string setting, IEnumerable<Uri> addresses)
     {
-        if (addresses.FirstOrDefault(address => !address.IsAbsoluteUri) is { } part)
-            throw new ArgumentException($"HhsSettings.{setting}: '{part}' is not an address, such as ws://127.0.0.1:4000");
+        if (addresses.FirstOrDefault(address => !address.IsAbsoluteUri) is { } relative)
+            throw new ArgumentException($"HhsSettings.{setting}: '{relative}' is not an address, such as ws://127.0.0.1:4000");
     }
 }

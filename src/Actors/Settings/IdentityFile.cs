@@ -25,10 +25,10 @@ namespace Hhs.Actors.Settings;
     public static SecretKey? TryLoad(string path) => TryLoad(path, passphrase: null);
 
     /// <summary>Reads an identity, and asks for the passphrase if the file has one. Logs a warning if other users can read the file.</summary>
-    internal static SecretKey? TryLoad(string path, Func<string?>? passphrase, Action<string>? tell = null) =>
-        !File.Exists(path) ? null : Read(path, tell) switch
+    internal static SecretKey? TryLoad(string path, Func<string?>? passphrase, Action<string>? log = null) =>
+        !File.Exists(path) ? null : Read(path, log) switch
         {
-            (_, { } locked) => Open(path, locked, passphrase),
+            (_, { } encrypted) => Open(path, encrypted, passphrase),
             var (key, _) => key,
         };
 
@@ -36,16 +36,16 @@ namespace Hhs.Actors.Settings;
     internal static PublicKey? PublicKeyOf(string path)
     {
         if (!File.Exists(path)) return null;
-        var (key, locked) = Read(path, tell: null);
-        return locked is null ? key!.PublicKey : new(Suite, locked.PublicKey);
+        var (key, encrypted) = Read(path, log: null);
+        return encrypted is null ? key!.PublicKey : new(Suite, encrypted.PublicKey);
     }
 
     /// <summary>Returns whether the file exists and has a passphrase.</summary>
-    internal static bool HasPassphrase(string path) => File.Exists(path) && Read(path, tell: null).Sealed is not null;
+    internal static bool HasPassphrase(string path) => File.Exists(path) && Read(path, log: null).Sealed is not null;
 
-    private static (SecretKey? Key, SealedIdentity? Sealed) Read(string path, Action<string>? tell)
+    private static (SecretKey? Key, SealedIdentity? Sealed) Read(string path, Action<string>? log)
     {
-        if (!OperatingSystem.IsWindows()) KeepToOwner(path, tell);
+        if (!OperatingSystem.IsWindows()) RestrictToOwner(path, log);
         try
         {
             string text = File.ReadAllText(path);
@@ -53,11 +53,11 @@ namespace Hhs.Actors.Settings;
             if (!LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var json, out var fault)) throw new FormatException($"{fault.Detail}.");
             string suite = TextIn(json, "suite");
             if (suite == SealedIdentity.SuiteName)
-                return SealedIdentity.TryRead(text, out var locked, out string why) ? (null, locked) : throw new IdentityFileException($"{path} {why}");
+                return SealedIdentity.TryRead(text, out var encrypted, out string why) ? (null, encrypted) : throw new IdentityFileException($"{path} {why}");
             if (suite != Suite) throw new IdentityFileException($"{path} is for another signature suite than ed25519");
             var key = SecretKey.FromSeed(Convert.FromBase64String(TextIn(json, "secretKey")));
             if (!Convert.FromBase64String(TextIn(json, "publicKey")).AsSpan().SequenceEqual(key.PublicKey.Key.Span))
-                throw NotItsPublicKey(path);
+                throw KeyMismatchError(path);
             return (key, null);
         }
         catch (Exception failure) when (failure is FormatException or ArgumentException)
@@ -68,13 +68,13 @@ namespace Hhs.Actors.Settings;
 
     private static string TextIn(Literal json, string field) => (json as Literal.Map)?.Text(field) ?? throw new FormatException($"it has no {field}.");
 
-    private static SecretKey Open(string path, SealedIdentity locked, Func<string?>? passphrase)
+    private static SecretKey Open(string path, SealedIdentity encrypted, Func<string?>? passphrase)
     {
         if (passphrase?.Invoke() is not { } given)
-            throw AboutPassphrase($"{path} has a passphrase: give it by {nameof(HhsSettings)}.{nameof(HhsSettings.IdentityPassphrase)}");
-        byte[] seed = locked.Open(given) ?? throw AboutPassphrase($"this is not the passphrase of {path}, or the file was changed");
+            throw PassphraseError($"{path} has a passphrase: give it by {nameof(HhsSettings)}.{nameof(HhsSettings.IdentityPassphrase)}");
+        byte[] seed = encrypted.Open(given) ?? throw PassphraseError($"this is not the passphrase of {path}, or the file was changed");
         var key = SecretKey.FromSeed(seed);
-        return key.PublicKey.Key.Span.SequenceEqual(locked.PublicKey) ? key : throw NotItsPublicKey(path);
+        return key.PublicKey.Key.Span.SequenceEqual(encrypted.PublicKey) ? key : throw KeyMismatchError(path);
     }
 
     /// <summary>Reads an identity, or creates one if the file does not exist.</summary>
@@ -82,8 +82,8 @@ namespace Hhs.Actors.Settings;
     public static SecretKey LoadOrCreate(string path) => LoadOrCreate(path, passphrase: null);
 
     /// <summary>Reads or creates an identity, and asks for the passphrase if the file has one. Logs a warning if other users can read the file.</summary>
-    internal static SecretKey LoadOrCreate(string path, Func<string?>? passphrase, Action<string>? tell = null) =>
-        TryLoad(path, passphrase, tell) ?? Create(path, passphrase);
+    internal static SecretKey LoadOrCreate(string path, Func<string?>? passphrase, Action<string>? log = null) =>
+        TryLoad(path, passphrase, log) ?? Create(path, passphrase);
 
     /// <summary>Writes an identity. An existing file is replaced only if it holds the same identity.</summary>
     /// <param name="path">The identity file.</param>
@@ -92,11 +92,11 @@ namespace Hhs.Actors.Settings;
     /// <param name="cost">The Argon2 parameters, which set the cost of guessing a passphrase.</param>
     internal static void Save(string path, SecretKey key, string passphrase, Argon2Parameters cost)
     {
-        byte[] text = passphrase.Length == 0 ? Plain(key) : SealedIdentity.Seal(key, passphrase, cost).Write();
+        byte[] text = passphrase.Length == 0 ? ToPlainJson(key) : SealedIdentity.Seal(key, passphrase, cost).Write();
         // Replace the target of a symbolic link. Replacing the link itself would leave the old, unprotected key on disk.
-        if (File.Exists(path)) path = RealPath.Of(path);
-        using var turn = TakeTurn(path);
-        if (PublicKeyOf(path) is { } there && there.KeyId != key.KeyId)
+        if (File.Exists(path)) path = RealPath.Resolve(path);
+        using var lockFile = TakeLock(path);
+        if (PublicKeyOf(path) is { } existing && existing.KeyId != key.KeyId)
             throw new IdentityFileException($"{path} has another identity by now, and was left alone");
         Write(path, text, overwrite: true);
     }
@@ -104,11 +104,11 @@ namespace Hhs.Actors.Settings;
     // Removes other users' access to the file. Group access is removed silently, because Kubernetes grants it again at each start of a pod.
     // Access for everybody is an error, except on disks such as FAT, which give everybody the same permissions.
     [UnsupportedOSPlatform("windows")]
-    private static void KeepToOwner(string path, Action<string>? tell)
+    private static void RestrictToOwner(string path, Action<string>? log)
     {
         var others = File.GetUnixFileMode(path) & Others;
         if (others == 0) return;
-        if ((others & Everybody) != 0 && KeepsRights(path))
+        if ((others & Everybody) != 0 && SupportsPermissions(path))
             throw new IdentityFileException($"{path} can be read by everybody on this machine. If nobody else has seen it, run: chmod 600 {path}");
         try
         {
@@ -119,23 +119,23 @@ namespace Hhs.Actors.Settings;
             // The file belongs to another user, or the disk has no permissions.
         }
         if ((File.GetUnixFileMode(path) & Others) != 0)
-            tell?.Invoke($"{path} is readable by other users, and its permissions cannot be changed there: they can act as this node");
+            log?.Invoke($"{path} is readable by other users, and its permissions cannot be changed there: they can act as this node");
     }
 
     // Returns whether a file in this folder can be restricted to its owner.
     [UnsupportedOSPlatform("windows")]
-    private static bool KeepsRights(string path)
+    private static bool SupportsPermissions(string path)
     {
         try
         {
-            using var trial = new FileStream($"{path}.{Path.GetRandomFileName()}", new FileStreamOptions
+            using var probe = new FileStream($"{path}.{Path.GetRandomFileName()}", new FileStreamOptions
             {
                 Mode = FileMode.CreateNew,
                 Access = FileAccess.Write,
                 Options = FileOptions.DeleteOnClose,
                 UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             });
-            return (File.GetUnixFileMode(trial.SafeFileHandle) & Others) == 0;
+            return (File.GetUnixFileMode(probe.SafeFileHandle) & Others) == 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -145,14 +145,14 @@ namespace Hhs.Actors.Settings;
 
     private static SecretKey Create(string path, Func<string?>? passphrase)
     {
-        using var turn = TakeTurn(path);
-        if (TryLoad(path, passphrase) is { } made) return made;
+        using var lockFile = TakeLock(path);
+        if (TryLoad(path, passphrase) is { } existing) return existing;
         var key = SecretKey.Generate(SystemRandom.Instance);
-        Write(path, Plain(key), overwrite: false);
+        Write(path, ToPlainJson(key), overwrite: false);
         return key;
     }
 
-    private static byte[] Plain(SecretKey key)
+    private static byte[] ToPlainJson(SecretKey key)
     {
         byte[] seed = new byte[SecretKey.SeedBytes];
         key.CopySeedTo(seed);
@@ -192,35 +192,35 @@ namespace Hhs.Actors.Settings;
     }
 
     // Takes a lock file. On Unix, File.Move checks for the target and moves in two steps, so concurrent creators could overwrite each other.
-    private static FileStream TakeTurn(string path)
+    private static FileStream TakeLock(string path)
     {
         string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
         if (!Directory.Exists(folder)) DataFolder.Prepare(folder);
         path += ".lock";
-        for (long until = Environment.TickCount64 + PatienceMilliseconds; ;)
+        for (long deadline = Environment.TickCount64 + LockTimeoutMilliseconds; ;)
         {
             try
             {
                 return new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 1, FileOptions.DeleteOnClose);
             }
-            catch (IOException) when (Environment.TickCount64 < until)
+            catch (IOException) when (Environment.TickCount64 < deadline)
             {
-                Thread.Sleep(Moment);
+                Thread.Sleep(LockRetryDelay);
             }
         }
     }
 
-    private static IdentityFileException AboutPassphrase(string message) => new(message) { IsAboutPassphrase = true };
+    private static IdentityFileException PassphraseError(string message) => new(message) { IsPassphraseError = true };
 
-    private static IdentityFileException NotItsPublicKey(string path) =>
+    private static IdentityFileException KeyMismatchError(string path) =>
         new($"{path}: the public key does not belong to the secret key. Restore the file from a backup");
 
     private static readonly JsonWriterOptions Indented = new() { Indented = true };
 
-    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan LockRetryDelay = TimeSpan.FromMilliseconds(5);
 
     private const string Suite = "ed25519";
-    private const long PatienceMilliseconds = 10_000;
+    private const long LockTimeoutMilliseconds = 10_000;
 
     private const UnixFileMode Everybody = UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | Everybody;
@@ -230,5 +230,5 @@ namespace Hhs.Actors.Settings;
 public sealed class IdentityFileException(string message, Exception? inner = null) : Exception(message, inner)
 {
     /// <summary>Whether the passphrase was missing or wrong, so that another one may succeed.</summary>
-    internal bool IsAboutPassphrase { get; init; }
+    internal bool IsPassphraseError { get; init; }
 }

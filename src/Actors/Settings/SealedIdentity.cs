@@ -31,16 +31,16 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
         byte[] seed = new byte[SecretKey.SeedBytes], salt = new byte[SaltBytes];
         key.CopySeedTo(seed);
         SystemRandom.Instance.Fill(salt);
-        var open = new SealedIdentity(SuiteName, key.PublicKey.Key.ToArray(), (int)cost.MemorySize, (int)cost.NumberOfPasses, salt, []);
-        using var derived = open.Derive(passphrase);
-        return open with { SealedKey = Cipher.Encrypt(derived, Nonce, open.Fields(), seed) };
+        var header = new SealedIdentity(SuiteName, key.PublicKey.Key.ToArray(), (int)cost.MemorySize, (int)cost.NumberOfPasses, salt, []);
+        using var derived = header.Derive(passphrase);
+        return header with { SealedKey = Cipher.Encrypt(derived, Nonce, header.AssociatedData(), seed) };
     }
 
     /// <summary>Decrypts the seed of the secret key. Returns null if the passphrase is wrong or a field was changed.</summary>
     public byte[]? Open(string passphrase)
     {
         using var derived = Derive(passphrase);
-        return Cipher.Decrypt(derived, Nonce, Fields(), SealedKey);
+        return Cipher.Decrypt(derived, Nonce, AssociatedData(), SealedKey);
     }
 
     /// <summary>Parses the text of a file. Returns false if it is damaged, or if its key derivation cost is out of range.</summary>
@@ -92,7 +92,7 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
         Encoding.UTF8.GetBytes(ENSNormalize.NF.NFC(string.Concat(passphrase.TrimEnd('\r', '\n').EnumerateRunes())));
 
     // Returns the authenticated data. It consists of the values instead of the file's text, because an editor may reformat the file.
-    private byte[] Fields() => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture,
+    private byte[] AssociatedData() => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"{Suite} {Convert.ToBase64String(PublicKey)} {MemoryKiB} {Passes} {Convert.ToBase64String(Salt)}"));
 
     private static AeadAlgorithm Cipher => AeadAlgorithm.ChaCha20Poly1305;

@@ -58,9 +58,9 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
 
     public AttachmentSettings Attachments() => new()
     {
-        FetchMax = LongBytesOrNone("hhs.attachments.fetch-max"),
+        FetchMax = LongBytesOrZero("hhs.attachments.fetch-max"),
         ObjectBytesMax = LongBytes("hhs.attachments.object-bytes-max"),
-        FreeMin = LongBytesOrNone("hhs.attachments.free-min"),
+        FreeMin = LongBytesOrZero("hhs.attachments.free-min"),
         KeepDays = Count("hhs.attachments.keep-days"),
     };
 
@@ -107,7 +107,7 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
     public RelaySettings Relay() => new()
     {
         Enabled = Flag("hhs.relay.enabled"),
-        Allow = [.. Texts("hhs.relay.allow").Select(Allowed)],
+        Allow = [.. Strings("hhs.relay.allow").Select(Allowed)],
         ServeAll = Flag("hhs.relay.serve-all"),
         Blind = Flag("hhs.relay.blind"),
         Doors = new()

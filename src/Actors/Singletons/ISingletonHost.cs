@@ -12,13 +12,13 @@ internal interface ISingletonHost
     IActorRef Start(IActorContext context, string name, Props props);
 
     /// <summary>Returns true if another node will take over the singletons that stop on this node.</summary>
-    bool IsSucceeded(ActorSystem system);
+    bool HasSuccessor(ActorSystem system);
 
     /// <summary>Returns the reason why this node is not a working member of its cluster at the moment, or null if it is.</summary>
-    string? WhyNotIn(ActorSystem system);
+    string? WhyNotInCluster(ActorSystem system);
 
     /// <summary>Returns the addresses of the other reachable nodes.</summary>
-    IEnumerable<Address> Others(ActorSystem system) => [];
+    IEnumerable<Address> OtherNodes(ActorSystem system) => [];
 }
 
 /// <summary>Singleton host for a node without a cluster. It starts each singleton as an ordinary child actor.</summary>
@@ -30,9 +30,9 @@ internal sealed class LocalSingletons : ISingletonHost
 
     public IActorRef Start(IActorContext context, string name, Props props) => context.ActorOf(props, name);
 
-    public bool IsSucceeded(ActorSystem system) => false;
+    public bool HasSuccessor(ActorSystem system) => false;
 
-    public string? WhyNotIn(ActorSystem system) => null;
+    public string? WhyNotInCluster(ActorSystem system) => null;
 }
 
 /// <summary>Marks messages to and from a singleton. They must be serializable, because the singleton may run in another process.</summary>

@@ -8,12 +8,12 @@ internal static class ActorTree
     /// <summary>Returns an actor with its descendants, or null if there is no such actor.</summary>
     /// <param name="top">The actor that the path is relative to.</param>
     /// <param name="path">Actor names or their unique prefixes, separated by slashes. An empty path means the top actor itself.</param>
-    /// <param name="most">The maximum number of children to list for each actor.</param>
-    public static ActorInfo? Read(IActorRef top, string path, int most)
+    /// <param name="childrenMax">The maximum number of children to list for each actor.</param>
+    public static ActorInfo? Read(IActorRef top, string path, int childrenMax)
     {
         var actor = top as ActorRefWithCell;
         foreach (string name in path.Split('/', StringSplitOptions.RemoveEmptyEntries)) actor = actor is null ? null : Child(actor, name);
-        return actor is null ? null : Read(actor, most);
+        return actor is null ? null : Read(actor, childrenMax);
     }
 
     private static ActorRefWithCell? Child(ActorRefWithCell parent, string name)
@@ -23,16 +23,16 @@ internal static class ActorTree
         return Children(parent).Where(c => c.Path.Name.StartsWith(name, StringComparison.Ordinal)).Take(2).ToArray() is [var only] ? only : null;
     }
 
-    private static ActorInfo Read(ActorRefWithCell actor, int most)
+    private static ActorInfo Read(ActorRefWithCell actor, int childrenMax)
     {
         var (cell, note) = (actor.Underlying, ActorNote.Find(actor));
         ActorRefWithCell[] all = [.. Children(actor)];
-        var shown = all.Length <= most
+        var listed = all.Length <= childrenMax
             ? all
-            : all.OrderByDescending(c => c.Underlying.NumberOfMessages).ThenByDescending(c => ActorNote.Find(c)?.Restarts).Take(most);
+            : all.OrderByDescending(c => c.Underlying.NumberOfMessages).ThenByDescending(c => ActorNote.Find(c)?.Restarts).Take(childrenMax);
         return new(
             actor.Path.Name, note?.Purpose ?? cell.Props.Type.Name, note?.Phase, note?.About, cell.NumberOfMessages, note?.Restarts ?? 0, note?.Age, all.Length,
-            [.. shown.OrderBy(child => child.Path.Name, StringComparer.Ordinal).Select(child => Read(child, most))]);
+            [.. listed.OrderBy(child => child.Path.Name, StringComparer.Ordinal).Select(child => Read(child, childrenMax))]);
     }
 
     private static IEnumerable<ActorRefWithCell> Children(ActorRefWithCell actor) => actor.Children.OfType<ActorRefWithCell>();

@@ -23,7 +23,7 @@ internal static partial class EntrySpans
     {
         var now = Begin();
         if (now == default) return false;
-        foreach (var entry in entries) Tell("hhs.entry.receive", ActivityKind.Consumer, id, entry.Hash, now, new("hhs.peer.key_id", from.ToString()));
+        foreach (var entry in entries) Record("hhs.entry.receive", ActivityKind.Consumer, id, entry.Hash, now, new("hhs.peer.key_id", from.ToString()));
         return true;
     }
 
@@ -32,7 +32,7 @@ internal static partial class EntrySpans
     {
         if (since == default || verdict is Judgement.Known) return;
         string outcome = verdict.GetType().Name.ToLowerInvariant();
-        Tell("hhs.entry.judge", ActivityKind.Internal, id, entry, since, new("hhs.entry.verdict", outcome), (verdict as Judgement.Refused)?.Why);
+        Record("hhs.entry.judge", ActivityKind.Internal, id, entry, since, new("hhs.entry.verdict", outcome), (verdict as Judgement.Refused)?.Why);
     }
 
     /// <summary>Records that the journal has stored entries, or has failed to.</summary>
@@ -41,7 +41,7 @@ internal static partial class EntrySpans
     /// <param name="failure">The reason why the entries were not stored, or null if they were.</param>
     public static void Stored(ContentHash id, IReadOnlyList<(ContentHash Entry, DateTime Since)> entries, Reject? failure = null)
     {
-        foreach (var (entry, since) in entries) Tell("hhs.entry.store", ActivityKind.Internal, id, entry, since, failure: failure);
+        foreach (var (entry, since) in entries) Record("hhs.entry.store", ActivityKind.Internal, id, entry, since, failure: failure);
     }
 
     /// <summary>Records that entries were announced to peers.</summary>
@@ -49,39 +49,39 @@ internal static partial class EntrySpans
     {
         var now = Begin();
         if (now == default) return;
-        foreach (var entry in entries) Tell("hhs.entry.announce", ActivityKind.Producer, id, entry, now, new("hhs.peer.count", peers));
+        foreach (var entry in entries) Record("hhs.entry.announce", ActivityKind.Producer, id, entry, now, new("hhs.peer.count", peers));
     }
 
     /// <summary>
     /// Records that a write was acknowledged, in a span that links to the caller's span. Returns the new span's context, or null if none was created.
     /// </summary>
     public static ActivityContext? Written(ContentHash id, ContentHash entry, Activity caller) =>
-        Tell("hhs.entry.write", ActivityKind.Internal, id, entry, caller.StartTimeUtc, caller: caller);
+        Record("hhs.entry.write", ActivityKind.Internal, id, entry, caller.StartTimeUtc, caller: caller);
 
     /// <summary>Marks a span as failed. Quoted text is removed from the detail, and ids are shortened.</summary>
     public static void Fail(Activity span, string type, string detail)
     {
-        string told = WholeId().Replace(Quoted().Replace(detail, "'...'"), id => ContentHash.TryParse(id.Value, out var whole) ? whole.Short : id.Value);
-        span.SetTag("error.type", type).SetStatus(ActivityStatusCode.Error, told);
+        string redacted = WholeId().Replace(Quoted().Replace(detail, "'...'"), id => ContentHash.TryParse(id.Value, out var whole) ? whole.Short : id.Value);
+        span.SetTag("error.type", type).SetStatus(ActivityStatusCode.Error, redacted);
     }
 
-    private static ActivityContext? Tell(
+    private static ActivityContext? Record(
         string name,
         ActivityKind kind,
         ContentHash id,
         ContentHash entry,
         DateTime since,
-        KeyValuePair<string, object?>? more = null,
+        KeyValuePair<string, object?>? extraTag = null,
         Reject? failure = null,
         Activity? caller = null)
     {
         // Clear the current activity, because it belongs to another trace and would become the span's parent.
-        var around = Activity.Current;
+        var previous = Activity.Current;
         Activity.Current = null;
         try
         {
             var tags = new List<KeyValuePair<string, object?>>(3) { new("hhs.object.id", id.Short), new("hhs.entry.id", entry.Short) };
-            if (more is { } one) tags.Add(one);
+            if (extraTag is { } tag) tags.Add(tag);
             var trace = new ActivityContext(HhsActivitySource.TraceOf(entry), default, ActivityTraceFlags.Recorded, isRemote: true);
             ActivityLink[]? links = caller is null ? null : [new ActivityLink(caller.Context)];
             using var span = HhsActivitySource.Instance.StartActivity(name, kind, trace, tags, links, since);
@@ -90,7 +90,7 @@ internal static partial class EntrySpans
         }
         finally
         {
-            if (around is { IsStopped: false }) Activity.Current = around;
+            if (previous is { IsStopped: false }) Activity.Current = previous;
         }
     }
 

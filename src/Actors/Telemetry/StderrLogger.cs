@@ -7,38 +7,38 @@ namespace Hhs.Actors.Telemetry;
 /// <summary>Writes the actors' log to standard error, so that standard output is left to the program.</summary>
 internal sealed class StderrLogger : HandlerActor
 {
-    private readonly Dictionary<string, DateTime> _said = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DateTime> _lastLogged = new(StringComparer.Ordinal);
 
     public StderrLogger()
     {
         Receive<InitializeLogger>(_ => Sender.Tell(new LoggerInitialized()));
         Receive<LogEvent>(e =>
         {
-            if (!IsNews(e)) return;
+            if (!ShouldLog(e)) return;
             string time = e.Timestamp.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
             string cause = e.Cause is null ? "" : $"\n{e.Cause}";
-            Console.Error.WriteLine($"{time} {e.LogLevel().ToString()[..^5]} {Visible(e.Message?.ToString() ?? "")}{cause}");
+            Console.Error.WriteLine($"{time} {e.LogLevel().ToString()[..^5]} {EscapeControls(e.Message?.ToString() ?? "")}{cause}");
         });
     }
 
     // Limits repeated warnings from outside this library to one per minute. Akka warns twice a second while messages go to a node that is down.
-    private bool IsNews(LogEvent e)
+    private bool ShouldLog(LogEvent e)
     {
         if (e.LogLevel() != LogLevel.WarningLevel || e.LogClass?.Namespace?.StartsWith("Hhs.", StringComparison.Ordinal) == true) return true;
         string text = e.Message?.ToString() ?? "";
-        if (_said.TryGetValue(text, out var last) && e.Timestamp - last < AgainAfter) return false;
-        if (_said.Count >= SaidMax) _said.Clear();
-        _said[text] = e.Timestamp;
+        if (_lastLogged.TryGetValue(text, out var last) && e.Timestamp - last < RepeatInterval) return false;
+        if (_lastLogged.Count >= RememberedMax) _lastLogged.Clear();
+        _lastLogged[text] = e.Timestamp;
         return true;
     }
 
     /// <summary>Escapes control characters, so that text from a peer cannot send commands to the terminal.</summary>
-    internal static string Visible(string text)
+    internal static string EscapeControls(string text)
     {
         if (!text.Any(char.IsControl)) return text;
         return string.Concat(text.Select(c => char.IsControl(c) ? $"\\u{(int)c:x4}" : c.ToString()));
     }
 
-    private static readonly TimeSpan AgainAfter = TimeSpan.FromMinutes(1);
-    private const int SaidMax = 100;
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
+    private const int RememberedMax = 100;
 }

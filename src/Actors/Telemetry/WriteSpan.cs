@@ -10,7 +10,7 @@ namespace Hhs.Actors.Telemetry;
 internal static class WriteSpan
 {
     /// <summary>Whether a trace listener is attached.</summary>
-    public static bool IsWanted => HhsActivitySource.Instance.HasListeners();
+    public static bool HasListeners => HhsActivitySource.Instance.HasListeners();
 
     /// <summary>Runs a write inside a span.</summary>
     /// <param name="id">The object's id, or null if the write creates the object.</param>
@@ -21,7 +21,7 @@ internal static class WriteSpan
         try
         {
             var answer = await write().ConfigureAwait(false);
-            if (span is not null && answer is ObjectProtocol.Applied(var entry)) Tell(span, id ?? entry, entry);
+            if (span is not null && answer is ObjectProtocol.Applied(var entry)) LinkToEntry(span, id ?? entry, entry);
             return answer;
         }
         catch (Exception failure)
@@ -33,9 +33,9 @@ internal static class WriteSpan
         }
     }
 
-    private static void Tell(Activity span, ContentHash id, ContentHash entry)
+    private static void LinkToEntry(Activity span, ContentHash id, ContentHash entry)
     {
         span.SetTag("hhs.object.id", id.Short).SetTag("hhs.entry.id", entry.Short);
-        if (EntrySpans.Written(id, entry, span) is { } told) span.AddLink(new(told));
+        if (EntrySpans.Written(id, entry, span) is { } entrySpan) span.AddLink(new(entrySpan));
     }
 }

@@ -18,7 +18,7 @@ internal sealed class AddressQuota(ConnectionLimits limits)
     /// </summary>
     public bool TryEnter(IPAddress remote)
     {
-        if (!Counts(remote)) return true;
+        if (!IsCounted(remote)) return true;
         var key = KeyOf(remote);
         lock (_lock)
         {
@@ -32,7 +32,7 @@ internal sealed class AddressQuota(ConnectionLimits limits)
     /// <summary>Records that a connection from the address has ended.</summary>
     public void Leave(IPAddress remote)
     {
-        if (!Counts(remote)) return;
+        if (!IsCounted(remote)) return;
         var key = KeyOf(remote);
         lock (_lock)
         {
@@ -41,21 +41,21 @@ internal sealed class AddressQuota(ConnectionLimits limits)
         }
     }
 
-    private bool Counts(IPAddress remote)
+    private bool IsCounted(IPAddress remote)
     {
         if (limits.InboundPerAddressMax <= 0) return false;
-        return limits.InboundPerAddressCountsLoopback || !IPAddress.IsLoopback(Plain(remote));
+        return limits.InboundPerAddressCountsLoopback || !IPAddress.IsLoopback(Normalize(remote));
     }
 
-    private static IPAddress Plain(IPAddress remote) => remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote;
+    private static IPAddress Normalize(IPAddress remote) => remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote;
 
     // IPv4 and IPv6 keys cannot collide: an IPv4 key starts with 64 zero bits, and no IPv6 network with that prefix is assigned.
     private static UInt128 KeyOf(IPAddress remote)
     {
         Span<byte> bytes = stackalloc byte[16];
-        var plain = Plain(remote);
-        plain.TryWriteBytes(bytes, out int written);
-        if (plain.AddressFamily == AddressFamily.InterNetworkV6) return new(System.Buffers.Binary.BinaryPrimitives.ReadUInt64BigEndian(bytes), 0);
+        var normalized = Normalize(remote);
+        normalized.TryWriteBytes(bytes, out int written);
+        if (normalized.AddressFamily == AddressFamily.InterNetworkV6) return new(System.Buffers.Binary.BinaryPrimitives.ReadUInt64BigEndian(bytes), 0);
         return written == 4 ? new(0, System.Buffers.Binary.BinaryPrimitives.ReadUInt32BigEndian(bytes)) : UInt128.MaxValue;
     }
 }

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Transport;
 /// <summary>Human-readable explanations of connection failures, because the system's own messages often do not name the cause.</summary>
 internal static class DialFailure
 {
-    public static string WordsOf(Exception failure, Uri address)
+    public static string Describe(Exception failure, Uri address)
     {
         for (var cause = failure; cause is not null; cause = cause.InnerException)
         {

@@ -23,7 +23,7 @@ internal static class DialableAddresses
         if (!IsUnspecified(listening)) return [listening];
         if (announce.Count > 0) return [.. announce.SelectMany(address => Of(address, [], tls))];
         if (listening.Scheme == "wss" && ServerCertificate.NamesIn(tls) is { Count: > 0 } names) return [.. names.Select(name => At(listening, name))];
-        if (InNetworks(listening, OwnAddress.Networks()) is { Count: > 0 } own) return own;
+        if (ExpandWildcard(listening, LocalAddresses.Networks()) is { Count: > 0 } own) return own;
         return [At(listening, listening.HostNameType == UriHostNameType.IPv6 ? "::1" : "127.0.0.1")];
     }
 
@@ -31,24 +31,25 @@ internal static class DialableAddresses
     /// <param name="listening">The addresses that the listeners have bound.</param>
     /// <param name="announce">The setting <c>hhs.announce</c>, which replaces the bound addresses.</param>
     /// <param name="tls">The TLS settings, whose certificate supplies the names for <c>wss://</c>.</param>
-    /// <param name="doors">This node's addresses at blind relays.</param>
-    public static IReadOnlyList<Uri> ToInvite(IReadOnlyList<Uri> listening, IReadOnlyList<Uri> announce, TlsSettings tls, IReadOnlyList<Uri> doors)
+    /// <param name="relayed">This node's addresses at blind relays.</param>
+    public static IReadOnlyList<Uri> ForInvitation(IReadOnlyList<Uri> listening, IReadOnlyList<Uri> announce, TlsSettings tls, IReadOnlyList<Uri> relayed)
     {
-        var given = announce.Count > 0 ? announce : listening.Where(address => address.Port > 0);
+        var configured = announce.Count > 0 ? announce : listening.Where(address => address.Port > 0);
         // Each listener's best address comes before any listener's second.
-        var direct = given.SelectMany(address => Of(address, [], tls).Index()).OrderBy(one => one.Index).Select(one => one.Item).Distinct();
-        return [.. direct.Take(InvitationCodec.EndpointsMax - doors.Count).Concat(doors).Take(InvitationCodec.EndpointsMax)];
+        var direct = configured.SelectMany(address => Of(address, [], tls).Index()).OrderBy(indexed =>
+            indexed.Index).Select(indexed => indexed.Item).Distinct();
+        return [.. direct.Take(InvitationCodec.EndpointsMax - relayed.Count).Concat(relayed).Take(InvitationCodec.EndpointsMax)];
     }
 
     /// <summary>Expands a wildcard address to this machine's address in each network that the listener serves. Omits link-local addresses.</summary>
-    public static IReadOnlyList<Uri> InNetworks(Uri listening, IReadOnlyList<AddressRange> networks)
+    public static IReadOnlyList<Uri> ExpandWildcard(Uri listening, IReadOnlyList<AddressRange> networks)
     {
-        bool takesVersion6 = listening.HostNameType == UriHostNameType.IPv6;
-        bool takesVersion4 = !takesVersion6 || listening.Scheme != "tcp";   // A web server on [::] accepts both IPv4 and IPv6.
+        bool acceptsIPv6 = listening.HostNameType == UriHostNameType.IPv6;
+        bool acceptsIPv4 = !acceptsIPv6 || listening.Scheme != "tcp";   // A web server on [::] accepts both IPv4 and IPv6.
         return [.. from network in networks
-                   let own = new IPAddress(network.One.Span)
-                   where own.AddressFamily == AddressFamily.InterNetwork ? takesVersion4 : takesVersion6
-                   where !own.IsIPv6LinkLocal && network.One.ToArray() is not [169, 254, _, _]
+                   let own = new IPAddress(network.Address.Span)
+                   where own.AddressFamily == AddressFamily.InterNetwork ? acceptsIPv4 : acceptsIPv6
+                   where !own.IsIPv6LinkLocal && network.Address.ToArray() is not [169, 254, _, _]
                    select At(listening, $"{own}")];
     }
 

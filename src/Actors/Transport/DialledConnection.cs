@@ -8,12 +8,12 @@ namespace Hhs.Actors.Transport;
 internal sealed class DialledConnection
 {
     private readonly IFrameConnection _connection;
-    private readonly CancellationTokenRegistration _unwanted;
+    private readonly CancellationTokenRegistration _closeOnStop;
 
     private DialledConnection(IFrameConnection connection, CancellationToken stopped)
     {
         _connection = connection;
-        _unwanted = stopped.Register(() => connection.Refuse("not wanted any more"));
+        _closeOnStop = stopped.Register(() => connection.Refuse("not wanted any more"));
     }
 
     /// <summary>Opens a connection and wraps it.</summary>
@@ -26,7 +26,7 @@ internal sealed class DialledConnection
     /// <summary>Returns the connection. From now on, the actor is responsible for closing it.</summary>
     public IFrameConnection Take()
     {
-        _unwanted.Unregister();
+        _closeOnStop.Unregister();
         return _connection;
     }
 }

@@ -17,18 +17,18 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
     private readonly Channel<ReadOnlyMemory<byte>> _outgoing = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true });
     // Never disposed, because Close may still be called. Once cancelled, the source holds no resources.
     private readonly CancellationTokenSource _ended = new();
-    private readonly SemaphoreSlim _room = new(0);
+    private readonly SemaphoreSlim _windowAvailable = new(0);
     private IActorRef _owner = ActorRefs.Nobody;
     private long _unsent;
     private long _unconsumed;
-    private ConnectionClosed? _why;
+    private ConnectionClosed? _closeReason;
 
     public abstract string Remote { get; }
 
     /// <summary>The local IP address of the connection, or null if it is unknown.</summary>
     public IPAddress? Local { get; init; }
 
-    public bool IsStranded => Local is { } own && !OwnAddress.Has(own);
+    public bool IsStranded => Local is { } own && !LocalAddresses.Has(own);
 
     public bool IsPaused => Interlocked.Read(ref _unconsumed) > limits.ReceiveWindowBytes;
 
@@ -46,7 +46,7 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
     protected abstract ValueTask EndAsync(CancellationToken cancel);
 
     /// <summary>Releases the socket. Called after both loops have ended.</summary>
-    protected abstract void Released();
+    protected abstract void ReleaseResources();
 
     public void Start(IActorRef owner)
     {
@@ -56,31 +56,31 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
 
     public void Send(ReadOnlyMemory<byte> frame)
     {
-        if (Interlocked.Add(ref _unsent, frame.Length + FrameCost) <= limits.SendQueueBytesMax)
+        if (Interlocked.Add(ref _unsent, frame.Length + FrameOverheadBytes) <= limits.SendQueueBytesMax)
         {
             _outgoing.Writer.TryWrite(frame);
             return;
         }
-        Ending(new("the remote reads too slowly: the send queue is full", RejectCode.OverLimit));
+        BeginClose(new("the remote reads too slowly: the send queue is full", RejectCode.OverLimit));
         _ = _ended.CancelAsync();
     }
 
     public void Consumed(int bytes, int frames = 1)
     {
-        long room = bytes + ((long)frames * FrameCost), left = Interlocked.Add(ref _unconsumed, -room);
-        if (left <= limits.ReceiveWindowBytes && left + room > limits.ReceiveWindowBytes) _room.Release();
+        long freed = bytes + ((long)frames * FrameOverheadBytes), remaining = Interlocked.Add(ref _unconsumed, -freed);
+        if (remaining <= limits.ReceiveWindowBytes && remaining + freed > limits.ReceiveWindowBytes) _windowAvailable.Release();
     }
 
     public void Close(string reason)
     {
-        Ending(new(reason));
+        BeginClose(new(reason));
         _ended.CancelAfter(CloseGrace);   // A remote that does not read must not keep the connection open.
     }
 
     // Only the first reason is reported to the owner.
-    private void Ending(ConnectionClosed why)
+    private void BeginClose(ConnectionClosed reason)
     {
-        Interlocked.CompareExchange(ref _why, why, null);
+        Interlocked.CompareExchange(ref _closeReason, reason, null);
         _outgoing.Writer.TryComplete();
     }
 
@@ -93,19 +93,19 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
         else await _ended.CancelAsync().ConfigureAwait(false);
         var failure = await FailureOf(reading).ConfigureAwait(false) ?? await FailureOf(writing).ConfigureAwait(false);
         await _ended.CancelAsync().ConfigureAwait(false);
-        Ending(failure ?? new("closed by the remote"));
-        Released();
-        _owner.Tell(_why!);
+        BeginClose(failure ?? new("closed by the remote"));
+        ReleaseResources();
+        _owner.Tell(_closeReason!);
     }
 
     private async Task ReadLoopAsync()
     {
         while (await ReadFrameAsync(_ended.Token).ConfigureAwait(false) is { } frame)
         {
-            bool full = Interlocked.Add(ref _unconsumed, frame.Length + FrameCost) > limits.ReceiveWindowBytes;
+            bool full = Interlocked.Add(ref _unconsumed, frame.Length + FrameOverheadBytes) > limits.ReceiveWindowBytes;
             _owner.Tell(new FrameReceived(frame));
             // The semaphore may hold a stale signal from an earlier time when the window was full, so check the window after each wait.
-            while (full && IsPaused) await _room.WaitAsync(_ended.Token).ConfigureAwait(false);
+            while (full && IsPaused) await _windowAvailable.WaitAsync(_ended.Token).ConfigureAwait(false);
         }
     }
 
@@ -115,7 +115,7 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
         while (await reader.WaitToReadAsync(_ended.Token).ConfigureAwait(false))
         {
             int sent = 0, frames = 0;
-            while (sent < ReportBytes && reader.TryRead(out var frame))
+            while (sent < FlushThresholdBytes && reader.TryRead(out var frame))
             {
                 await WriteFrameAsync(frame, _ended.Token).ConfigureAwait(false);
                 sent += frame.Length;
@@ -123,7 +123,7 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
             }
             await FlushAsync(_ended.Token).ConfigureAwait(false);
             TransportMetrics.Sent(sent);
-            Interlocked.Add(ref _unsent, -(sent + ((long)frames * FrameCost)));
+            Interlocked.Add(ref _unsent, -(sent + ((long)frames * FrameOverheadBytes)));
             _owner.Tell(new FramesSent(sent));
         }
         await EndAsync(_ended.Token).ConfigureAwait(false);
@@ -151,8 +151,8 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
     }
 
     // The overhead of a frame in queues and mailboxes, in bytes. Without it, an unlimited number of empty frames could pile up.
-    private const int FrameCost = 256;
-    private const int ReportBytes = 64 << 10;
+    private const int FrameOverheadBytes = 256;
+    private const int FlushThresholdBytes = 64 << 10;
     private static readonly TimeSpan CloseGrace = TimeSpan.FromSeconds(2);
 }
 

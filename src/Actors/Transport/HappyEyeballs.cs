@@ -19,11 +19,11 @@ internal static class HappyEyeballs
     /// <exception cref="SocketException">The name is unknown, or no address can be reached.</exception>
     public static async Task<Socket> ConnectAsync(string host, int port, Action<Socket> prepare, CancellationToken cancel)
     {
-        if (IPAddress.TryParse(host, out var only)) return await ConnectToAsync(only, cancel).ConfigureAwait(false);
+        if (IPAddress.TryParse(host, out var literal)) return await ConnectToAsync(literal, cancel).ConfigureAwait(false);
         var addresses = await Dns.GetHostAddressesAsync(host, cancel).ConfigureAwait(false);
         return await RaceAsync(addresses, ConnectToAsync, () => Task.Delay(HeadStart, CancellationToken.None), cancel).ConfigureAwait(false);
 
-        async Task<Socket> ConnectToAsync(IPAddress address, CancellationToken given)
+        async Task<Socket> ConnectToAsync(IPAddress address, CancellationToken token)
         {
             bool isUsable = address.AddressFamily == AddressFamily.InterNetwork || Socket.OSSupportsIPv6;
             if (!isUsable) throw new SocketException((int)SocketError.AddressFamilyNotSupported);
@@ -31,7 +31,7 @@ internal static class HappyEyeballs
             try
             {
                 prepare(socket);
-                await socket.ConnectAsync(address, port, given).ConfigureAwait(false);
+                await socket.ConnectAsync(address, port, token).ConfigureAwait(false);
                 return socket;
             }
             catch
@@ -53,8 +53,8 @@ internal static class HappyEyeballs
         IReadOnlyList<IPAddress> addresses, Func<IPAddress, CancellationToken, Task<T>> connect, Func<Task> headStart, CancellationToken cancel)
         where T : IDisposable
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var waiting = new Queue<IPAddress>(ByTurns(addresses).Take(AddressesMax));
+        using var attemptCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var waiting = new Queue<IPAddress>(InterleaveFamilies(addresses).Take(AddressesMax));
         var running = new List<Task<T>>();
         SocketException? failure = null;
         try
@@ -62,7 +62,7 @@ internal static class HappyEyeballs
             while (waiting.Count + running.Count > 0)
             {
                 cancel.ThrowIfCancellationRequested();
-                if (waiting.TryDequeue(out var next)) running.Add(connect(next, over.Token));
+                if (waiting.TryDequeue(out var next)) running.Add(connect(next, attemptCancellation.Token));
                 Task[] awaited = waiting.Count > 0 ? [.. running, headStart()] : [.. running];
                 var first = await Task.WhenAny(awaited).ConfigureAwait(false);
                 if (first is not Task<T> ended || !running.Remove(ended)) continue;
@@ -72,13 +72,13 @@ internal static class HappyEyeballs
                 }
                 catch (SocketException failed)
                 {
-                    if (failure is null || IsOfThisMachine(failure)) failure = failed;
+                    if (failure is null || IsLocalError(failure)) failure = failed;
                 }
             }
         }
         finally
         {
-            await over.CancelAsync().ConfigureAwait(false);
+            await attemptCancellation.CancelAsync().ConfigureAwait(false);
             await Task.WhenAll(running.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             foreach (var late in running.Where(attempt => attempt.IsCompletedSuccessfully)) (await late.ConfigureAwait(false)).Dispose();
         }
@@ -87,11 +87,12 @@ internal static class HappyEyeballs
     }
 
     // Alternates between IPv6 and IPv4, starting with the preferred family.
-    private static IEnumerable<IPAddress> ByTurns(IReadOnlyList<IPAddress> addresses) =>
-        addresses.GroupBy(address => address.AddressFamily).SelectMany(family => family.Index()).OrderBy(one => one.Index).Select(one => one.Item);
+    private static IEnumerable<IPAddress> InterleaveFamilies(IReadOnlyList<IPAddress> addresses) =>
+        addresses.GroupBy(address => address.AddressFamily).SelectMany(family => family.Index()).OrderBy(indexed =>
+            indexed.Index).Select(indexed => indexed.Item);
 
     // A local error such as "IPv6 is unavailable" helps the user less than an error from the remote machine.
-    private static bool IsOfThisMachine(SocketException failure) =>
+    private static bool IsLocalError(SocketException failure) =>
         failure.SocketErrorCode is SocketError.NetworkUnreachable or SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported;
 
     private const int AddressesMax = 16;

@@ -16,7 +16,7 @@ internal static class ListenAddress
     }
 
     /// <summary>Returns advice for the user when the system refuses to bind an address.</summary>
-    public static string Advice(SocketError why, int port) => why switch
+    public static string Advice(SocketError error, int port) => error switch
     {
         SocketError.AccessDenied => $"This user may not listen on port {port}. Ports below 1024 need privileges: choose another.",
         SocketError.AddressAlreadyInUse => "Choose another port or stop the program that uses it.",

@@ -22,7 +22,7 @@ internal sealed class Listeners
     }
 
     /// <summary>Closes all listeners and waits up to the timeout, so that the addresses can be reused as soon as the actor has stopped.</summary>
-    public void Close(TimeSpan within) => Task.WhenAll(_opened.Select(CloseAsync)).Wait(within);
+    public void Close(TimeSpan timeout) => Task.WhenAll(_opened.Select(CloseAsync)).Wait(timeout);
 
     // A transport may throw synchronously. This wrapper moves the exception into the task.
     private static async Task<ITransportListener> OpenAsync(ITransport transport, Uri address, Action<IFrameConnection> accepted) =>

@@ -29,10 +29,10 @@ namespace Hhs.Actors.Transport;
             return Task.FromException<IFrameConnection>(new TransportException($"cannot connect to {address}: the dial was cancelled"));
         if (!_listeners.TryGetValue(address.Host, out var listener))
             return Task.FromException<IFrameConnection>(new TransportException($"cannot connect to {address}: nobody listens there"));
-        var there = Channel.CreateBounded<byte[]>(FramesInFlight);
-        var back = Channel.CreateBounded<byte[]>(FramesInFlight);
-        listener.Accept(new Connection("mem:inbound", there.Reader, back.Writer, limits));
-        return Task.FromResult<IFrameConnection>(new Connection(address.Host, back.Reader, there.Writer, limits));
+        var toListener = Channel.CreateBounded<byte[]>(FramesInFlight);
+        var toDialler = Channel.CreateBounded<byte[]>(FramesInFlight);
+        listener.Accept(new Connection("mem:inbound", toListener.Reader, toDialler.Writer, limits));
+        return Task.FromResult<IFrameConnection>(new Connection(address.Host, toDialler.Reader, toListener.Writer, limits));
     }
 
     private sealed class Listener(Uri address, Action<IFrameConnection> accepted, Action<Listener> closed) : ITransportListener
@@ -44,7 +44,7 @@ namespace Hhs.Actors.Transport;
         public void Accept(Connection connection)
         {
             _open.TryAdd(connection, true);
-            connection.Over = () => _open.TryRemove(connection, out _);
+            connection.OnEnded = () => _open.TryRemove(connection, out _);
             accepted(connection);
         }
 
@@ -63,7 +63,7 @@ namespace Hhs.Actors.Transport;
         public override string Remote => remote;
 
         /// <summary>Called when the connection has ended.</summary>
-        public Action? Over { get; set; }
+        public Action? OnEnded { get; set; }
 
         protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)
         {
@@ -80,10 +80,10 @@ namespace Hhs.Actors.Transport;
             return ValueTask.CompletedTask;
         }
 
-        protected override void Released()
+        protected override void ReleaseResources()
         {
             writer.TryComplete();
-            Over?.Invoke();
+            OnEnded?.Invoke();
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class PendingUpgrades(int max)
     public LinkedListNode<ConnectionContext> Enter(ConnectionContext connection)
     {
         ConnectionContext? oldest = null;
-        LinkedListNode<ConnectionContext> place;
+        LinkedListNode<ConnectionContext> node;
         lock (_lock)
         {
             if (_waiting.Count >= max)
@@ -30,15 +30,15 @@ internal sealed class PendingUpgrades(int max)
                 oldest = _waiting.First!.Value;
                 _waiting.RemoveFirst();
             }
-            place = _waiting.AddLast(connection);
+            node = _waiting.AddLast(connection);
         }
         oldest?.Abort();
-        return place;
+        return node;
     }
 
     /// <summary>Removes a connection that was upgraded or has ended. May be called more than once.</summary>
-    public void Leave(LinkedListNode<ConnectionContext> place)
+    public void Leave(LinkedListNode<ConnectionContext> node)
     {
-        lock (_lock) if (place.List is not null) _waiting.Remove(place);
+        lock (_lock) if (node.List is not null) _waiting.Remove(node);
     }
 }

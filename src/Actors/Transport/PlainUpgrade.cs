@@ -22,11 +22,11 @@ internal static class PlainUpgrade
         try
         {
             string key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(16));
-            await stream.WriteAsync(Encoding.ASCII.GetBytes(Request(address, key)), cancel).ConfigureAwait(false);
-            string[] answer = await ReadHeadAsync(stream, cancel).ConfigureAwait(false);
-            int status = answer[0].Split(' ') is [_, var code, ..] && int.TryParse(code, out int number) ? number : 0;
-            if (status == 101 && answer.Any(line => Accepts(line, key))) return stream;
-            throw new WebSocketException(WebSocketTransport.WordsOf((HttpStatusCode)status) ?? $"the server opens no WebSocket (HTTP status {status})");
+            await stream.WriteAsync(Encoding.ASCII.GetBytes(BuildRequest(address, key)), cancel).ConfigureAwait(false);
+            string[] response = await ReadHeadAsync(stream, cancel).ConfigureAwait(false);
+            int status = response[0].Split(' ') is [_, var code, ..] && int.TryParse(code, out int number) ? number : 0;
+            if (status == 101 && response.Any(line => IsAcceptHeader(line, key))) return stream;
+            throw new WebSocketException(WebSocketTransport.DescribeStatus((HttpStatusCode)status) ?? $"the server opens no WebSocket (HTTP status {status})");
         }
         catch
         {
@@ -40,14 +40,14 @@ internal static class PlainUpgrade
     public static async Task<NetworkStream> ConnectAsync(string host, int port, CancellationToken cancel) =>
         new(await HappyEyeballs.ConnectAsync(host, port, static socket => socket.NoDelay = true, cancel).ConfigureAwait(false), ownsSocket: true);
 
-    private static string Request(Uri address, string key)
+    private static string BuildRequest(Uri address, string key)
     {
         string host = address.HostNameType == UriHostNameType.IPv6 ? address.Host : address.IdnHost;
         return $"GET {address.PathAndQuery} HTTP/1.1\r\nHost: {host}:{address.Port}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
             + $"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {key}\r\n\r\n";
     }
 
-    private static bool Accepts(string line, string key) =>
+    private static bool IsAcceptHeader(string line, string key) =>
         line.Split(':', 2) is [var name, var value] && name.Equals("Sec-WebSocket-Accept", StringComparison.OrdinalIgnoreCase)
             && value.Trim() == Convert.ToBase64String(SHA1.HashData(Encoding.ASCII.GetBytes(key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")));
 

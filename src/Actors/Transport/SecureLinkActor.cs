@@ -23,13 +23,13 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The reason why the connection is ending. Null while it is open, and if it was closed normally.</summary>
-    protected Reject? Ending { get; private set; }
+    protected Reject? CloseReason { get; private set; }
 
     /// <summary>The reason that the transport reported when the remote closed the connection.</summary>
-    protected string ClosedBecause { get; private set; } = "closed by the remote";
+    protected string RemoteCloseMessage { get; private set; } = "closed by the remote";
 
     /// <summary>True once a frame has been received from the remote.</summary>
-    protected bool HasHeard { get; private set; }
+    protected bool HasReceived { get; private set; }
 
     /// <summary>True if this machine has lost the connection's local address: see <see cref="IFrameConnection.IsStranded"/>.</summary>
     protected bool IsStranded => _connection?.IsStranded == true;
@@ -41,11 +41,11 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
     protected abstract void OnMessage(ReadOnlySpan<byte> message);
 
     /// <summary>Registers additional message handlers for the time while the connection is open.</summary>
-    protected virtual void ReceiveMore() { }
+    protected virtual void RegisterOpenHandlers() { }
 
     protected override void PostStop()
     {
-        _connection?.Close(Ending?.ToString() ?? "done");
+        _connection?.Close(CloseReason?.ToString() ?? "done");
         _link?.Dispose();
     }
 
@@ -55,23 +55,23 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
         Become(_note.Enter(Open, "Handshaking"));
         connection.Start(Self);
         _link.Start();
-        CarryOut();
+        ExecuteEffects();
     }
 
-    protected void Say(ReadOnlySpan<byte> message)
+    protected void Send(ReadOnlySpan<byte> message)
     {
         _link!.Send(message);
-        CarryOut();
+        ExecuteEffects();
     }
 
     /// <summary>Cancels the deadline, so that the remote may stay idle without being disconnected.</summary>
-    protected void Stay() => Timers.Cancel(SessionTimer.Deadline);
+    protected void CancelDeadline() => Timers.Cancel(SessionTimer.Deadline);
 
     /// <summary>Records the reason, and closes the connection after the queued messages have been sent.</summary>
-    protected void End(Reject why)
+    protected void End(Reject reason)
     {
-        if (Ending is not null) return;
-        Ending = why;
+        if (CloseReason is not null) return;
+        CloseReason = reason;
         Close();
     }
 
@@ -80,38 +80,38 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
         Timers.CancelAll();
         Become(_note.Enter(Closing));
         if (_connection is null) Context.Stop(Self);
-        else _connection.Close(Ending?.ToString() ?? "done");
+        else _connection.Close(CloseReason?.ToString() ?? "done");
     }
 
     private void Open()
     {
         Receive<FrameReceived>(frame =>
         {
-            HasHeard = true;
+            HasReceived = true;
             _connection!.Consumed(frame.Bytes.Length);
-            bool isKnown = _link!.Remote is not null;
-            if (_link.TryOpen(frame.Bytes, out var message)) OnMessage(message.Span);
-            else if (!isKnown && _link.Remote is { } remote)
+            bool wasSecured = _link!.Remote is not null;
+            if (_link.TryDecrypt(frame.Bytes, out var message)) OnMessage(message.Span);
+            else if (!wasSecured && _link.Remote is { } remote)
             {
                 _note.Phase = "Secured";
                 _link.ArmDeadline(TimeSpan.MaxValue);   // The first message gets the same timeout as the whole handshake.
                 OnSecured(remote);
             }
-            CarryOut();
+            ExecuteEffects();
         });
         Receive<SessionTimer>(timer =>
         {
             if (_link!.TimerFired(timer)) End(new(RejectCode.TimedOut, "no message after the handshake"));
-            CarryOut();
+            ExecuteEffects();
         });
         Receive<ConnectionClosed>(closed =>
         {
-            ClosedBecause = closed.Reason;
-            if (closed.Fault is { } fault) Ending ??= new(fault, closed.Reason);
+            RemoteCloseMessage = closed.Reason;
+            if (closed.Fault is { } fault) CloseReason ??= new(fault, closed.Reason);
             Context.Stop(Self);
         });
         Receive<FramesSent>(_ => { });
-        ReceiveMore();
+        RegisterOpenHandlers();
     }
 
     private void Closing()
@@ -120,14 +120,14 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
         ReceiveAny(_ => { });   // All other messages arrive too late, and are ignored.
     }
 
-    private void CarryOut()
+    private void ExecuteEffects()
     {
-        while (_link!.TryTake(out var effect))
+        while (_link!.TryTakeEffect(out var effect))
         {
             switch (effect)
             {
                 case SessionEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
-                case SessionEffect.Close(var why, _): End(why); break;
+                case SessionEffect.Close(var reason, _): End(reason); break;
                 case SessionEffect.Send(var frame, _, _): _connection!.Send(frame); break;
                 default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
             }

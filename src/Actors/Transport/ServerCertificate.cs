@@ -9,7 +9,7 @@ namespace Hhs.Actors.Transport;
 internal sealed class ServerCertificate
 {
     private readonly string _certificate, _key;
-    private readonly RenewedFiles<SslServerAuthenticationOptions> _files;
+    private readonly ReloadingFiles<SslServerAuthenticationOptions> _files;
 
     /// <param name="tls">The settings with the paths of the files.</param>
     /// <param name="warn">Called with a warning if a renewed certificate cannot be used.</param>
@@ -30,8 +30,8 @@ internal sealed class ServerCertificate
         if (tls.Certificate is null) return [];
         try
         {
-            using var own = X509Certificate2.CreateFromPem(File.ReadAllText(tls.Certificate));
-            return [.. own.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(tls.Certificate));
+            return [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
                 .SelectMany(names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => $"{address}")))
                 .Where(name => Uri.CheckHostName(name) != UriHostNameType.Unknown)];
         }
@@ -48,14 +48,14 @@ internal sealed class ServerCertificate
     {
         try
         {
-            var own = X509Certificate2.CreateFromPemFile(_certificate, _key);
+            var certificate = X509Certificate2.CreateFromPemFile(_certificate, _key);
             // TLS on Windows cannot use a private key that exists only in memory.
-            if (OperatingSystem.IsWindows()) own = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null);
+            if (OperatingSystem.IsWindows()) certificate = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
             var chain = new X509Certificate2Collection();
             chain.ImportFromPemFile(_certificate);
             return new()
             {
-                ServerCertificateContext = SslStreamCertificateContext.Create(own, chain, offline: true),
+                ServerCertificateContext = SslStreamCertificateContext.Create(certificate, chain, offline: true),
                 EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
                 ApplicationProtocols = [SslApplicationProtocol.Http11],
             };

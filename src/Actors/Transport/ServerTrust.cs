@@ -28,24 +28,25 @@ internal sealed class ServerTrust
     }
 
     /// <summary>The reason why the certificate was rejected, with a remedy. Null if it was not rejected.</summary>
-    public string? Refusal { get; private set; }
+    public string? RejectionReason { get; private set; }
 
     public SslClientAuthenticationOptions Options() => new()
     {
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         // Disable downloads: a certificate can contain URLs, and an untrusted server must not make this node request them.
         CertificateChainPolicy = Policy(),
-        RemoteCertificateValidationCallback = (_, certificate, chain, errors) => (Refusal = Judge(certificate as X509Certificate2, chain, errors)) is null,
+        RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            (RejectionReason = Validate(certificate as X509Certificate2, chain, errors)) is null,
     };
 
-    private string? Judge(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private string? Validate(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (errors == SslPolicyErrors.None) return null;
         if (certificate is null) return "the server shows no certificate";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             return $"the server's certificate is for another name than {_host}: dial it by a name that the certificate has";
         var status = chain?.ChainStatus ?? [];
-        if (_authorities.Count > 0) status = JudgedByOurs(certificate, chain);
+        if (_authorities.Count > 0) status = ValidateWithCaFile(certificate, chain);
         if (status.Length == 0) return null;
         if (status.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid))
             return "the server's certificate has expired, or is not valid yet: it must be renewed, or the clock of this machine is wrong";
@@ -54,13 +55,13 @@ internal sealed class ServerTrust
             + "or have the server use one of a public authority";
     }
 
-    private X509ChainStatus[] JudgedByOurs(X509Certificate2 certificate, X509Chain? shown)
+    private X509ChainStatus[] ValidateWithCaFile(X509Certificate2 certificate, X509Chain? presented)
     {
         using var chain = new X509Chain { ChainPolicy = Policy() };
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(_authorities);
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
-        if (shown is not null) chain.ChainPolicy.ExtraStore.AddRange(shown.ChainElements.Select(element => element.Certificate).ToArray());
+        if (presented is not null) chain.ChainPolicy.ExtraStore.AddRange(presented.ChainElements.Select(element => element.Certificate).ToArray());
         return chain.Build(certificate) ? [] : chain.ChainStatus;
     }
 

@@ -13,43 +13,45 @@ namespace Hhs.Actors.Transport;
 internal sealed class TcpFrameConnection(Socket socket, string remote, ConnectionLimits limits, Action<TcpFrameConnection>? ended) : FramePump(limits)
 {
     private readonly int _frameBytesMax = limits.FrameBytesMax;
-    private readonly TimeSpan _patience = limits.RequestTimeout;
+    private readonly TimeSpan _readTimeout = limits.RequestTimeout;
     private readonly NetworkStream _stream = new(socket);
-    private CancellationTokenSource? _hurry;
-    private bool _isSilent = ended is not null;   // On an inbound connection, the client must send first, within the timeout.
+    private CancellationTokenSource? _readDeadline;
+    private bool _awaitsFirstBytes = ended is not null;   // On an inbound connection, the client must send first, within the timeout.
 
     // Buffers received bytes that have not been parsed yet, because one read can return several small frames.
-    private readonly byte[] _arrived = new byte[ArrivedBytes];
+    private readonly byte[] _readBuffer = new byte[ReadBufferBytes];
     private int _used, _filled;
 
     // Collects frames, so that one write sends them together.
-    private byte[] _batch = new byte[BatchKept];
+    private byte[] _batch = new byte[RetainedBatchBytes];
     private int _batched;
 
     public override string Remote => remote;
 
     protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)
     {
-        _hurry ??= CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        _readDeadline ??= CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
             if (_used == _filled)
             {
-                if (_isSilent) _hurry.CancelAfter(_patience);
-                (_used, _filled) = (0, await ReceiveAsync(_arrived).ConfigureAwait(false));
+                if (_awaitsFirstBytes) _readDeadline.CancelAfter(_readTimeout);
+                (_used, _filled) = (0, await ReceiveAsync(_readBuffer).ConfigureAwait(false));
                 if (_filled == 0) return null;
-                if (_isSilent) _hurry.CancelAfter(Timeout.InfiniteTimeSpan);
-                _isSilent = false;
+                if (_awaitsFirstBytes) _readDeadline.CancelAfter(Timeout.InfiniteTimeSpan);
+                _awaitsFirstBytes = false;
             }
             uint length = BinaryPrimitives.ReadUInt32BigEndian(await ReadAsync(PrefixBytes).ConfigureAwait(false));
             if (length > _frameBytesMax) throw new FrameFaultException(RejectCode.OverLimit, $"a frame of more than {_frameBytesMax} bytes");
             return await ReadAsync((int)length).ConfigureAwait(false);
         }
-        catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
+        catch (OperationCanceledException timeout) when (!cancel.IsCancellationRequested)
         {
-            if (_isSilent) SyncMetrics.ConnectionRefused("no frame in time");
-            string why = _isSilent ? "connected, and sent nothing in time" : $"the rest of a frame did not arrive within {_patience.TotalSeconds} s";
-            throw new FrameFaultException(RejectCode.TimedOut, why, late);
+            if (_awaitsFirstBytes) SyncMetrics.ConnectionRefused("no frame in time");
+            string reason = _awaitsFirstBytes
+                ? "connected, and sent nothing in time"
+                : $"the rest of a frame did not arrive within {_readTimeout.TotalSeconds} s";
+            throw new FrameFaultException(RejectCode.TimedOut, reason, timeout);
         }
     }
 
@@ -58,29 +60,29 @@ internal sealed class TcpFrameConnection(Socket socket, string remote, Connectio
     private async ValueTask<byte[]> ReadAsync(int length)
     {
         byte[] bytes = new byte[Math.Min(length, PartBytes)];
-        int have = Math.Min(length, _filled - _used);
-        _arrived.AsSpan(_used, have).CopyTo(bytes);
-        _used += have;
-        if (have == length) return bytes;
-        for (int partEnd = 0; have < length;)
+        int filled = Math.Min(length, _filled - _used);
+        _readBuffer.AsSpan(_used, filled).CopyTo(bytes);
+        _used += filled;
+        if (filled == length) return bytes;
+        for (int partEnd = 0; filled < length;)
         {
-            if (have >= partEnd)
+            if (filled >= partEnd)
             {
-                partEnd = have + PartBytes;
-                _hurry!.CancelAfter(_patience);
+                partEnd = filled + PartBytes;
+                _readDeadline!.CancelAfter(_readTimeout);
             }
-            if (have == bytes.Length) Array.Resize(ref bytes, (int)Math.Min(length, 2L * bytes.Length));
-            int more = await ReceiveAsync(bytes.AsMemory(have)).ConfigureAwait(false);
-            if (more == 0) throw new IOException("the connection ended in the middle of a frame");
-            have += more;
+            if (filled == bytes.Length) Array.Resize(ref bytes, (int)Math.Min(length, 2L * bytes.Length));
+            int received = await ReceiveAsync(bytes.AsMemory(filled)).ConfigureAwait(false);
+            if (received == 0) throw new IOException("the connection ended in the middle of a frame");
+            filled += received;
         }
-        _hurry!.CancelAfter(Timeout.InfiniteTimeSpan);
+        _readDeadline!.CancelAfter(Timeout.InfiniteTimeSpan);
         return bytes;
     }
 
-    private async ValueTask<int> ReceiveAsync(Memory<byte> to)
+    private async ValueTask<int> ReceiveAsync(Memory<byte> buffer)
     {
-        int received = await _stream.ReadAsync(to, _hurry!.Token).ConfigureAwait(false);
+        int received = await _stream.ReadAsync(buffer, _readDeadline!.Token).ConfigureAwait(false);
         TransportMetrics.Received(received);
         return received;
     }
@@ -99,7 +101,7 @@ internal sealed class TcpFrameConnection(Socket socket, string remote, Connectio
     {
         await _stream.WriteAsync(_batch.AsMemory(0, _batched), cancel).ConfigureAwait(false);
         _batched = 0;
-        if (_batch.Length > BatchKept) _batch = new byte[BatchKept];
+        if (_batch.Length > RetainedBatchBytes) _batch = new byte[RetainedBatchBytes];
     }
 
     protected override ValueTask EndAsync(CancellationToken cancel)
@@ -108,15 +110,15 @@ internal sealed class TcpFrameConnection(Socket socket, string remote, Connectio
         return ValueTask.CompletedTask;
     }
 
-    protected override void Released()
+    protected override void ReleaseResources()
     {
         socket.Close(0);
-        _hurry?.Dispose();
+        _readDeadline?.Dispose();
         ended?.Invoke(this);
     }
 
     private const int PrefixBytes = 4;
-    private const int ArrivedBytes = 4 << 10;
+    private const int ReadBufferBytes = 4 << 10;
     private const int PartBytes = 64 << 10;
-    private const int BatchKept = 4 << 10;
+    private const int RetainedBatchBytes = 4 << 10;
 }

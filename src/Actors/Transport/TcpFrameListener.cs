@@ -47,7 +47,7 @@ internal sealed class TcpFrameListener : ITransportListener
             catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
             {
                 // The remote has already disconnected, or too many files are open. Both are temporary, so retry after a short delay.
-                if (!_isClosed) await Task.Delay(AfterFailure).ConfigureAwait(false);
+                if (!_isClosed) await Task.Delay(RetryDelay).ConfigureAwait(false);
             }
         }
     }
@@ -70,5 +70,5 @@ internal sealed class TcpFrameListener : ITransportListener
         _accepted(connection);
     }
 
-    private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 }

@@ -27,7 +27,7 @@ namespace Hhs.Actors.Transport;
         var socket = new Socket(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            ProbeIdle(socket);   // Accepted sockets inherit these options.
+            ConfigureSocket(socket);   // Accepted sockets inherit these options.
             socket.Bind(local);
             socket.Listen(Backlog);
         }
@@ -49,32 +49,32 @@ namespace Hhs.Actors.Transport;
         deadline.CancelAfter(limits.DialTimeout);
         try
         {
-            var socket = await HappyEyeballs.ConnectAsync(address.DnsSafeHost, address.Port, ProbeIdle, deadline.Token).ConfigureAwait(false);
-            return new TcpFrameConnection(socket, address.Authority, limits, ended: null) { Local = OwnAddress.Of(socket) };
+            var socket = await HappyEyeballs.ConnectAsync(address.DnsSafeHost, address.Port, ConfigureSocket, deadline.Token).ConfigureAwait(false);
+            return new TcpFrameConnection(socket, address.Authority, limits, ended: null) { Local = LocalAddresses.Of(socket) };
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException)
         {
-            string why = failure switch
+            string reason = failure switch
             {
                 _ when cancel.IsCancellationRequested => "the dial was cancelled",
-                SocketException => DialFailure.WordsOf(failure, address),
+                SocketException => DialFailure.Describe(failure, address),
                 _ => $"no answer in {limits.DialTimeout.TotalSeconds} s",
             };
-            throw new TransportException($"cannot connect to {address}: {why}", failure);
+            throw new TransportException($"cannot connect to {address}: {reason}", failure);
         }
     }
 
     // Enables TCP keep-alive, which detects a remote that has disappeared without closing the connection.
-    private void ProbeIdle(Socket socket)
+    private void ConfigureSocket(Socket socket)
     {
         int seconds = Math.Clamp((int)limits.KeepAlive.TotalSeconds, 1, 32_767);   // This is the maximum that Linux accepts.
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / Probes));
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / KeepAliveProbes));
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
         socket.NoDelay = true;   // Nagle's algorithm is not needed, because frames are already sent in batches.
     }
 
     private const int Backlog = 256;
-    private const int Probes = 3;
+    private const int KeepAliveProbes = 3;
 }

@@ -23,8 +23,8 @@ internal sealed class TrustedProxies
     }
 
     /// <summary>Returns whether the address belongs to a configured proxy.</summary>
-    public bool Lists(IPAddress remote) => _listed.Any(network => network.Contains(remote));
+    public bool IsListed(IPAddress remote) => _listed.Any(network => network.Contains(remote));
 
     /// <summary>Replaces the remote address of a request from a trusted proxy with the address of the proxy's client.</summary>
-    public void Forward(HttpContext context) => _headers.ApplyForwarders(context);
+    public void ApplyForwardedFor(HttpContext context) => _headers.ApplyForwarders(context);
 }

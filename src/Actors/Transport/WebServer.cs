@@ -30,16 +30,16 @@ internal sealed class WebServer : IAsyncDisposable
     /// <summary>Starts the server. The task completes when the server is listening.</summary>
     /// <exception cref="IOException">An address is in use.</exception>
     /// <exception cref="System.Net.Sockets.SocketException">An address does not belong to this machine.</exception>
-    public static async Task<WebServer> StartAsync(Action<KestrelServerOptions> configure, RequestDelegate answer)
+    public static async Task<WebServer> StartAsync(Action<KestrelServerOptions> configure, RequestDelegate handler)
     {
-        var parts = new Parts();
-        parts.Services.AddOptions().AddMetrics().AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance);
-        parts.Services.AddSingleton<DiagnosticSource>(new Unobserved());
-        parts.UseKestrelCore().ConfigureKestrel(configure);
-        var server = new WebServer(parts.Services.BuildServiceProvider());
+        var collector = new ServiceCollector();
+        collector.Services.AddOptions().AddMetrics().AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance);
+        collector.Services.AddSingleton<DiagnosticSource>(new NullDiagnosticSource());
+        collector.UseKestrelCore().ConfigureKestrel(configure);
+        var server = new WebServer(collector.Services.BuildServiceProvider());
         try
         {
-            await server._server.StartAsync(new Application(answer), CancellationToken.None).ConfigureAwait(false);
+            await server._server.StartAsync(new Application(handler), CancellationToken.None).ConfigureAwait(false);
             return server;
         }
         catch
@@ -52,23 +52,23 @@ internal sealed class WebServer : IAsyncDisposable
     /// <summary>Stops listening, and aborts the connections that are still open after one second.</summary>
     public async ValueTask DisposeAsync()
     {
-        using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1));
-        await _server.StopAsync(soon.Token).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+        await _server.StopAsync(timeout.Token).ConfigureAwait(false);
         await _services.DisposeAsync().ConfigureAwait(false);
     }
 
-    private sealed class Application(RequestDelegate answer) : IHttpApplication<HttpContext>
+    private sealed class Application(RequestDelegate handler) : IHttpApplication<HttpContext>
     {
         public HttpContext CreateContext(IFeatureCollection features) => new DefaultHttpContext(features);
 
-        public Task ProcessRequestAsync(HttpContext context) => answer(context);
+        public Task ProcessRequestAsync(HttpContext context) => handler(context);
 
         public void DisposeContext(HttpContext context, Exception? exception)
         {
         }
     }
 
-    private sealed class Unobserved : DiagnosticSource
+    private sealed class NullDiagnosticSource : DiagnosticSource
     {
         public override bool IsEnabled(string name) => false;
 
@@ -78,7 +78,7 @@ internal sealed class WebServer : IAsyncDisposable
     }
 
     // Kestrel's services can be registered only through an IWebHostBuilder. This minimal builder just collects the registrations.
-    private sealed class Parts : IWebHostBuilder
+    private sealed class ServiceCollector : IWebHostBuilder
     {
         public ServiceCollection Services { get; } = [];
 

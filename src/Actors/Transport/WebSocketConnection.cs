@@ -6,13 +6,13 @@ namespace Hhs.Actors.Transport;
 
 /// <summary>Frame connection over a WebSocket, with one frame in each WebSocket message.</summary>
 /// <remarks>If no underlying stream is given, only the session's own pings detect a remote that has stopped responding.</remarks>
-internal class WebSocketConnection(WebSocket socket, WatchedStream? bytes, string remote, ConnectionLimits limits) : FramePump(limits)
+internal class WebSocketConnection(WebSocket socket, ReadCountingStream? stream, string remote, ConnectionLimits limits) : FramePump(limits)
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly int _frameBytesMax = limits.FrameBytesMax;
     private readonly TimeSpan _keepAlive = limits.KeepAlive;
     private byte[] _buffer = new byte[16 << 10];
-    private SilenceWatch? _watch;
+    private DeadPeerDetector? _detector;
 
     public Task Ended => _ended.Task;
 
@@ -21,7 +21,7 @@ internal class WebSocketConnection(WebSocket socket, WatchedStream? bytes, strin
     protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)
     {
         int length = 0;
-        if (bytes is not null) _watch ??= new(socket, bytes, _keepAlive, () => Close("the remote is gone: it answers no ping"));
+        if (stream is not null) _detector ??= new(socket, stream, _keepAlive, () => Close("the remote is gone: it answers no ping"));
         while (true)
         {
             if (length == _buffer.Length) Array.Resize(ref _buffer, Math.Min(_buffer.Length * 2, _frameBytesMax + 1));
@@ -32,16 +32,17 @@ internal class WebSocketConnection(WebSocket socket, WatchedStream? bytes, strin
             if (length > _frameBytesMax) throw new FrameFaultException(RejectCode.OverLimit, $"a frame of more than {_frameBytesMax} bytes");
             if (!part.EndOfMessage) continue;
             byte[] frame = _buffer.AsSpan(0, length).ToArray();
-            if (_buffer.Length > KeptBytes) _buffer = new byte[16 << 10];
+            if (_buffer.Length > RetainedBufferBytes) _buffer = new byte[16 << 10];
             return frame;
         }
     }
 
-    private async ValueTask<ValueWebSocketReceiveResult> ReceiveAsync(int at, CancellationToken cancel)
+    private async ValueTask<ValueWebSocketReceiveResult> ReceiveAsync(int offset, CancellationToken cancel)
     {
         try
         {
-            return await (_watch?.ReceiveAsync(_buffer.AsMemory(at), cancel) ?? socket.ReceiveAsync(_buffer.AsMemory(at), cancel)).ConfigureAwait(false);
+            return await (_detector?.ReceiveAsync(_buffer.AsMemory(offset), cancel) ?? socket.ReceiveAsync(_buffer.AsMemory(offset), cancel))
+                .ConfigureAwait(false);
         }
         catch (WebSocketException failure) when (failure is { WebSocketErrorCode: WebSocketError.Faulted, InnerException: null })
         {
@@ -56,13 +57,13 @@ internal class WebSocketConnection(WebSocket socket, WatchedStream? bytes, strin
     protected override async ValueTask EndAsync(CancellationToken cancel) =>
         await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, cancel).ConfigureAwait(false);
 
-    protected override void Released()
+    protected override void ReleaseResources()
     {
-        _watch?.Dispose();
+        _detector?.Dispose();
         socket.Abort();
         socket.Dispose();
         _ended.TrySetResult();
     }
 
-    private const int KeptBytes = 256 << 10;
+    private const int RetainedBufferBytes = 256 << 10;
 }

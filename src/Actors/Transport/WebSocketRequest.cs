@@ -15,30 +15,30 @@ internal sealed class WebSocketRequest(HttpContext context, Action accepted)
     public string Remote { get; } = $"{new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort)}";
 
     /// <summary>True if the request has an Origin header, which means that it comes from a web page. Other clients send no origin.</summary>
-    public bool IsOfPage => context.Request.Headers.Origin.Count > 0;
+    public bool IsFromBrowser => context.Request.Headers.Origin.Count > 0;
 
     /// <summary>A token that is cancelled when the client disconnects.</summary>
-    public CancellationToken Gone => context.RequestAborted;
+    public CancellationToken Aborted => context.RequestAborted;
 
     public void Refuse(int status) => context.Response.StatusCode = status;
 
     /// <summary>Accepts the upgrade. The WebSocket stays usable only until the request handler returns.</summary>
-    public async Task<(WebSocket Socket, WatchedStream Bytes)> AcceptAsync()
+    public async Task<(WebSocket Socket, ReadCountingStream Bytes)> AcceptAsync()
     {
         var socket = await context.WebSockets.AcceptWebSocketAsync().ConfigureAwait(false);
         accepted();
-        return (socket, ((WatchedUpgrade)context.Features.GetRequiredFeature<IHttpUpgradeFeature>()).Stream!);
+        return (socket, ((CapturingUpgrade)context.Features.GetRequiredFeature<IHttpUpgradeFeature>()).Stream!);
     }
 
     /// <summary>
     /// Wraps the request's upgrade feature to capture the connection's stream. Call this before the WebSocket middleware, which reads that feature.
     /// </summary>
-    public static void Watch(HttpContext context) =>
-        context.Features.Set<IHttpUpgradeFeature>(new WatchedUpgrade(context.Features.GetRequiredFeature<IHttpUpgradeFeature>()));
+    public static void CaptureStream(HttpContext context) =>
+        context.Features.Set<IHttpUpgradeFeature>(new CapturingUpgrade(context.Features.GetRequiredFeature<IHttpUpgradeFeature>()));
 
-    private sealed class WatchedUpgrade(IHttpUpgradeFeature upgrade) : IHttpUpgradeFeature
+    private sealed class CapturingUpgrade(IHttpUpgradeFeature upgrade) : IHttpUpgradeFeature
     {
-        public WatchedStream? Stream { get; private set; }
+        public ReadCountingStream? Stream { get; private set; }
 
         public bool IsUpgradableRequest => upgrade.IsUpgradableRequest;
 

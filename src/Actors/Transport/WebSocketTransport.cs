@@ -34,12 +34,12 @@ namespace Hhs.Actors.Transport;
     /// <summary>
     /// A socket that is already listening, to use instead of binding the requested address. Null to bind normally. The caller must dispose the socket.
     /// </summary>
-    internal Socket? Bound { get; init; }
+    internal Socket? BoundSocket { get; init; }
 
     /// <summary>
     /// Handler for special request paths, which runs before the origin check. Returns null if the request should become an ordinary peer connection.
     /// </summary>
-    internal Func<WebSocketRequest, Task?>? Paths { get; init; }
+    internal Func<WebSocketRequest, Task?>? PathHandler { get; init; }
 
     /// <summary>Receives warnings about an unusable renewed certificate or a refused web page. Called on a connection's thread.</summary>
     internal Action<string>? Warn { get; init; }
@@ -51,7 +51,7 @@ namespace Hhs.Actors.Transport;
         var (quota, pending) = (new AddressQuota(limits), new PendingUpgrades(PendingUpgrades.MaxFor(limits)));
         var proxies = new TrustedProxies(limits.TrustedProxies);
         var sockets = new WebSocketMiddleware(context => AcceptAsync(context, pending, accepted),
-            Options.Create(new WebSocketOptions { KeepAliveInterval = limits.KeepAlive, KeepAliveTimeout = JudgedByUs }), NullLoggerFactory.Instance);
+            Options.Create(new WebSocketOptions { KeepAliveInterval = limits.KeepAlive, KeepAliveTimeout = DisabledPongTimeout }), NullLoggerFactory.Instance);
         try
         {
             var server = await WebServer.StartAsync(kestrel =>
@@ -64,14 +64,14 @@ namespace Hhs.Actors.Transport;
                 // This timeout starts on connecting, so a client cannot hold a connection without sending a request.
                 kestrel.Limits.KeepAliveTimeout = limits.RequestTimeout;
                 kestrel.Limits.MaxRequestBodySize = 0;
-                if (Bound is null) kestrel.Listen(ListenAddress.Of(address), address.Port, Serve);
-                else kestrel.ListenHandle((ulong)Bound.Handle, Serve);
+                if (BoundSocket is null) kestrel.Listen(ListenAddress.Of(address), address.Port, Serve);
+                else kestrel.ListenHandle((ulong)BoundSocket.Handle, Serve);
             }, context =>
             {
-                WebSocketRequest.Watch(context);
+                WebSocketRequest.CaptureStream(context);
                 return AdmitClientAsync(quota, proxies, context, sockets.Invoke);
             }).ConfigureAwait(false);
-            return new Listener(server, Bound is null ? new UriBuilder(address) { Port = server.Address.Port }.Uri : address);
+            return new Listener(server, BoundSocket is null ? new UriBuilder(address) { Port = server.Address.Port }.Uri : address);
         }
         catch (IOException failure)
         {
@@ -102,19 +102,19 @@ namespace Hhs.Actors.Transport;
         {
             if (trust is not null) return await DialSecurelyAsync(address, trust, deadline.Token).ConfigureAwait(false);
             var stream = await PlainUpgrade.DialAsync(address, deadline.Token).ConfigureAwait(false);
-            var bytes = new WatchedStream(stream);
-            var socket = WebSocket.CreateFromStream(bytes, new() { KeepAliveInterval = limits.KeepAlive, KeepAliveTimeout = JudgedByUs });
-            return new WebSocketConnection(socket, bytes, address.Authority, limits) { Local = OwnAddress.Of(stream.Socket) };
+            var bytes = new ReadCountingStream(stream);
+            var socket = WebSocket.CreateFromStream(bytes, new() { KeepAliveInterval = limits.KeepAlive, KeepAliveTimeout = DisabledPongTimeout });
+            return new WebSocketConnection(socket, bytes, address.Authority, limits) { Local = LocalAddresses.Of(stream.Socket) };
         }
         catch (Exception failure) when (failure is WebSocketException or SocketException or IOException or OperationCanceledException)
         {
-            string why = trust?.Refusal ?? failure switch
+            string reason = trust?.RejectionReason ?? failure switch
             {
                 _ when cancel.IsCancellationRequested => "the dial was cancelled",
                 OperationCanceledException => $"no answer in {limits.DialTimeout.TotalSeconds} s",
-                _ => DialFailure.WordsOf(failure, address),
+                _ => DialFailure.Describe(failure, address),
             };
-            throw new TransportException($"cannot connect to {address}: {why}", failure);
+            throw new TransportException($"cannot connect to {address}: {reason}", failure);
         }
     }
 
@@ -122,17 +122,17 @@ namespace Hhs.Actors.Transport;
     {
         var socket = new ClientWebSocket();
         socket.Options.KeepAliveInterval = limits.KeepAlive;
-        socket.Options.KeepAliveTimeout = JudgedByUs;
+        socket.Options.KeepAliveTimeout = DisabledPongTimeout;
         socket.Options.CollectHttpResponseDetails = true;
-        WatchedStream? bytes = null;
+        ReadCountingStream? bytes = null;
         IPAddress? local = null;
         using var invoker = new HttpMessageInvoker(new SocketsHttpHandler   // Safe to dispose: after the upgrade, the WebSocket owns the connection.
         {
             UseProxy = false, AllowAutoRedirect = false, UseCookies = false, SslOptions = trust.Options(),
-            ConnectCallback = async (context, given) =>
+            ConnectCallback = async (context, token) =>
             {
-                var stream = await PlainUpgrade.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, given).ConfigureAwait(false);
-                local = OwnAddress.Of(stream.Socket);
+                var stream = await PlainUpgrade.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, token).ConfigureAwait(false);
+                local = LocalAddresses.Of(stream.Socket);
                 return stream;
             },
             PlaintextStreamFilter = (connected, _) => new(bytes = new(connected.PlaintextStream)),
@@ -143,16 +143,16 @@ namespace Hhs.Actors.Transport;
         }
         catch
         {
-            string? told = WordsOf(socket.HttpStatusCode);
+            string? explanation = DescribeStatus(socket.HttpStatusCode);
             socket.Dispose();
-            if (told is not null) throw new WebSocketException(told);
+            if (explanation is not null) throw new WebSocketException(explanation);
             throw;
         }
         return new WebSocketConnection(socket, bytes!, address.Authority, limits) { Local = local };
     }
 
     // Explains the HTTP statuses that a blind relay, or a node behind a proxy, returns. Returns null for other statuses.
-    internal static string? WordsOf(HttpStatusCode status) => status switch
+    internal static string? DescribeStatus(HttpStatusCode status) => status switch
     {
         HttpStatusCode.NotFound => "the peer behind this relay is offline: it has to run, and be connected to the relay",
         HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable => "the server has too many requests to connect: it is tried again",
@@ -163,25 +163,25 @@ namespace Hhs.Actors.Transport;
         AddressQuota quota, TrustedProxies proxies, PendingUpgrades pending, ConnectionContext connection, ConnectionDelegate next)
     {
         var remote = (connection.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None;
-        bool counts = !proxies.Lists(remote);
-        if (counts && !quota.TryEnter(remote))
+        bool isCounted = !proxies.IsListed(remote);
+        if (isCounted && !quota.TryEnter(remote))
         {
-            SyncMetrics.ConnectionRefused(TooMany);
+            SyncMetrics.ConnectionRefused(TooManyFromAddress);
             connection.Abort();
             return;
         }
-        var place = pending.Enter(connection);
-        connection.Items[Place] = place;
+        var pendingNode = pending.Enter(connection);
+        connection.Items[PendingNodeKey] = pendingNode;
         try
         {
             await next(connection).ConfigureAwait(false);
         }
         finally
         {
-            pending.Leave(place);
-            if (counts) quota.Leave(remote);
+            pending.Leave(pendingNode);
+            if (isCounted) quota.Leave(remote);
             // No other metric counts a connection that never requests a WebSocket.
-            if (!connection.Items.ContainsKey(Asked)) SyncMetrics.ConnectionRefused("no WebSocket request");
+            if (!connection.Items.ContainsKey(RequestedKey)) SyncMetrics.ConnectionRefused("no WebSocket request");
         }
     }
 
@@ -189,13 +189,13 @@ namespace Hhs.Actors.Transport;
     // If the request names no client, the connection counts toward the proxy's quota.
     private static async Task AdmitClientAsync(AddressQuota quota, TrustedProxies proxies, HttpContext context, RequestDelegate next)
     {
-        bool counts = proxies.Lists(context.Connection.RemoteIpAddress ?? IPAddress.None);
-        proxies.Forward(context);
+        bool isCounted = proxies.IsListed(context.Connection.RemoteIpAddress ?? IPAddress.None);
+        proxies.ApplyForwardedFor(context);
         var client = context.Connection.RemoteIpAddress ?? IPAddress.None;
-        if (counts && !quota.TryEnter(client))
+        if (isCounted && !quota.TryEnter(client))
         {
-            SyncMetrics.ConnectionRefused(TooMany);
-            context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items[Asked] = true;
+            SyncMetrics.ConnectionRefused(TooManyFromAddress);
+            context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items[RequestedKey] = true;
             context.Response.StatusCode = StatusCodes.Status429TooManyRequests;
             return;
         }
@@ -205,7 +205,7 @@ namespace Hhs.Actors.Transport;
         }
         finally
         {
-            if (counts) quota.Leave(client);
+            if (isCounted) quota.Leave(client);
         }
     }
 
@@ -217,11 +217,11 @@ namespace Hhs.Actors.Transport;
             return;
         }
         var items = context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items;
-        items[Asked] = true;
-        var request = new WebSocketRequest(context, () => pending.Leave((LinkedListNode<ConnectionContext>)items[Place]!));
-        if (Paths?.Invoke(request) is { } taken)
+        items[RequestedKey] = true;
+        var request = new WebSocketRequest(context, () => pending.Leave((LinkedListNode<ConnectionContext>)items[PendingNodeKey]!));
+        if (PathHandler?.Invoke(request) is { } handling)
         {
-            await taken.ConfigureAwait(false);
+            await handling.ConfigureAwait(false);
             return;
         }
         // Browsers let any page open a WebSocket to this machine or its network, so check the page's origin. Other clients send no origin.
@@ -243,21 +243,21 @@ namespace Hhs.Actors.Transport;
     // The origin is untrusted input, so limit the number of origins and log only printable characters.
     private void WarnOnce(string origin)
     {
-        string shown = string.Concat(origin.Take(OriginUnitsMax).Select(unit => unit is > ' ' and <= '~' ? unit : '?'));
+        string printable = string.Concat(origin.Take(OriginLengthMax).Select(unit => unit is > ' ' and <= '~' ? unit : '?'));
         lock (_refusedOrigins)
         {
-            if (_refusedOrigins.Count == RefusedOriginsMax || !_refusedOrigins.Add(shown)) return;
+            if (_refusedOrigins.Count == RefusedOriginsMax || !_refusedOrigins.Add(printable)) return;
         }
-        Warn?.Invoke($"A web page of {shown} was refused. If that site is yours, add it to hhs.transport.origins.");
+        Warn?.Invoke($"A web page of {printable} was refused. If that site is yours, add it to hhs.transport.origins.");
     }
 
-    private const int OriginUnitsMax = 300, RefusedOriginsMax = 100;
-    private const string TooMany = "too many from one address";
-    private static readonly object Asked = new(), Place = new();
+    private const int OriginLengthMax = 300, RefusedOriginsMax = 100;
+    private const string TooManyFromAddress = "too many from one address";
+    private static readonly object RequestedKey = new(), PendingNodeKey = new();
 
     // A WebSocket sends pings only if it also has a pong timeout.
     // That timeout would run even while reading is paused, so it is set very high, and WebSocketConnection detects dead peers instead.
-    private static readonly TimeSpan JudgedByUs = TimeSpan.FromDays(20);
+    private static readonly TimeSpan DisabledPongTimeout = TimeSpan.FromDays(20);
 
     private sealed class Listener(WebServer server, Uri address) : ITransportListener
     {

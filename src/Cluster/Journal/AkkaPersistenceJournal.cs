@@ -28,18 +28,18 @@ namespace Hhs.Cluster.Journal;
 /// <para>Two alternatives were rejected. A persistent actor for each object could not commit two objects atomically.
 /// A separate commit stream would work with any plugin, but would add a write to each commit. Source: docs/decisions.md.</para>
 /// </remarks>
-internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, IKeepsPhrase
+internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, IRecoveryPhraseStore
 {
     private readonly AkkaPersistenceSettings _settings;
     private readonly JournalSystem _system;
-    private readonly Streams _streams;
+    private readonly StreamClient _streams;
     private readonly SharedTable _table;
     private readonly StreamCommitter _committer;
     private readonly TableSettings _tableSettings;
     private readonly QuarantineRows _quarantine;
-    private readonly Lock _writing = new();
-    private readonly ConcurrentDictionary<ContentHash, Epoch> _held = [];
-    private readonly StreamStates _states = new();
+    private readonly Lock _writeLock = new();
+    private readonly ConcurrentDictionary<ContentHash, Epoch> _ownedEpochs = [];
+    private readonly StreamStateCache _states = new();
     private volatile bool _disposed;
 
     /// <summary>Opens the store.</summary>
@@ -66,7 +66,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         }
         catch
         {
-            _streams?.Outage.Leave();
+            _streams?.Outage.Clear();
             _system.Dispose();
             throw;
         }
@@ -77,10 +77,10 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
 
     Outage IServerStore.Outage => _streams.Outage;
 
-    void ILookedAfter.Look(bool write)
+    void IMonitoredJournal.CheckHealth(bool write)
     {
         _table.Refresh();
-        if (write) _committer.Put(LookedKey, null);
+        if (write) _committer.Put(ProbeKey, null);
     }
 
     // Writing
@@ -91,26 +91,26 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         Epoch acquired = default;
         _committer.Commit(() =>
         {
-            var (last, head) = Stands(objectId);
+            var (last, head) = ReadLastHead(objectId);
             acquired = new(last + 1);
             head = head with { Epoch = last + 1, Mark = NewMark() };
-            return new([Event(objectId, last + 1, IndexEvents.Acquired, head)], [objectId], () => Advance(objectId, last, head));
+            return new([BuildIndexEvent(objectId, last + 1, IndexEvents.Acquired, head)], [objectId], () => AdvanceCachedHead(objectId, last, head));
         });
-        _held[objectId] = acquired;
+        _ownedEpochs[objectId] = acquired;
         return acquired;
     }
 
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
             try
             {
                 _committer.Commit(() => Prepare(batches));
             }
-            catch (JournalException e) when (e.Fault == JournalFault.MissingPredecessor && ForgetOutdated(batches))
+            catch (JournalException e) when (e.Fault == JournalFault.MissingPredecessor && EvictOutdated(batches))
             {
                 _committer.Commit(() => Prepare(batches));
             }
@@ -120,28 +120,28 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            if (!_held.ContainsKey(objectId) && _streams.Last(Index(objectId)) == 0) return;
+            if (!_ownedEpochs.ContainsKey(objectId) && _streams.LastSequence(IndexStream(objectId)) == 0) return;
             long index = 0, payloads = 0;
             _committer.Commit(() =>
             {
                 var epoch = EpochFor(objectId, Epoch.OfTheProcess);
-                var (last, head) = Stands(objectId);
-                if (head.Epoch != epoch.Number) throw Fenced(objectId);
+                var (last, head) = ReadLastHead(objectId);
+                if (head.Epoch != epoch.Number) throw FencedError(objectId);
                 (index, payloads) = (last + 1, head.Payloads + 1);
                 var quarantined = _quarantine.ChangesToRemove(objectId);
                 SharedTable.Change[] changes = [new(ObjectKey(objectId), null), .. quarantined];
                 var table = _table.Prepare(changes);
-                var endOfPayloads = new Addition(Payloads(objectId), payloads, [new(IndexEvents.Dropped, [])]);
-                var endOfIndex = Event(objectId, index, IndexEvents.Dropped, Head.Of(payloads) with { Epoch = index, Mark = NewMark() });
-                return new([endOfPayloads, endOfIndex, table], [objectId], () => _table.Stored(table, changes));
+                var endOfPayloads = new StreamAppend(PayloadStream(objectId), payloads, [new(IndexEvents.Dropped, [])]);
+                var endOfIndex = BuildIndexEvent(objectId, index, IndexEvents.Dropped, Head.Of(payloads) with { Epoch = index, Mark = NewMark() });
+                return new([endOfPayloads, endOfIndex, table], [objectId], () => _table.OnStored(table, changes));
             });
-            _held.TryRemove(objectId, out _);
-            _states.Forget(objectId);
-            _streams.Delete(Index(objectId), index);
-            _streams.Delete(Payloads(objectId), payloads);
+            _ownedEpochs.TryRemove(objectId, out _);
+            _states.Evict(objectId);
+            _streams.Delete(IndexStream(objectId), index);
+            _streams.Delete(PayloadStream(objectId), payloads);
         }
     }
 
@@ -151,7 +151,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number)
     {
         _table.Refresh();
-        var all = _table.Rows(ObjectPrefix).Select(r => new NumberedObject(NumberOf(r.Value), ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length))));
+        var all = _table.Rows(ObjectPrefix).Select(r => new NumberedObject(DecodeObjectNumber(r.Value), ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length))));
         return [.. all.Where(o => o.Number >= number).OrderBy(o => o.Number)];
     }
 
@@ -161,9 +161,10 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         get
         {
             _table.Refresh();
-            var ids = _table.Rows(ObjectPrefix).OrderBy(r => NumberOf(r.Value)).Select(r => ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length))).ToArray();
+            var ids = _table.Rows(ObjectPrefix).OrderBy(r => DecodeObjectNumber(r.Value)).Select(r =>
+                ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length))).ToArray();
             var objects = new ObjectSummary?[ids.Length];
-            AtOnce(ids.Length, i =>
+            RunInParallel(ids.Length, i =>
             {
                 var head = HeadOf(ids[i]);
                 // An object without entries was dropped during the listing.
@@ -174,7 +175,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     }
 
     /// <inheritdoc/>
-    public bool Contains(ContentHash objectId, ContentHash entry) => Latest(objectId).TryFind(entry, out _, out _);
+    public bool Contains(ContentHash objectId, ContentHash entry) => CurrentState(objectId).TryFind(entry, out _, out _);
 
     /// <inheritdoc/>
     public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
@@ -182,25 +183,25 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         var log = ReadLog(objectId);
         var scan = log.Scan();
         var intact = new List<(long, IndexedEntry Entry)>();
-        foreach (var one in scan.Walk(log.Usable))
+        foreach (var record in scan.Scan(log.Usable))
         {
-            intact.Add(one);
-            yield return one.Entry;
+            intact.Add(record);
+            yield return record.Entry;
         }
-        if (scan.NeedsRepair) Repair(objectId, NoneKnown);
-        else if (log.Last > 0) _states.Keep(StateOf(log, intact));
+        if (scan.NeedsRepair) Repair(objectId, NoKnownDamage);
+        else if (log.LastSequence > 0) _states.Store(StateOf(log, intact));
     }
 
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
         payload = default;
-        if (!Latest(objectId).TryFind(entry, out long number, out long at)) return false;
-        var events = _streams.Read(Payloads(objectId), at, at).Events;
-        bool isThere = (events.Count > 0 ? PayloadEvents.Read(events[0]) : []).TryGetValue(number, out var found);
+        if (!CurrentState(objectId).TryFind(entry, out long number, out long payloadEvent)) return false;
+        var events = _streams.Read(PayloadStream(objectId), payloadEvent, payloadEvent).Events;
+        bool exists = (events.Count > 0 ? PayloadEvents.Read(events[0]) : []).TryGetValue(number, out var found);
         payload = found.Body;
-        if (isThere && RecordCode.PayloadChecksum(number, entry.ToBytes(), found.Body) == found.Checksum) return true;
-        string damage = isThere ? "the payload does not match its checksum" : "the payload is missing";
+        if (exists && RecordCodec.PayloadChecksum(number, entry.ToBytes(), found.Body) == found.Checksum) return true;
+        string damage = exists ? "the payload does not match its checksum" : "the payload is missing";
         Repair(objectId, new Dictionary<long, string> { [number] = damage });
         payload = default;
         throw PostgresFaults.Of(JournalFault.DamagedRecord, _system.Store, $"entry {entry} of object {objectId}: {damage}");
@@ -212,29 +213,29 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     /// <inheritdoc/>
     public JournalVerification VerifyAll(IProgress<long>? progress = null)
     {
-        long bytes = 0, seen = 0;
+        long bytes = 0, checkedCount = 0;
         var quarantined = new List<QuarantinedRecord>();
         foreach (var o in Objects)
         {
             var log = ReadLog(o.ObjectId);
             var scan = log.Scan();
-            var unread = scan.Walk(log.Usable).ToDictionary(one => one.Place, one => one.Entry);
+            var unread = scan.Scan(log.Usable).ToDictionary(one => one.Place, one => one.Entry);
             var damaged = new Dictionary<long, string>();
             foreach (var e in AllPayloads(o.ObjectId, log.Head.Payloads))
             {
                 foreach (var (number, (checksum, body)) in PayloadEvents.Read(e))
                 {
                     if (!unread.Remove(number, out var entry)) continue;
-                    if (++seen % 1000 == 0) progress?.Report(seen);
+                    if (++checkedCount % 1000 == 0) progress?.Report(checkedCount);
                     bytes += body.Length;
                     if (PayloadFault(number, entry, checksum, body) is { } fault) damaged[number] = fault;
                 }
             }
-            seen += unread.Count;
+            checkedCount += unread.Count;
             foreach (long number in unread.Keys) damaged[number] = "the payload is missing";
             if (scan.NeedsRepair || damaged.Count > 0) quarantined.AddRange(Repair(o.ObjectId, damaged));
         }
-        progress?.Report(seen);
+        progress?.Report(checkedCount);
         return new(Objects.Sum(o => o.EntryCount), bytes, quarantined);
     }
 
@@ -274,10 +275,10 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     /// <remarks>PostgreSQL retains dead rows. Rewriting Akka's table would block all its users, so the operator must do that.</remarks>
     public void EraseOldValues()
     {
-        Addition? whole = null;
+        StreamAppend? snapshot = null;
         _table.Refresh();
-        _committer.Commit(() => new([whole = _table.PrepareWhole()], [], _table.Refresh));
-        _streams.Delete(whole!.Stream, whole.Sequence - 1);
+        _committer.Commit(() => new([snapshot = _table.PrepareSnapshot()], [], _table.Refresh));
+        _streams.Delete(snapshot!.Stream, snapshot.Sequence - 1);
         if (!_settings.IsShared) RewriteSqlite();
     }
 
@@ -285,11 +286,11 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     public void Dispose()
     {
         _streams.Close();
-        lock (_writing)
+        lock (_writeLock)
         {
             if (_disposed) return;
             _disposed = true;
-            _streams.Outage.Leave();
+            _streams.Outage.Clear();
             _system.Dispose();
         }
     }
@@ -297,27 +298,27 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     // Helpers for writing
 
     // Updates the cached state after an acquisition. The cached entries remain valid, because only the head has changed.
-    private void Advance(ContentHash id, long last, Head head)
+    private void AdvanceCachedHead(ContentHash id, long last, Head head)
     {
         if (_states.Find(id) is not { } state) return;
         lock (state)
         {
-            if (state.Last == last) state.Advance(last + 1, head);
-            else _states.Forget(id);
+            if (state.LastSequence == last) state.Advance(last + 1, head);
+            else _states.Evict(id);
         }
     }
 
-    private Addition Event(ContentHash id, long sequence, string manifest, Head head, IReadOnlyCollection<long>? condemned = null) =>
-        new(Index(id), sequence, [IndexEvents.Write(id, new(Index(id), sequence, manifest), head, condemned: condemned)]);
+    private StreamAppend BuildIndexEvent(ContentHash id, long sequence, string manifest, Head head, IReadOnlyCollection<long>? condemned = null) =>
+        new(IndexStream(id), sequence, [IndexEvents.Write(id, new(IndexStream(id), sequence, manifest), head, condemned: condemned)]);
 
     // Discards outdated states, because a reader can cache a state that is older than the latest write. Returns true if any state was outdated or missing.
-    private bool ForgetOutdated(IReadOnlyList<ObjectBatch> batches)
+    private bool EvictOutdated(IReadOnlyList<ObjectBatch> batches)
     {
         bool any = false;
         foreach (var id in batches.Select(b => b.ObjectId).Distinct())
         {
-            if (_states.Find(id) is { } state && state.Last == _streams.Last(Index(id))) continue;
-            _states.Forget(id);
+            if (_states.Find(id) is { } state && state.LastSequence == _streams.LastSequence(IndexStream(id))) continue;
+            _states.Evict(id);
             any = true;
         }
         return any;
@@ -327,55 +328,55 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     {
         var commits = new Dictionary<ContentHash, ObjectCommit>();
         var inOrder = new List<ObjectCommit>();
-        var notAcquired = batches.Where(b => b.Epoch == Epoch.OfTheProcess && b.Entries.Count > 0 && !_held.ContainsKey(b.ObjectId));
-        AcquireAtOnce([.. notAcquired.Select(b => b.ObjectId).Distinct()]);
+        var notAcquired = batches.Where(b => b.Epoch == Epoch.OfTheProcess && b.Entries.Count > 0 && !_ownedEpochs.ContainsKey(b.ObjectId));
+        AcquireInParallel([.. notAcquired.Select(b => b.ObjectId).Distinct()]);
         foreach (var batch in batches)
         {
             if (batch.Entries.Count == 0) continue;
             var epoch = EpochFor(batch.ObjectId, batch.Epoch);
             if (!commits.TryGetValue(batch.ObjectId, out var commit))
             {
-                commits.Add(batch.ObjectId, commit = new(Latest(batch.ObjectId), Index(batch.ObjectId), Payloads(batch.ObjectId)));
+                commits.Add(batch.ObjectId, commit = new(CurrentState(batch.ObjectId), IndexStream(batch.ObjectId), PayloadStream(batch.ObjectId)));
                 inOrder.Add(commit);
             }
-            if (commit.Before.Epoch != epoch.Number) throw Fenced(batch.ObjectId);
+            if (commit.Before.Epoch != epoch.Number) throw FencedError(batch.ObjectId);
             foreach (var entry in batch.Entries) commit.Add(entry);
         }
         inOrder.RemoveAll(commit => commit.IsEmpty);
         var changes = new List<SharedTable.Change>();
         foreach (var commit in inOrder)
         {
-            if (commit.Before.Next == 0 && _table.Find(ObjectKey(commit.Id)) is null) changes.Add(new(ObjectKey(commit.Id), PlaceAmongObjects(changes.Count)));
+            if (commit.Before.Next == 0 && _table.Find(ObjectKey(commit.Id)) is null) changes.Add(new(ObjectKey(commit.Id), EncodeObjectNumber(changes.Count)));
             changes.AddRange(_quarantine.ChangesForRestored(commit));
         }
         long mark = NewMark();
         var table = changes.Count > 0 ? _table.Prepare(changes) : null;
         return new([.. inOrder.SelectMany(commit => commit.Prepare(mark)), .. table is null ? [] : new[] { table }], [.. inOrder.Select(c => c.Id)], () =>
         {
-            foreach (var commit in inOrder) _states.Keep(commit.Stored());
-            if (table is not null) _table.Stored(table, changes);
+            foreach (var commit in inOrder) _states.Store(commit.ApplyToState());
+            if (table is not null) _table.OnStored(table, changes);
         });
     }
 
     // Encodes an object's position in the list of objects. The high bits are the table's sequence number, which always increases.
     // The low bits are the index within the commit, which adds far fewer objects than those bits can count.
-    private byte[] PlaceAmongObjects(int among)
+    private byte[] EncodeObjectNumber(int indexInCommit)
     {
         byte[] place = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64BigEndian(place, (_table.Next << AmongBits) + among);
+        BinaryPrimitives.WriteInt64BigEndian(place, (_table.NextSequence << IndexInCommitBits) + indexInCommit);
         return place;
     }
 
-    private static long NumberOf(byte[] place) => BinaryPrimitives.ReadInt64BigEndian(place);
+    private static long DecodeObjectNumber(byte[] place) => BinaryPrimitives.ReadInt64BigEndian(place);
 
-    private void AcquireAtOnce(ContentHash[] ids) => AtOnce(ids.Length, i => Acquire(ids[i]));
+    private void AcquireInParallel(ContentHash[] ids) => RunInParallel(ids.Length, i => Acquire(ids[i]));
 
     // Runs work in parallel and unwraps the AggregateException, because callers detect a database outage by catching JournalException.
-    private static void AtOnce(int count, Action<int> work)
+    private static void RunInParallel(int count, Action<int> work)
     {
         try
         {
-            Parallel.For(0, count, new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce }, work);
+            Parallel.For(0, count, new ParallelOptions { MaxDegreeOfParallelism = ParallelismMax }, work);
         }
         catch (AggregateException failures)
         {
@@ -383,56 +384,57 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         }
     }
 
-    private Epoch EpochFor(ContentHash id, Epoch asked)
+    private Epoch EpochFor(ContentHash id, Epoch requested)
     {
-        if (_held.TryGetValue(id, out var held) && (asked == held || asked == Epoch.OfTheProcess)) return held;
-        return asked == Epoch.OfTheProcess ? Acquire(id) : throw Fenced(id);
+        if (_ownedEpochs.TryGetValue(id, out var owned) && (requested == owned || requested == Epoch.OfTheProcess)) return owned;
+        return requested == Epoch.OfTheProcess ? Acquire(id) : throw FencedError(id);
     }
 
-    private JournalException Fenced(ContentHash id) => PostgresFaults.Fenced(id, _system.Store);
+    private JournalException FencedError(ContentHash id) => PostgresFaults.Fenced(id, _system.Store);
 
     // Helpers for reading
 
     private Head HeadOf(ContentHash id)
     {
-        if (_states.Find(id) is { } state) lock (state) if (IsHeld(state)) return state.Head;
-        return Stands(id).Head;
+        if (_states.Find(id) is { } state) lock (state) if (IsOwned(state)) return state.Head;
+        return ReadLastHead(id).Head;
     }
 
     // The cached state of an owned object stays current until another node acquires the object. The next write detects that.
-    private bool IsHeld(StreamState state) => _held.TryGetValue(state.Id, out var epoch) && state.Head.Epoch == epoch.Number;
+    private bool IsOwned(StreamState state) => _ownedEpochs.TryGetValue(state.Id, out var epoch) && state.Head.Epoch == epoch.Number;
 
     /// <summary>
     /// Returns the sequence number of an object's last index event, and the head in that event. Uses the cache if this process owns the object.
     /// </summary>
-    private (long Last, Head Head) Stands(ContentHash id)
+    private (long Last, Head Head) ReadLastHead(ContentHash id)
     {
-        if (_states.Find(id) is { } state) lock (state) if (IsHeld(state)) return (state.Last, state.Head);
+        if (_states.Find(id) is { } state) lock (state) if (IsOwned(state)) return (state.LastSequence, state.Head);
         for (int attempt = 0; ; attempt++)
         {
-            long last = _streams.Last(Index(id));
+            long last = _streams.LastSequence(IndexStream(id));
             if (last == 0) return (0, Head.Of(0));
-            var events = _streams.Read(Index(id), last, last).Events;
-            if (events.Count == 0) return (last, Head.Of(_streams.Last(Payloads(id))));   // The events were deleted, so the object has been dropped.
-            if (IndexEvents.ReadHead(id, Index(id), events[0]) is { } head) return (last, head);
+            var events = _streams.Read(IndexStream(id), last, last).Events;
+            // The events were deleted, so the object has been dropped.
+            if (events.Count == 0) return (last, Head.Of(_streams.LastSequence(PayloadStream(id))));
+            if (IndexEvents.ReadHead(id, IndexStream(id), events[0]) is { } head) return (last, head);
             if (attempt > 0)
                 throw PostgresFaults.Of(JournalFault.Corrupt, _system.Store, $"the summary of object {id} cannot be read, even after a repair");
-            Repair(id, NoneKnown);
+            Repair(id, NoKnownDamage);
         }
     }
 
     private IndexLog ReadLog(ContentHash id)
     {
-        string stream = Index(id);
+        string stream = IndexStream(id);
         var (events, last) = _streams.Read(stream);
-        var log = new IndexLog(id, events.Count == 0 && last > 0 ? _streams.Last(Payloads(id)) : 0) { Last = last };
+        var log = new IndexLog(id, events.Count == 0 && last > 0 ? _streams.LastSequence(PayloadStream(id)) : 0) { LastSequence = last };
         foreach (var e in events) IndexEvents.ReadInto(log, stream, e);
         return log;
     }
 
     private static StreamState StateOf(IndexLog log, IEnumerable<(long Place, IndexedEntry Entry)> intact)
     {
-        var state = new StreamState(log.ObjectId, log.Last, log.Head);
+        var state = new StreamState(log.ObjectId, log.LastSequence, log.Head);
         var payloads = new Dictionary<long, long>();
         foreach (var row in log.Rows) payloads[row.Place] = row.Payload;
         foreach (var (place, entry) in intact) state.Add(entry.Header, place, payloads[place]);
@@ -440,38 +442,38 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     }
 
     /// <summary>Returns an object's current state with the locations of all its entries, from the cache if possible.</summary>
-    private StreamState Latest(ContentHash id)
+    private StreamState CurrentState(ContentHash id)
     {
-        if (_states.Find(id) is { } known)
+        if (_states.Find(id) is { } cached)
         {
-            bool isHeld;
-            lock (known) isHeld = IsHeld(known);
-            if (isHeld || _streams.Last(Index(id)) == known.Last) return known;
+            bool isOwned;
+            lock (cached) isOwned = IsOwned(cached);
+            if (isOwned || _streams.LastSequence(IndexStream(id)) == cached.LastSequence) return cached;
         }
         for (int attempt = 0; ; attempt++)
         {
             var log = ReadLog(id);
             var scan = log.Scan();
-            var state = StateOf(log, scan.Walk(log.Usable));
+            var state = StateOf(log, scan.Scan(log.Usable));
             if (scan.NeedsRepair && attempt == 0)
             {
-                Repair(id, NoneKnown);
+                Repair(id, NoKnownDamage);
                 continue;
             }
-            _states.Keep(state);
+            _states.Store(state);
             return state;
         }
     }
 
-    private IEnumerable<Numbered> AllPayloads(ContentHash id, long upTo)
+    private IEnumerable<SequencedEvent> AllPayloads(ContentHash id, long upTo)
     {
-        for (long from = 1; from <= upTo; from += EventsAtOnce)
-            foreach (var e in _streams.Read(Payloads(id), from, Math.Min(upTo, from + EventsAtOnce - 1)).Events) yield return e;
+        for (long from = 1; from <= upTo; from += EventsPerRead)
+            foreach (var e in _streams.Read(PayloadStream(id), from, Math.Min(upTo, from + EventsPerRead - 1)).Events) yield return e;
     }
 
     private static string? PayloadFault(long number, IndexedEntry entry, long checksum, byte[] body)
     {
-        if (RecordCode.PayloadChecksum(number, entry.Header.Hash.ToBytes(), body) != checksum) return "the payload does not match its checksum";
+        if (RecordCodec.PayloadChecksum(number, entry.Header.Hash.ToBytes(), body) != checksum) return "the payload does not match its checksum";
         if (!LiteralReader.TryRead(body, out var literal, out var why)) return $"the payload cannot be read ({why.Detail})";
         return CanonicalJson.IsHashOf(entry.Header.PayloadHash, literal) ? null : "the payload does not hash to the header's payload hash";
     }
@@ -480,56 +482,56 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
 
     private List<QuarantinedRecord> Repair(ContentHash objectId, IReadOnlyDictionary<long, string> damaged)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
             var quarantined = new List<QuarantinedRecord>();
             _committer.Commit(() =>
             {
                 quarantined.Clear();
-                return Condemn(objectId, damaged, quarantined);
+                return PrepareQuarantine(objectId, damaged, quarantined);
             });
             JournalMetrics.Quarantined(quarantined.Count);
-            QuarantineSummary.Log(quarantined, _streams.Outage.Tell);
+            QuarantineSummary.Log(quarantined, _streams.Outage.Log);
             return quarantined;
         }
     }
 
-    private CommitPlan Condemn(ContentHash id, IReadOnlyDictionary<long, string> damaged, List<QuarantinedRecord> quarantined)
+    private CommitPlan PrepareQuarantine(ContentHash id, IReadOnlyDictionary<long, string> damaged, List<QuarantinedRecord> quarantined)
     {
         var log = ReadLog(id);
         var scan = log.Scan(damaged);
-        var state = StateOf(log, scan.Walk(log.Usable));
+        var state = StateOf(log, scan.Scan(log.Usable));
         if (!scan.NeedsRepair) return new([], [], () => { });   // The object was dropped meanwhile, or another caller has repaired it.
-        foreach (var condemned in scan.Found) quarantined.Add(new(id, condemned.Entry, condemned.Reason));
+        foreach (var condemned in scan.BadRecords) quarantined.Add(new(id, condemned.Entry, condemned.Reason));
         if (scan.Missing > 0) quarantined.Add(new(id, null, $"{scan.Missing} records are missing"));
 
         // A writer on another node still has the quarantined entries in memory, so a new epoch fences it.
         // A writer in this process detects the damage by its own reads.
-        bool isHeld = _held.TryGetValue(id, out var epoch) && (log.Head.Epoch == epoch.Number || !log.IsTrusted);
+        bool isOwned = _ownedEpochs.TryGetValue(id, out var epoch) && (log.Head.Epoch == epoch.Number || !log.IsTrusted);
         var head = new Head(
-            Epoch: isHeld ? epoch.Number : log.Last + 1,
+            Epoch: isOwned ? epoch.Number : log.LastSequence + 1,
             Entries: scan.Intact,
             Next: Math.Max(log.Head.Next, log.Rows.Select(r => r.Place + 1).DefaultIfEmpty().Max()),
             Bytes: BytesOf(id, log, state),
-            Payloads: Math.Max(log.Head.Payloads, _streams.Last(Payloads(id))),
+            Payloads: Math.Max(log.Head.Payloads, _streams.LastSequence(PayloadStream(id))),
             Frontier: scan.Frontier,
             Mark: NewMark());
-        var changes = QuarantineRows.ChangesToAdd(id, log.Last + 1, quarantined);
+        var changes = QuarantineRows.ChangesToAdd(id, log.LastSequence + 1, quarantined);
         var table = changes.Length > 0 ? _table.Prepare(changes) : null;
-        var condemnation = Event(id, log.Last + 1, IndexEvents.Condemned, head, [.. scan.Found.Select(f => f.Place)]);
-        return new(table is null ? [condemnation] : [table, condemnation], [id], () =>
+        var quarantineEvent = BuildIndexEvent(id, log.LastSequence + 1, IndexEvents.Condemned, head, [.. scan.BadRecords.Select(f => f.Place)]);
+        return new(table is null ? [quarantineEvent] : [table, quarantineEvent], [id], () =>
         {
-            if (table is not null) _table.Stored(table, changes);
-            state.Advance(log.Last + 1, head);
-            _states.Keep(state);
+            if (table is not null) _table.OnStored(table, changes);
+            state.Advance(log.LastSequence + 1, head);
+            _states.Store(state);
         });
     }
 
     // Recomputes an object's size by reading all remaining payloads. The cost is acceptable, because damage is rare.
     private long BytesOf(ContentHash id, IndexLog log, StreamState state)
     {
-        var numbers = state.Names.Values.Select(n => n.Number).ToHashSet();
+        var numbers = state.Locations.Values.Select(n => n.Number).ToHashSet();
         long bytes = log.Usable.Where(r => numbers.Contains(r.Place)).Sum(r => (long)r.Prev.Length + r.Tags.Length + JournalEntry.OverheadBytes);
         foreach (var e in AllPayloads(id, log.Head.Payloads))
             bytes += PayloadEvents.Read(e).Where(p => numbers.Contains(p.Key)).Sum(p => (long)p.Value.Body.Length);
@@ -552,13 +554,13 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         // A connection string for another driver causes an ArgumentException.
         catch (Exception failure) when (failure is SqliteException or ArgumentException)
         {
-            throw _streams.From(failure);
+            throw _streams.ToJournalException(failure);
         }
     }
 
-    private string Index(ContentHash id) => $"{_settings.Prefix}-o-{id}";
+    private string IndexStream(ContentHash id) => $"{_settings.Prefix}-o-{id}";
 
-    private string Payloads(ContentHash id) => $"{_settings.Prefix}-p-{id}";
+    private string PayloadStream(ContentHash id) => $"{_settings.Prefix}-p-{id}";
 
     private static string ObjectKey(ContentHash id) => ObjectPrefix + id;
 
@@ -570,9 +572,9 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     }
 
     private const int SchemaVersion = 1;
-    private const int AmongBits = 24;
-    private const int ReadsAtOnce = 8, EventsAtOnce = 100;
-    private const string LookedKey = "looked";   // This row never exists, so removing it tests write access without changing data.
+    private const int IndexInCommitBits = 24;
+    private const int ParallelismMax = 8, EventsPerRead = 100;
+    private const string ProbeKey = "looked";   // This row never exists, so removing it tests write access without changing data.
     private const string VersionKey = "version", ObjectPrefix = "o/";
-    private static readonly IReadOnlyDictionary<long, string> NoneKnown = new Dictionary<long, string>();
+    private static readonly IReadOnlyDictionary<long, string> NoKnownDamage = new Dictionary<long, string>();
 }

@@ -7,5 +7,5 @@ namespace Hhs.Cluster.Journal;
 internal sealed class AkkaPersistencePlugin : JournalPlugin
 {
     public override IJournal Open(AkkaPersistenceSettings settings) =>
-        settings.Nonsense() is { } why ? throw new ConfigurationException($"hhs.journal.akka-persistence.{why}") : new AkkaPersistenceJournal(settings);
+        settings.Validate() is { } why ? throw new ConfigurationException($"hhs.journal.akka-persistence.{why}") : new AkkaPersistenceJournal(settings);
 }

@@ -28,7 +28,7 @@ internal sealed class EventWriter
     internal EventWriter Put(string text) => Put(Encoding.UTF8.GetBytes(text));
 
     /// <summary>Appends a checksum over the event's address and all bytes written so far.</summary>
-    internal EventWriter Seal(in EventPlace place) => Put(place.Checksum(_bytes.WrittenSpan));
+    internal EventWriter PutChecksum(in EventAddress place) => Put(place.Checksum(_bytes.WrittenSpan));
 
     internal bool IsEmpty => _bytes.WrittenCount == 0;
 
@@ -39,14 +39,14 @@ internal sealed class EventWriter
 internal ref struct EventReader(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
-    private int _at;
+    private int _position;
 
     internal bool Failed { get; private set; }
 
-    internal readonly bool IsAtEnd => _at == _bytes.Length;
+    internal readonly bool IsAtEnd => _position == _bytes.Length;
 
     /// <summary>The number of bytes read so far.</summary>
-    internal readonly int Position => _at;
+    internal readonly int Position => _position;
 
     internal void Skip(int count) => Take(count);
 
@@ -57,27 +57,27 @@ internal ref struct EventReader(ReadOnlySpan<byte> bytes)
     internal string Text() => Encoding.UTF8.GetString(Bytes());
 
     /// <summary>Reads a checksum, and returns true if it matches the event's address and all preceding bytes.</summary>
-    internal bool IsSealed(in EventPlace place)
+    internal bool ReadChecksumMatches(in EventAddress place)
     {
-        long expected = place.Checksum(_bytes[.._at]);
+        long expected = place.Checksum(_bytes[.._position]);
         return Number() == expected && !Failed;
     }
 
     private ReadOnlySpan<byte> Take(int count)
     {
-        if (Failed || count < 0 || count > _bytes.Length - _at)
+        if (Failed || count < 0 || count > _bytes.Length - _position)
         {
             Failed = true;
             return default;
         }
-        var part = _bytes.Slice(_at, count);
-        _at += count;
+        var part = _bytes.Slice(_position, count);
+        _position += count;
         return part;
     }
 }
 
 /// <summary>Address of an event. Checksums include the address, so an event that is stored at the wrong position is detected.</summary>
-internal readonly record struct EventPlace(string Stream, long Sequence, string Manifest)
+internal readonly record struct EventAddress(string Stream, long Sequence, string Manifest)
 {
     internal long Checksum(ReadOnlySpan<byte> bytes)
     {

@@ -32,7 +32,7 @@ internal sealed class IndexRecord(long number, byte[] hash, byte[] payloadHash, 
 /// <summary>Codec for the events of an object's index stream: <c>acquired-1</c>, <c>entries-1</c>, <c>condemned-1</c> and <c>dropped-1</c>.</summary>
 /// <remarks>
 /// Each event starts with the head and its checksum. In <c>entries-1</c>, index records follow.
-/// Each has its own length and checksum (<see cref="RecordCode"/>), so a damaged record does not affect the others.
+/// Each has its own length and checksum (<see cref="RecordCodec"/>), so a damaged record does not affect the others.
 /// In <c>condemned-1</c>, the arrival numbers of the quarantined records and a checksum follow.
 /// A new format needs a new manifest, and must be readable one release before it is written.
 /// </remarks>
@@ -42,13 +42,13 @@ internal static class IndexEvents
 
     internal static StoredEvent Write(
         ContentHash objectId,
-        EventPlace place,
+        EventAddress place,
         Head head,
         IReadOnlyList<IndexRecord>? entries = null,
         IReadOnlyCollection<long>? condemned = null)
     {
         var to = new EventWriter().Put(head.Epoch).Put(head.Entries).Put(head.Next).Put(head.Bytes).Put(head.Payloads).Put(head.Mark)
-            .Put(FrontierCode.Write(objectId, head.Entries, head.Frontier)).Seal(place);
+            .Put(FrontierCodec.Write(objectId, head.Entries, head.Frontier)).PutChecksum(place);
         foreach (var row in entries ?? [])
         {
             byte[] record = new EventWriter()
@@ -59,29 +59,29 @@ internal static class IndexEvents
         if (condemned is null) return new(place.Manifest, to.ToArray());
         to.Put(condemned.Count);
         foreach (long number in condemned) to.Put(number);
-        return new(place.Manifest, to.Seal(place).ToArray());
+        return new(place.Manifest, to.PutChecksum(place).ToArray());
     }
 
     /// <summary>Returns an event's head, or null if the head is damaged or the manifest is unknown.</summary>
-    internal static Head? ReadHead(ContentHash objectId, string stream, Numbered e) => ReadHead(objectId, stream, e, out _);
+    internal static Head? ReadHead(ContentHash objectId, string stream, SequencedEvent e) => ReadHead(objectId, stream, e, out _);
 
-    private static Head? ReadHead(ContentHash objectId, string stream, Numbered e, out int length)
+    private static Head? ReadHead(ContentHash objectId, string stream, SequencedEvent e, out int length)
     {
         var from = new EventReader(e.Bytes);
         long epoch = from.Number(), entries = from.Number(), next = from.Number(), bytes = from.Number(), payloads = from.Number(), mark = from.Number();
         var frontier = from.Bytes();
-        bool isTrusted = from.IsSealed(new(stream, e.Sequence, e.Manifest)) && FrontierCode.TryRead(objectId, entries, frontier, out _);
+        bool isTrusted = from.ReadChecksumMatches(new(stream, e.Sequence, e.Manifest)) && FrontierCodec.TryRead(objectId, entries, frontier, out _);
         length = from.Position;
         if (!isTrusted || e.Manifest is not (Acquired or Entries or Condemned or Dropped)) return null;
-        FrontierCode.TryRead(objectId, entries, frontier, out var known);
-        return new(epoch, entries, next, bytes, payloads, known, mark);
+        FrontierCodec.TryRead(objectId, entries, frontier, out var parsedFrontier);
+        return new(epoch, entries, next, bytes, payloads, parsedFrontier, mark);
     }
 
     /// <summary>Parses one event of the index stream and applies it to an <see cref="IndexLog"/>.</summary>
-    internal static void ReadInto(IndexLog log, string stream, Numbered e)
+    internal static void ReadInto(IndexLog log, string stream, SequencedEvent e)
     {
         var head = ReadHead(log.ObjectId, stream, e, out int length);
-        log.Took(e, head);
+        log.ApplyHead(e, head);
         if (e.Manifest == Entries)
         {
             // The records start after the head. They can be read despite a damaged head, as long as the head's length field is intact.
@@ -93,8 +93,8 @@ internal static class IndexEvents
             var from = new EventReader(e.Bytes);
             from.Skip(length);
             var numbers = new List<long>();
-            for (long left = from.Number(); left > 0 && !from.Failed; left--) numbers.Add(from.Number());
-            if (from.IsSealed(new(stream, e.Sequence, e.Manifest))) log.Condemned.UnionWith(numbers);
+            for (long remaining = from.Number(); remaining > 0 && !from.Failed; remaining--) numbers.Add(from.Number());
+            if (from.ReadChecksumMatches(new(stream, e.Sequence, e.Manifest))) log.Quarantined.UnionWith(numbers);
         }
     }
 
@@ -106,7 +106,7 @@ internal static class IndexEvents
         long checksum = from.Number();
         // Arrival numbers index an in-memory list, so an implausibly large number counts as damage.
         if (from.Failed || !from.IsAtEnd) return null;
-        if (number is < 0 or >= RecordCode.NumbersMax) return null;
+        if (number is < 0 or >= RecordCodec.NumbersMax) return null;
         return new(number, hash, payloadHash, prev, tags, checksum, payload);
     }
 }

@@ -6,12 +6,12 @@ namespace Hhs.Cluster.Journal;
 /// <summary>All records of an object's index stream, before their checksums are verified.</summary>
 internal sealed class IndexLog(ContentHash objectId, long payloads)
 {
-    private static readonly Dictionary<long, string> NoneKnown = [];
+    private static readonly Dictionary<long, string> NoKnownDamage = [];
 
     internal ContentHash ObjectId => objectId;
 
     /// <summary>The sequence number of the last event, or 0 if the stream never had an event.</summary>
-    internal long Last { get; set; }
+    internal long LastSequence { get; set; }
 
     /// <summary>The head of the last event whose head is readable.</summary>
     internal Head Head { get; private set; } = Head.Of(payloads);
@@ -21,20 +21,20 @@ internal sealed class IndexLog(ContentHash objectId, long payloads)
 
     internal List<IndexRecord> Rows { get; } = [];
 
-    internal HashSet<long> Condemned { get; } = [];
+    internal HashSet<long> Quarantined { get; } = [];
 
-    internal void Took(Numbered e, Head? head)
+    internal void ApplyHead(SequencedEvent e, Head? head)
     {
         IsTrusted = head is not null;
         Head = head ?? Head;
         if (e.Manifest != IndexEvents.Dropped || head is null) return;
         Rows.Clear();
-        Condemned.Clear();
+        Quarantined.Clear();
     }
 
-    internal IEnumerable<IndexRecord> Usable => Rows.Where(row => !Condemned.Contains(row.Place));
+    internal IEnumerable<IndexRecord> Usable => Rows.Where(row => !Quarantined.Contains(row.Place));
 
     /// <summary>Creates a scan that yields the intact records and collects the damaged ones.</summary>
     internal IndexScan Scan(IReadOnlyDictionary<long, string>? damaged = null) =>
-        new(objectId, new(Head.Entries, Math.Max(Head.Next, Rows.Count == 0 ? 0 : Rows[^1].Place + 1), IsTrusted, Head.Frontier), damaged ?? NoneKnown);
+        new(objectId, new(Head.Entries, Math.Max(Head.Next, Rows.Count == 0 ? 0 : Rows[^1].Place + 1), IsTrusted, Head.Frontier), damaged ?? NoKnownDamage);
 }

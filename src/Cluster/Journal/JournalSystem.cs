@@ -21,9 +21,9 @@ internal sealed class JournalSystem : IDisposable
     internal JournalSystem(AkkaPersistenceSettings settings)
     {
         Store = $"{settings.Plugin} ({settings.ProviderName})";
-        var config = ConfigurationFactory.ParseString(Ours)
+        var config = ConfigurationFactory.ParseString(SystemOverrides)
             .WithFallback(ConfigurationFactory.ParseString($"{settings.Plugin}.connection-string = {Quoted(ConnectionStringOf(settings))}"))
-            .WithFallback(ConfigurationFactory.ParseString($"{settings.Plugin} {{\n{OfThePlugin}\nplugin-id = \"{settings.Plugin}\"\n}}"))
+            .WithFallback(ConfigurationFactory.ParseString($"{settings.Plugin} {{\n{PluginOverrides}\nplugin-id = \"{settings.Plugin}\"\n}}"))
             .WithFallback(settings.Config)
             .WithFallback(SqlPersistence.DefaultConfiguration)
             .WithFallback(Akka.Persistence.Persistence.DefaultConfig());
@@ -55,14 +55,14 @@ internal sealed class JournalSystem : IDisposable
     /// <summary>Returns the plugin's connection string. For PostgreSQL, the defaults of the built-in PostgreSQL store apply, such as PGSSLMODE.</summary>
     internal static string ConnectionStringOf(AkkaPersistenceSettings settings)
     {
-        string given = settings.Config.GetString(settings.Plugin + ".connection-string");
+        string configured = settings.Config.GetString(settings.Plugin + ".connection-string");
         try
         {
-            return settings.IsShared ? ConnectionText.Read(given).ConnectionString : given;
+            return settings.IsShared ? PostgresAddressParser.Read(configured).ConnectionString : configured;
         }
-        catch (ArgumentException wrong)
+        catch (ArgumentException error)
         {
-            throw new ConfigurationException($"{settings.Plugin}.connection-string: {wrong.Message}");
+            throw new ConfigurationException($"{settings.Plugin}.connection-string: {error.Message}");
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class JournalSystem : IDisposable
     }
 
     // These settings override all others. The CLR shutdown hook is off, because the node still has writes to finish when the process begins to exit.
-    private const string Ours =
+    private const string SystemOverrides =
         """
         akka {
           loggers = []
@@ -108,7 +108,7 @@ internal sealed class JournalSystem : IDisposable
         }
         """;
 
-    private const string OfThePlugin =
+    private const string PluginOverrides =
         """
         class = "Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql"
         replay-filter.mode = off

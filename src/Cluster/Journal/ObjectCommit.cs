@@ -8,22 +8,22 @@ namespace Hhs.Cluster.Journal;
 internal sealed class ObjectCommit
 {
     private readonly StreamState _state;
-    private readonly string _index, _payloadStream;
-    private readonly long _last;
+    private readonly string _indexStream, _payloadStream;
+    private readonly long _lastSequence;
     private readonly Head _before;
     private readonly Dictionary<ContentHash, long> _numbers = [];
     private readonly List<(Header Header, IndexRecord Record)> _added = [];
     private readonly List<StoredEvent> _payloads = [];
     private readonly HashSet<ContentHash> _tips;
-    private EventWriter _together = new();
-    private long _bytes, _bytesTogether;
+    private EventWriter _payloadGroup = new();
+    private long _bytes, _payloadGroupBytes;
     private Head _after;
 
     internal ObjectCommit(StreamState state, string index, string payloads)
     {
-        (_state, _index, _payloadStream) = (state, index, payloads);
+        (_state, _indexStream, _payloadStream) = (state, index, payloads);
         // Copy the state, because a concurrent acquisition can change it. The commit builds on this copy.
-        lock (state) (_last, _before, _tips) = (state.Last, state.Head, [.. state.Tips]);
+        lock (state) (_lastSequence, _before, _tips) = (state.LastSequence, state.Head, [.. state.Tips]);
         _after = _before;
     }
 
@@ -40,62 +40,63 @@ internal sealed class ObjectCommit
     /// <exception cref="JournalException">A predecessor is missing.</exception>
     internal void Add(JournalEntry entry)
     {
-        if (_numbers.ContainsKey(entry.Entry) || _state.Names.ContainsKey(entry.Entry)) return;
+        if (_numbers.ContainsKey(entry.Entry) || _state.Locations.ContainsKey(entry.Entry)) return;
         long number = _before.Next + _added.Count;
-        var before = entry.Header.PrevEntryHashes;
-        long[] numbers = new long[before.Count];
+        var predecessors = entry.Header.PrevEntryHashes;
+        long[] numbers = new long[predecessors.Count];
         for (int i = 0; i < numbers.Length; i++)
         {
-            if (_numbers.TryGetValue(before[i], out long own)) numbers[i] = own;
-            else if (_state.Names.TryGetValue(before[i], out var known)) numbers[i] = known.Number;
-            else throw JournalException.MissingPredecessor(_state.Id, entry.Entry, before[i]);
+            if (_numbers.TryGetValue(predecessors[i], out long own)) numbers[i] = own;
+            else if (_state.Locations.TryGetValue(predecessors[i], out var known)) numbers[i] = known.Number;
+            else throw JournalException.MissingPredecessor(_state.Id, entry.Entry, predecessors[i]);
         }
-        byte[] room = new byte[numbers.Length * 5], hash = entry.Entry.ToBytes(), payloadHash = entry.Header.PayloadHash.ToBytes(), tags = entry.Tags.ToArray();
-        byte[] prev = room[..RecordCode.WritePrev(number, numbers, room)];
-        PayloadEvents.Add(_together, number, hash, entry.Payload.Span);
-        long checksum = RecordCode.Checksum(_state.Id, number, hash, payloadHash, prev, tags);
+        byte[] buffer = new byte[numbers.Length * 5], hash = entry.Entry.ToBytes(),
+        payloadHash = entry.Header.PayloadHash.ToBytes(), tags = entry.Tags.ToArray();
+        byte[] prev = buffer[..RecordCodec.WritePrev(number, numbers, buffer)];
+        PayloadEvents.Add(_payloadGroup, number, hash, entry.Payload.Span);
+        long checksum = RecordCodec.Checksum(_state.Id, number, hash, payloadHash, prev, tags);
         long payloadEvent = _before.Payloads + _payloads.Count + 1;
         _added.Add((entry.Header, new(number, hash, payloadHash, prev, tags, checksum, payloadEvent)));
-        if ((_bytesTogether += entry.Payload.Length) >= PayloadEvents.BytesTogether) EndPayloads();
+        if ((_payloadGroupBytes += entry.Payload.Length) >= PayloadEvents.GroupBytes) FlushPayloadGroup();
         _numbers.Add(entry.Entry, number);
-        _tips.ExceptWith(before);
+        _tips.ExceptWith(predecessors);
         _tips.Add(entry.Entry);
         _bytes += entry.Payload.Length + tags.Length + prev.Length + JournalEntry.OverheadBytes;
     }
 
-    private void EndPayloads()
+    private void FlushPayloadGroup()
     {
-        if (_bytesTogether == 0 && _together.IsEmpty) return;
-        _payloads.Add(new(PayloadEvents.Payloads, _together.ToArray()));
-        (_together, _bytesTogether) = (new(), 0);
+        if (_payloadGroupBytes == 0 && _payloadGroup.IsEmpty) return;
+        _payloads.Add(new(PayloadEvents.Payloads, _payloadGroup.ToArray()));
+        (_payloadGroup, _payloadGroupBytes) = (new(), 0);
     }
 
     /// <summary>Returns the events for the payload stream and the index stream.</summary>
-    internal IReadOnlyList<Addition> Prepare(long mark)
+    internal IReadOnlyList<StreamAppend> Prepare(long mark)
     {
-        EndPayloads();
+        FlushPayloadGroup();
         var head = _before;
         _after = head with
         {
             Entries = head.Entries + _added.Count, Next = head.Next + _added.Count, Bytes = head.Bytes + _bytes, Payloads = head.Payloads + _payloads.Count,
-            Frontier = FrontierCode.Bounded(_tips), Mark = mark,
+            Frontier = FrontierCodec.Bounded(_tips), Mark = mark,
         };
-        var place = new EventPlace(_index, _last + 1, IndexEvents.Entries);
+        var place = new EventAddress(_indexStream, _lastSequence + 1, IndexEvents.Entries);
         return
         [
             new(_payloadStream, head.Payloads + 1, [.. _payloads]),
-            new(_index, _last + 1, [IndexEvents.Write(_state.Id, place, _after, [.. _added.Select(a => a.Record)])]),
+            new(_indexStream, _lastSequence + 1, [IndexEvents.Write(_state.Id, place, _after, [.. _added.Select(a => a.Record)])]),
         ];
     }
 
     /// <summary>Applies the commit to the object's cached state after the events were stored, and returns that state.</summary>
-    internal StreamState Stored()
+    internal StreamState ApplyToState()
     {
         lock (_state)
         {
-            if (_state.Last != _last) return _state;   // The state has changed since the commit was prepared, so it will be reloaded.
+            if (_state.LastSequence != _lastSequence) return _state;   // The state has changed since the commit was prepared, so it will be reloaded.
             foreach (var (header, record) in _added) _state.Add(header, record.Place, record.Payload);
-            _state.Advance(_last + 1, _after);
+            _state.Advance(_lastSequence + 1, _after);
             return _state;
         }
     }

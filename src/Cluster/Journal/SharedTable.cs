@@ -9,11 +9,11 @@ namespace Hhs.Cluster.Journal;
 /// When most events are obsolete, a node writes a snapshot of the whole table and deletes the earlier events.
 /// Both <c>changes-1</c> and <c>table-1</c> events hold a random mark, a count, the rows (key, has-value flag, value) and a checksum.
 /// </remarks>
-internal sealed class SharedTable(Streams streams, string stream, Func<long> newMark, string store)
+internal sealed class SharedTable(StreamClient streams, string stream, Func<long> newMark, string store)
 {
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, byte[]> _rows = new(StringComparer.Ordinal);
-    private long _last, _sinceWhole;
+    private long _lastSequence, _eventsSinceSnapshot;
 
     /// <summary>A change of one row. A null value removes the row.</summary>
     internal readonly record struct Change(string Key, byte[]? Value);
@@ -25,59 +25,59 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
         {
             for (int attempt = 0; ; attempt++)
             {
-                var (events, last) = streams.Read(stream, _last + 1);
-                if (TryTake(events, last)) return;
-                if (attempt == AttemptsMax) throw Damaged(_last + 1, "events are missing");
+                var (events, last) = streams.Read(stream, _lastSequence + 1);
+                if (TryApply(events, last)) return;
+                if (attempt == AttemptsMax) throw Damaged(_lastSequence + 1, "events are missing");
                 // Another node has written a snapshot and deleted the events before it. Start again from the beginning.
-                _last = 0;
+                _lastSequence = 0;
                 _rows.Clear();
             }
         }
     }
 
-    private bool TryTake(List<Numbered> events, long last)
+    private bool TryApply(List<SequencedEvent> events, long last)
     {
-        int whole = events.FindLastIndex(e => e.Manifest == Whole);
-        var rest = whole > 0 ? events[whole..] : events;
-        if (rest.Count == 0) return last <= _last;
-        if (whole < 0 && rest[0].Sequence != _last + 1) return false;
+        int snapshotIndex = events.FindLastIndex(e => e.Manifest == SnapshotManifest);
+        var rest = snapshotIndex > 0 ? events[snapshotIndex..] : events;
+        if (rest.Count == 0) return last <= _lastSequence;
+        if (snapshotIndex < 0 && rest[0].Sequence != _lastSequence + 1) return false;
         if (rest[^1].Sequence != rest[0].Sequence + rest.Count - 1) return false;
-        foreach (var e in rest) Apply(e.Sequence, Read(e), e.Manifest == Whole);
+        foreach (var e in rest) Apply(e.Sequence, Read(e), e.Manifest == SnapshotManifest);
         return true;
     }
 
-    private List<Change> Read(Numbered e)
+    private List<Change> Read(SequencedEvent e)
     {
         var from = new EventReader(e.Bytes);
         var changes = new List<Change>();
         from.Number();   // Skip the random mark.
-        for (long left = from.Number(); left > 0 && !from.Failed; left--)
+        for (long remaining = from.Number(); remaining > 0 && !from.Failed; remaining--)
         {
             string key = from.Text();
             bool hasValue = from.Number() != 0;
             byte[] value = from.Bytes().ToArray();
             changes.Add(new(key, hasValue ? value : null));
         }
-        if (e.Manifest is not (Changes or Whole)) throw Damaged(e.Sequence, "its format is unknown to this release");
-        if (!from.IsSealed(new(stream, e.Sequence, e.Manifest))) throw Damaged(e.Sequence, "it does not match its checksum");
+        if (e.Manifest is not (ChangesManifest or SnapshotManifest)) throw Damaged(e.Sequence, "its format is unknown to this release");
+        if (!from.ReadChecksumMatches(new(stream, e.Sequence, e.Manifest))) throw Damaged(e.Sequence, "it does not match its checksum");
         return changes;
     }
 
-    private void Apply(long sequence, IEnumerable<Change> changes, bool isWhole)
+    private void Apply(long sequence, IEnumerable<Change> changes, bool isSnapshot)
     {
-        if (isWhole) _rows.Clear();
+        if (isSnapshot) _rows.Clear();
         foreach (var (key, value) in changes)
         {
             if (value is null) _rows.Remove(key);
             else _rows[key] = value;
         }
-        _last = sequence;
-        _sinceWhole = isWhole ? 0 : _sinceWhole + 1;
+        _lastSequence = sequence;
+        _eventsSinceSnapshot = isSnapshot ? 0 : _eventsSinceSnapshot + 1;
     }
 
-    private JournalException Damaged(long sequence, string what) => new(
+    private JournalException Damaged(long sequence, string reason) => new(
         JournalFault.Corrupt,
-        $"The journal in {store}: event {sequence} of {stream}, which has the settings and the list of objects, cannot be used: {what}. "
+        $"The journal in {store}: event {sequence} of {stream}, which has the settings and the list of objects, cannot be used: {reason}. "
             + "Restore it from a backup of the database.");
 
     internal byte[]? Find(string key)
@@ -96,51 +96,51 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
     }
 
     /// <summary>The next sequence number, according to the cached state.</summary>
-    internal long Next
+    internal long NextSequence
     {
-        get { lock (_lock) return _last + 1; }
+        get { lock (_lock) return _lastSequence + 1; }
     }
 
     /// <summary>Builds the event that applies changes to the cached version of the table. Nothing is written yet.</summary>
-    internal Addition Prepare(IReadOnlyList<Change> changes)
+    internal StreamAppend Prepare(IReadOnlyList<Change> changes)
     {
-        lock (_lock) return new(stream, _last + 1, [Write(_last + 1, Changes, changes)]);
+        lock (_lock) return new(stream, _lastSequence + 1, [Write(_lastSequence + 1, ChangesManifest, changes)]);
     }
 
     /// <summary>
     /// Returns true if an addition targets this table and its sequence number was already used.
     /// The database detects that only until the earlier event is deleted.
     /// </summary>
-    internal bool IsOutdated(Addition addition) => addition.Stream == stream && streams.Last(stream) >= addition.Sequence;
+    internal bool IsOutdated(StreamAppend addition) => addition.Stream == stream && streams.LastSequence(stream) >= addition.Sequence;
 
     /// <summary>Builds a snapshot event of the cached table. After the snapshot is stored, all earlier events can be deleted.</summary>
-    internal Addition PrepareWhole()
+    internal StreamAppend PrepareSnapshot()
     {
-        lock (_lock) return new(stream, _last + 1, [Write(_last + 1, Whole, [.. _rows.Select(r => new Change(r.Key, r.Value))])]);
+        lock (_lock) return new(stream, _lastSequence + 1, [Write(_lastSequence + 1, SnapshotManifest, [.. _rows.Select(r => new Change(r.Key, r.Value))])]);
     }
 
     private StoredEvent Write(long sequence, string manifest, IReadOnlyList<Change> changes)
     {
         var to = new EventWriter().Put(newMark()).Put(changes.Count);
         foreach (var (key, value) in changes) to.Put(key).Put(value is null ? 0 : 1).Put(value ?? []);
-        return new(manifest, to.Seal(new(stream, sequence, manifest)).ToArray());
+        return new(manifest, to.PutChecksum(new(stream, sequence, manifest)).ToArray());
     }
 
     /// <summary>Applies a stored event to the cache, and compacts the stream if most of its events are obsolete.</summary>
-    internal void Stored(Addition addition, IReadOnlyList<Change> changes)
+    internal void OnStored(StreamAppend addition, IReadOnlyList<Change> changes)
     {
         lock (_lock)
         {
             // Otherwise a refresh has already applied the event, or will apply it.
-            if (_last == addition.Sequence - 1) Apply(addition.Sequence, changes, isWhole: false);
-            if (_sinceWhole < OutdatedMin || _sinceWhole < 2 * _rows.Count) return;
-            var whole = PrepareWhole();
-            if (streams.Write([whole]) is not null) return;   // Compaction is optional, so a conflict or failure is ignored.
-            (_last, _sinceWhole) = (_last + 1, 0);
-            streams.Delete(stream, _last - 1);
+            if (_lastSequence == addition.Sequence - 1) Apply(addition.Sequence, changes, isSnapshot: false);
+            if (_eventsSinceSnapshot < CompactionEventsMin || _eventsSinceSnapshot < 2 * _rows.Count) return;
+            var snapshot = PrepareSnapshot();
+            if (streams.Write([snapshot]) is not null) return;   // Compaction is optional, so a conflict or failure is ignored.
+            (_lastSequence, _eventsSinceSnapshot) = (_lastSequence + 1, 0);
+            streams.Delete(stream, _lastSequence - 1);
         }
     }
 
-    private const string Changes = "changes-1", Whole = "table-1";
-    private const int AttemptsMax = 5, OutdatedMin = 200;
+    private const string ChangesManifest = "changes-1", SnapshotManifest = "table-1";
+    private const int AttemptsMax = 5, CompactionEventsMin = 200;
 }

@@ -6,11 +6,11 @@ namespace Hhs.Cluster.Journal;
 /// <summary>One attempt at a commit.</summary>
 /// <param name="Additions">The events to write in one transaction. The last addition contains a random mark, which identifies the attempt.</param>
 /// <param name="Objects">The objects whose cached states are discarded if the attempt fails.</param>
-/// <param name="Stored">Runs after the events have been stored.</param>
-internal sealed record CommitPlan(IReadOnlyList<Addition> Additions, IReadOnlyList<ContentHash> Objects, Action Stored);
+/// <param name="OnStored">Runs after the events have been stored.</param>
+internal sealed record CommitPlan(IReadOnlyList<StreamAppend> Additions, IReadOnlyList<ContentHash> Objects, Action OnStored);
 
 /// <summary>Retry loop that writes each commit of an <see cref="AkkaPersistenceJournal"/>, with optimistic concurrency.</summary>
-internal sealed class StreamCommitter(Streams streams, SharedTable table, StreamStates states)
+internal sealed class StreamCommitter(StreamClient streams, SharedTable table, StreamStateCache states)
 {
     /// <summary>Prepares and writes a commit, and repeats both after a conflict or a transient failure.</summary>
     /// <remarks>
@@ -20,7 +20,7 @@ internal sealed class StreamCommitter(Streams streams, SharedTable table, Stream
     internal void Commit(Func<CommitPlan> prepare)
     {
         long started = Stopwatch.GetTimestamp();
-        var pause = Streams.FirstPause;
+        var pause = StreamClient.FirstRetryDelay;
         for (int conflicts = 0; ;)
         {
             var plan = prepare();
@@ -29,12 +29,12 @@ internal sealed class StreamCommitter(Streams streams, SharedTable table, Stream
             var failure = isOutdated ? new InvalidOperationException("other nodes keep writing settings") : streams.Write(plan.Additions);
             if (failure is null || IsStored(plan.Additions[^1]))
             {
-                plan.Stored();
+                plan.OnStored();
                 return;
             }
-            if (!plan.Additions.Any(a => streams.Last(a.Stream) >= a.Sequence)) streams.Pause(failure, started, ref pause);
-            else if (++conflicts > ConflictsMax) throw streams.From(failure);
-            foreach (var id in plan.Objects) states.Forget(id);
+            if (!plan.Additions.Any(a => streams.LastSequence(a.Stream) >= a.Sequence)) streams.WaitBeforeRetry(failure, started, ref pause);
+            else if (++conflicts > ConflictsMax) throw streams.ToJournalException(failure);
+            foreach (var id in plan.Objects) states.Evict(id);
             table.Refresh();
         }
     }
@@ -43,13 +43,13 @@ internal sealed class StreamCommitter(Streams streams, SharedTable table, Stream
     internal void Put(params IReadOnlyList<SharedTable.Change> changes) => Commit(() =>
     {
         var addition = table.Prepare(changes);
-        return new([addition], [], () => table.Stored(addition, changes));
+        return new([addition], [], () => table.OnStored(addition, changes));
     });
 
     /// <summary>Commits one row of the shared table. A null value removes the row.</summary>
     internal void Put(string key, byte[]? value) => Put(new SharedTable.Change(key, value));
 
-    private bool IsStored(Addition addition) =>
+    private bool IsStored(StreamAppend addition) =>
         streams.Read(addition.Stream, addition.Sequence, addition.Sequence).Events is [var e] && e.Bytes.AsSpan().SequenceEqual(addition.Events[0].Bytes);
 
     private const int ConflictsMax = 100;

@@ -10,34 +10,34 @@ internal sealed class StreamState(ContentHash id, long last, Head head)
     internal ContentHash Id => id;
 
     /// <summary>The sequence number of the last event that this state includes.</summary>
-    internal long Last { get; private set; } = last;
+    internal long LastSequence { get; private set; } = last;
 
     internal Head Head { get; private set; } = head;
 
     /// <summary>For each entry's hash, the arrival number and the sequence number of the event with its payload.</summary>
-    internal Dictionary<ContentHash, (long Number, long Payload)> Names { get; } = [];
+    internal Dictionary<ContentHash, (long Number, long Payload)> Locations { get; } = [];
 
     /// <summary>All entries without a successor. Unlike the frontier in the head, this set has no size limit.</summary>
     internal HashSet<ContentHash> Tips { get; } = [];
 
-    internal long Used { get; set; }
+    internal long LastUsed { get; set; }
 
-    internal long Weighed { get; set; }
+    internal long Weight { get; set; }
 
     internal void Add(Header header, long number, long payload)
     {
-        Names[header.Hash] = (number, payload);
+        Locations[header.Hash] = (number, payload);
         Tips.ExceptWith(header.PrevEntryHashes);
         Tips.Add(header.Hash);
     }
 
-    internal void Advance(long lastEvent, Head now) => (Last, Head) = (lastEvent, now);
+    internal void Advance(long lastEvent, Head newHead) => (LastSequence, Head) = (lastEvent, newHead);
 
     internal bool TryFind(ContentHash entry, out long number, out long payload)
     {
         lock (this)
         {
-            bool found = Names.TryGetValue(entry, out var place);
+            bool found = Locations.TryGetValue(entry, out var place);
             (number, payload) = place;
             return found;
         }
@@ -45,56 +45,56 @@ internal sealed class StreamState(ContentHash id, long last, Head head)
 }
 
 /// <summary>Least-recently-used cache of <see cref="StreamState"/>s, limited by their total number of entries.</summary>
-internal sealed class StreamStates
+internal sealed class StreamStateCache
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ContentHash, StreamState> _states = [];
-    private long _clock, _names;
+    private long _clock, _totalWeight;
 
     internal StreamState? Find(ContentHash id)
     {
         lock (_lock)
         {
-            if (_states.TryGetValue(id, out var state)) state.Used = ++_clock;
+            if (_states.TryGetValue(id, out var state)) state.LastUsed = ++_clock;
             return state;
         }
     }
 
     /// <summary>Caches a state, unless another state that is at least as recent is already cached.</summary>
-    internal void Keep(StreamState state)
+    internal void Store(StreamState state)
     {
         lock (_lock)
         {
             // Keep the cached instance, because a writer may be using it.
-            if (_states.TryGetValue(state.Id, out var known) && known != state && known.Last >= state.Last) return;
+            if (_states.TryGetValue(state.Id, out var cached) && cached != state && cached.LastSequence >= state.LastSequence) return;
             Remove(state.Id);
             _states[state.Id] = state;
-            state.Used = ++_clock;
-            _names += state.Weighed = 8 + state.Head.Entries;
-            if (_names > NamesMax) MakeRoom();
+            state.LastUsed = ++_clock;
+            _totalWeight += state.Weight = 8 + state.Head.Entries;
+            if (_totalWeight > WeightMax) Trim();
         }
     }
 
-    internal void Forget(ContentHash id)
+    internal void Evict(ContentHash id)
     {
         lock (_lock) Remove(id);
     }
 
     private void Remove(ContentHash id)
     {
-        if (_states.Remove(id, out var known)) _names -= known.Weighed;
+        if (_states.Remove(id, out var cached)) _totalWeight -= cached.Weight;
     }
 
     // Evicts down to half the limit, so that the states need not be sorted again soon.
-    private void MakeRoom()
+    private void Trim()
     {
-        foreach (var state in _states.Values.OrderBy(s => s.Used).ToArray())
+        foreach (var state in _states.Values.OrderBy(s => s.LastUsed).ToArray())
         {
-            if (_names <= NamesMax / 2) break;
+            if (_totalWeight <= WeightMax / 2) break;
             Remove(state.Id);
         }
     }
 
     // Each cached entry takes about 100 bytes.
-    private const long NamesMax = 1 << 20;
+    private const long WeightMax = 1 << 20;
 }

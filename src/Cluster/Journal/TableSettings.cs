@@ -32,14 +32,14 @@ internal sealed class TableSettings(SharedTable table, StreamCommitter committer
         {
             // Prepare before comparing. A concurrent change then uses the same sequence number, which makes this write fail.
             var addition = table.Prepare(changes);
-            byte[]? now = table.Find(SettingPrefix + name);
-            bool isAsBefore = before is null
-                ? now is null
-                : now is not null && now.AsSpan().SequenceEqual(before);
-            return new(isAsBefore ? [addition] : [], [], () =>
+            byte[]? current = table.Find(SettingPrefix + name);
+            bool isExpected = before is null
+                ? current is null
+                : current is not null && current.AsSpan().SequenceEqual(before);
+            return new(isExpected ? [addition] : [], [], () =>
             {
                 isStored = true;
-                table.Stored(addition, changes);
+                table.OnStored(addition, changes);
             });
         });
         return isStored;

@@ -29,10 +29,10 @@ internal sealed class ClusterObjectsActor : ReceiveActor
     {
         ActorNote.Begin(Context, "sends what is for an object to the node that has it");
         var settings = ClusterSettings.FromConfig(Context.System.Settings.Config);
-        if (ClusterConfiguration.Exposure(Context.System) is { } exposed) Context.GetLogger().Warning(exposed);
+        if (ClusterConfiguration.ExposureWarning(Context.System) is { } exposed) Context.GetLogger().Warning(exposed);
         var proxies = Context.ActorOf(SessionProxiesActor.Props(), "session-proxies");
         var topics = Context.ActorOf(TopicsActor.Props(services.Mesh, services.Journal, proxies, settings), "topics");
-        var inCluster = services with { Mesh = topics, IsShared = true, LeftAfterFenced = settings.LeftAfterFenced };
+        var inCluster = services with { Mesh = topics, IsShared = true, FencedDelay = settings.LeftAfterFenced };
         var registry = Context.ActorOf(ObjectsActor.Props(inCluster), "registry");
         var region = ClusterSharding.Get(Context.System).Start(
             ShardType,
@@ -40,7 +40,7 @@ internal sealed class ClusterObjectsActor : ReceiveActor
             ClusterShardingSettings.Create(Context.System),
             new ObjectMessageExtractor(settings.NumberOfShards),
             ClusterSharding.Get(Context.System).DefaultShardAllocationStrategy(ClusterShardingSettings.Create(Context.System)),
-            ObjectEntityActor.GiveUp.Instance);
+            ObjectEntityActor.StopEntity.Instance);
         Context.ActorOf(SharedSettingsActor.Props(Context.Parent, settings), "shared-settings");
         Context.ActorOf(NodeCountActor.Props(), "members");
         var compatibility = NodeCompatibilityActor.Props(

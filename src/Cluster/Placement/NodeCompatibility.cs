@@ -20,13 +20,13 @@ internal sealed record NodeCompatibility(string KeyId, string Store, int Shards,
         if (theirs.Length < ours.Length || theirs[0] != ours[0])
             return $"it runs an incompatible version (it says '{(other.Length > ExcerptMax ? other[..ExcerptMax] : other)}')";
         for (int i = 1; i < ours.Length; i++)
-            if (ours[i] != theirs[i]) return $"the {Names[i - 1]} here is {ours[i]}, there {theirs[i]}";
+            if (ours[i] != theirs[i]) return $"the {PropertyLabels[i - 1]} here is {ours[i]}, there {theirs[i]}";
         return null;
     }
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"hhs-kin-1 {KeyId} {Store} {Shards} {Messages}");
 
     private const int ExcerptMax = 100;
-    private static readonly string[] Names =
+    private static readonly string[] PropertyLabels =
         ["identity (key id)", "store", "number of shards (hhs.cluster.number-of-shards)", "version of the messages between nodes"];
 }

@@ -15,45 +15,45 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
 {
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Dictionary<Address, string> _told = [];
+    private readonly Dictionary<Address, string> _received = [];
     private readonly Dictionary<Address, Member> _members = [];
     private readonly IJournal _journal;
-    private readonly Func<string, NodeCompatibility> _ours;
+    private readonly Func<string, NodeCompatibility> _createProperties;
     private NodeCompatibility? _own;
 
     /// <param name="journal">The store, which all nodes must share.</param>
-    /// <param name="ours">Builds this node's properties from the store's name.</param>
-    public static Props Props(IJournal journal, Func<string, NodeCompatibility> ours) =>
-        Akka.Actor.Props.Create(() => new NodeCompatibilityActor(journal, ours));
+    /// <param name="createProperties">Builds this node's properties from the store's name.</param>
+    public static Props Props(IJournal journal, Func<string, NodeCompatibility> createProperties) =>
+        Akka.Actor.Props.Create(() => new NodeCompatibilityActor(journal, createProperties));
 
-    public NodeCompatibilityActor(IJournal journal, Func<string, NodeCompatibility> ours)
+    public NodeCompatibilityActor(IJournal journal, Func<string, NodeCompatibility> createProperties)
     {
         ActorNote.Begin(Context, "sees to it that only nodes of a kind run together");
-        (_journal, _ours) = (journal, ours);
-        Receive<StoreIs>(OnStore);
+        (_journal, _createProperties) = (journal, createProperties);
+        Receive<StoreNameRead>(OnStore);
         Receive<ReadStore>(_ => ReadStoreName());
         Receive<Status.Failure>(failure =>
         {
             _log.Warning("The store's name could not be read, so other nodes are not compared yet: {0}", failure.Cause.Message);
-            Timers.StartSingleTimer(nameof(ReadStore), ReadStore.Instance, ReadAgainAfter);
+            Timers.StartSingleTimer(nameof(ReadStore), ReadStore.Instance, RereadDelay);
         });
-        Receive<string>(OnTold);
-        Receive<ClusterEvent.MemberRemoved>(gone =>
+        Receive<string>(OnReceived);
+        Receive<ClusterEvent.MemberRemoved>(removed =>
         {
-            _members.Remove(gone.Member.Address);
-            _told.Remove(gone.Member.Address);
+            _members.Remove(removed.Member.Address);
+            _received.Remove(removed.Member.Address);
         });
         Receive<ClusterEvent.IMemberEvent>(change =>
         {
             if (change.Member.UniqueAddress.Equals(_cluster.SelfUniqueAddress)) return;
             bool isNew = !_members.ContainsKey(change.Member.Address);
             _members[change.Member.Address] = change.Member;
-            if (isNew) Tell(change.Member.Address);
+            if (isNew) SendProperties(change.Member.Address);
             Compare(change.Member.Address);
         });
     }
 
-    private sealed record StoreIs(string Name, bool IsNew);
+    private sealed record StoreNameRead(string Name, bool IsNew);
 
     private sealed record ReadStore
     {
@@ -69,43 +69,44 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
     private void ReadStoreName()
     {
         var journal = _journal;
-        StoreThreads.AskAsync(Context.System, () =>
+        StoreThreads.RunAsync(Context.System, () =>
         {
-            if (journal.TryGetSetting(StoreKeys.ClusterStore, out var name)) return new StoreIs(Convert.ToHexString(name.Span), IsNew: false);
-            byte[] made = System.Security.Cryptography.RandomNumberGenerator.GetBytes(16);
-            journal.PutSetting(StoreKeys.ClusterStore, made);
-            return new StoreIs(Convert.ToHexString(made), IsNew: true);
+            if (journal.TryGetSetting(StoreKeys.ClusterStore, out var name)) return new StoreNameRead(Convert.ToHexString(name.Span), IsNew: false);
+            byte[] newName = System.Security.Cryptography.RandomNumberGenerator.GetBytes(16);
+            journal.PutSetting(StoreKeys.ClusterStore, newName);
+            return new StoreNameRead(Convert.ToHexString(newName), IsNew: true);
         }).PipeTo(Self);
     }
 
-    private void OnStore(StoreIs store)
+    private void OnStore(StoreNameRead store)
     {
         if (store.IsNew)
         {
             // Two nodes may name a new store concurrently, and the last write wins. Read the name again after such writes have finished.
-            Timers.StartSingleTimer(nameof(ReadStore), ReadStore.Instance, ReadAgainAfter);
+            Timers.StartSingleTimer(nameof(ReadStore), ReadStore.Instance, RereadDelay);
             return;
         }
-        _own = _ours(store.Name);
+        _own = _createProperties(store.Name);
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-        foreach (var address in _told.Keys.ToArray()) Tell(address);
+        foreach (var address in _received.Keys.ToArray()) SendProperties(address);
     }
 
-    private void OnTold(string text)
+    private void OnReceived(string text)
     {
         var from = Sender.Path.Address;
-        bool first = _told.TryAdd(from, text);
-        _told[from] = text;
+        bool first = _received.TryAdd(from, text);
+        _received[from] = text;
         if (_own is null) return;
-        if (first) Tell(from);
+        if (first) SendProperties(from);
         Compare(from);
     }
 
-    private void Tell(Address address) => Context.ActorSelection(new RootActorPath(address) / Self.Path.Elements).Tell(_own!.ToString(), Self);
+    private void SendProperties(Address address) => Context.ActorSelection(new RootActorPath(address) / Self.Path.Elements).Tell(_own!.ToString(), Self);
 
     private void Compare(Address address)
     {
-        if (!_told.TryGetValue(address, out string? text) || !_members.TryGetValue(address, out var member) || _own!.DifferenceFrom(text) is not { } difference)
+        if (!_received.TryGetValue(address, out string? text) || !_members.TryGetValue(address, out var member)
+            || _own!.DifferenceFrom(text) is not { } difference)
             return;
         if (member.IsOlderThan(_cluster.SelfMember)) Stop($"this node cannot run with {address}, a member of the cluster: {difference}");
         else _log.Error("{0} must stop, since it cannot run with this node: {1}", address, difference);
@@ -117,7 +118,7 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
         CoordinatedShutdown.Get(Context.System).Run(new UnlikeMemberReason(why));
     }
 
-    private static readonly TimeSpan ReadAgainAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RereadDelay = TimeSpan.FromSeconds(1);
 }
 
 /// <summary>Shutdown reason of a node that is incompatible with an older member of the cluster.</summary>

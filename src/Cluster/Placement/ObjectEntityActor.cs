@@ -39,18 +39,18 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
     public IStash Stash { get; set; } = null!;
 
     /// <summary>Stop message of the entity: releases the object, because it moves to another node or is passivated.</summary>
-    internal sealed record GiveUp
+    internal sealed record StopEntity
     {
-        public static readonly GiveUp Instance = new();
+        public static readonly StopEntity Instance = new();
     }
 
     protected override void PreStart()
     {
-        ClusterMetrics.TakenUp();
+        ClusterMetrics.ObjectAcquired();
         _registry.Tell(new ObjectsProtocol.Acquire(_id));
     }
 
-    protected override void PostStop() => ClusterMetrics.GivenUp();
+    protected override void PostStop() => ClusterMetrics.ObjectStopped();
 
     private void Acquiring()
     {
@@ -59,7 +59,7 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
             Become(_note.Enter(Hosting));
             Stash.UnstashAll();
         });
-        Receive<GiveUp>(_ => Leave());
+        Receive<StopEntity>(_ => Leave());
         ReceiveAny(_ => Stash.Stash());
     }
 
@@ -69,21 +69,21 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
         // The serializer has replaced a request that it could not transfer with a refusal. Return that refusal to the sender.
         Receive<ObjectsProtocol.ToObject>(to => to.Message is ObjectProtocol.Refused or ObjectProtocol.Awaited { Question: ObjectProtocol.Refused },
             to => Sender.Tell(to.Message is ObjectProtocol.Awaited awaited ? awaited.Question : to.Message));
-        Receive<GiveUp>(_ => Leave());
+        Receive<StopEntity>(_ => Leave());
         // The next request makes the region start the entity again on the right node.
         Receive<ObjectsProtocol.Lost>(_ =>
         {
-            Context.Parent.Tell(new Passivate(GiveUp.Instance));
+            Context.Parent.Tell(new Passivate(StopEntity.Instance));
             Become(_note.Enter(Losing));
         });
-        Receive<ObjectsProtocol.Unused>(_ => Context.Parent.Tell(new Passivate(GiveUp.Instance)));
+        Receive<ObjectsProtocol.Unused>(_ => Context.Parent.Tell(new Passivate(StopEntity.Instance)));
         ReceiveAny(_registry.Forward);
     }
 
     // Stash messages for the next entity until the region stops this one. The local registry would report that the object does not exist.
     private void Losing()
     {
-        Receive<GiveUp>(_ => Leave());
+        Receive<StopEntity>(_ => Leave());
         ReceiveAny(_ => Stash.Stash());
     }
 

@@ -17,23 +17,24 @@ internal static class RememberedEntities
     /// Returns the configuration unchanged for journals other than PostgreSQL and Akka.Persistence.
     /// </summary>
     /// <remarks>The tables are in the journal's schema, which the journal creates before the first object starts.</remarks>
-    internal static Config Below(Config config, JournalSettings journal)
+    internal static Config AddAsFallback(Config config, JournalSettings journal)
     {
-        var akkas = journal.AkkaPersistence;
+        var persistence = journal.AkkaPersistence;
         return journal.Provider switch
         {
-            JournalProvider.AkkaPersistence => config.WithFallback(Of(
-                akkas.ProviderName,
-                JournalSystem.ConnectionStringOf(akkas),
-                akkas.Config.GetString(akkas.Plugin + ".default.schema-name") ?? "")),
-            JournalProvider.PostgreSql => config.WithFallback(Of("PostgreSQL.15", journal.PostgreSql.BoundedConnectionString, journal.PostgreSql.Schema)),
+            JournalProvider.AkkaPersistence => config.WithFallback(BuildConfig(
+                persistence.ProviderName,
+                JournalSystem.ConnectionStringOf(persistence),
+                persistence.Config.GetString(persistence.Plugin + ".default.schema-name") ?? "")),
+            JournalProvider.PostgreSql =>
+                config.WithFallback(BuildConfig("PostgreSQL.15", journal.PostgreSql.BoundedConnectionString, journal.PostgreSql.Schema)),
             _ => config,
         };
     }
 
-    private static Config Of(string provider, string connectionString, string schema)
+    private static Config BuildConfig(string provider, string connectionString, string schema)
     {
-        string Section(string table, string more) =>
+        string Section(string table, string extraKeys) =>
             $$"""
             {
               connection-string = {{JournalSystem.Quoted(connectionString)}}
@@ -42,7 +43,7 @@ internal static class RememberedEntities
                 schema-name = {{(schema.Length > 0 ? JournalSystem.Quoted(schema) : "null")}}
                 {{table}}
               }
-              {{more}}
+              {{extraKeys}}
             }
             """;
         string journalSection = Section(

@@ -20,7 +20,7 @@ internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
         ActorNote.Begin(Context, "has all nodes know who is blocked, and who is offered what");
         _settings = settings;
         Receive<SharedSettings.Changed>(_ => _mediator.Tell(new Publish(AllNodes, SettingsChanged.Instance)));
-        Receive<SettingsChanged>(_ => node.Tell(SharedSettings.Read.Instance));
+        Receive<SettingsChanged>(_ => node.Tell(SharedSettings.Reload.Instance));
         Receive<SubscribeAck>(_ => { });
     }
 
@@ -31,7 +31,7 @@ internal sealed class SharedSettingsActor : ReceiveActor, IWithTimers
         _mediator = DistributedPubSub.Get(Context.System).Mediator;
         _mediator.Tell(new Subscribe(AllNodes, Self));
         Context.System.EventStream.Subscribe(Self, typeof(SharedSettings.Changed));
-        Timers.StartPeriodicTimer(nameof(SettingsChanged), SettingsChanged.Instance, _settings.LookAgain);
+        Timers.StartPeriodicTimer(nameof(SettingsChanged), SettingsChanged.Instance, _settings.PollInterval);
     }
 
     private const string AllNodes = "hhs-settings";

@@ -18,9 +18,9 @@ internal static class ClusterConfiguration
     public static Config Of(Config own, Config reference, string system)
     {
         var all = own.WithFallback(reference);
-        UnknownKeys.Refuse(all, reference, "hhs.cluster", "cluster.conf");
+        UnknownKeys.ThrowIfAny(all, reference, "hhs.cluster", "cluster.conf");
         _ = ClusterSettings.FromConfig(all);   // This call validates the values.
-        bool tls = ClusterTlsSettings.FromConfig(all) is { } settings && Read(settings);
+        bool tls = ClusterTlsSettings.FromConfig(all) is { } settings && CheckCertificates(settings);
         string scheme = tls ? $"akka.{TlsTransport.Scheme}" : "akka.tcp";
         all = ClusterSettings.AkkaAddresses(all, scheme, system).WithFallback(all);
         RefuseOtherTls(all);
@@ -29,7 +29,7 @@ internal static class ClusterConfiguration
     }
 
     /// <summary>Returns a warning if the cluster port listens beyond the loopback interface without TLS. Otherwise returns null.</summary>
-    public static string? Exposure(ActorSystem system)
+    public static string? ExposureWarning(ActorSystem system)
     {
         if (ClusterTlsSettings.FromConfig(system.Settings.Config) is not null) return null;
         string host = system.Settings.Config.GetString("akka.remote.dot-netty.tcp.hostname", "");
@@ -46,15 +46,15 @@ internal static class ClusterConfiguration
     /// <exception cref="ConfigurationException">The system has no remoting or no cluster defaults, or it listens without the configured TLS.</exception>
     public static void Check(IActorRefProvider provider)
     {
-        UnknownKeys.Refuse(provider.Settings.Config, Reference, "hhs.cluster", "cluster.conf");
-        if (provider.DefaultAddress.HasLocalScope) throw new ConfigurationException($"the actor system is in no cluster: {Make}");
+        UnknownKeys.ThrowIfAny(provider.Settings.Config, Reference, "hhs.cluster", "cluster.conf");
+        if (provider.DefaultAddress.HasLocalScope) throw new ConfigurationException($"the actor system is in no cluster: {ConfigureAdvice}");
         if (!provider.Settings.Config.HasPath("hhs.cluster.number-of-shards"))
-            throw new ConfigurationException($"the actor system lacks what nodes of a cluster need: {Make}");
+            throw new ConfigurationException($"the actor system lacks what nodes of a cluster need: {ConfigureAdvice}");
         if (ClusterTlsSettings.FromConfig(provider.Settings.Config) is not null && provider.DefaultAddress.Protocol != $"akka.{TlsTransport.Scheme}")
-            throw new ConfigurationException($"{ClusterTlsSettings.Section} is set, and the actor system listens without TLS: {Make}");
+            throw new ConfigurationException($"{ClusterTlsSettings.Section} is set, and the actor system listens without TLS: {ConfigureAdvice}");
     }
 
-    private static bool Read(ClusterTlsSettings settings)
+    private static bool CheckCertificates(ClusterTlsSettings settings)
     {
         _ = new NodeCertificate(settings);   // The constructor throws if a file is missing or invalid.
         return true;
@@ -77,11 +77,11 @@ internal static class ClusterConfiguration
         foreach (string seed in all.GetStringList("akka.cluster.seed-nodes", []))
         {
             int end = seed.IndexOf("://", StringComparison.Ordinal);
-            string right = $"{scheme}://{(end < 0 ? "SYSTEM@HOST:PORT" : seed[(end + 3)..])}";
-            if (seed != right)
+            string expected = $"{scheme}://{(end < 0 ? "SYSTEM@HOST:PORT" : seed[(end + 3)..])}";
+            if (seed != expected)
             {
                 throw new ConfigurationException(
-                    $"akka.cluster.seed-nodes: '{seed}' must be '{right}', since {ClusterTlsSettings.Section} is {(scheme == "akka.tcp" ? "not " : "")}set");
+                    $"akka.cluster.seed-nodes: '{seed}' must be '{expected}', since {ClusterTlsSettings.Section} is {(scheme == "akka.tcp" ? "not " : "")}set");
             }
             if (!ActorPath.TryParseAddress(seed, out var address) || address.Host is null || address.Port is null)
                 throw new ConfigurationException($"akka.cluster.seed-nodes: '{seed}' is not an address, such as {scheme}://hhs@10.0.0.1:4053");
@@ -92,7 +92,7 @@ internal static class ClusterConfiguration
         ConfigurationFactory.FromResource("Hhs.Cluster.cluster.conf", typeof(ClusterConfiguration).Assembly)
             .WithFallback(ClusterSharding.DefaultConfig()).WithFallback(ClusterSingleton.DefaultConfig()).WithFallback(DistributedPubSub.DefaultConfig());
 
-    private const string Make = "build its configuration with ClusterNode.Configure";
+    private const string ConfigureAdvice = "build its configuration with ClusterNode.Configure";
     private const string Section = "akka.remote.dot-netty.tcp";
 
     private static readonly string Transport =

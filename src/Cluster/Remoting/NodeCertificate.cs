@@ -19,7 +19,7 @@ internal sealed class NodeCertificate
 {
     private readonly ClusterTlsSettings _tls;
     private readonly TimeProvider _clock;
-    private readonly RenewedFiles<Files> _files;
+    private readonly ReloadingFiles<CertificateFiles> _files;
 
     /// <param name="tls">The settings that name the files.</param>
     /// <param name="clock">The clock for checking the validity of the node's own certificate.</param>
@@ -35,8 +35,8 @@ internal sealed class NodeCertificate
     public DateTimeOffset NotAfter => _files.Current().Own.TargetCertificate.NotAfter;
 
     /// <summary>Returns the TLS options for a new inbound connection.</summary>
-    /// <param name="refused">Receives the reason if the other node's certificate is refused.</param>
-    public SslServerAuthenticationOptions AsServer(Action<string> refused)
+    /// <param name="onRefused">Receives the reason if the other node's certificate is refused.</param>
+    public SslServerAuthenticationOptions AsServer(Action<string> onRefused)
     {
         var files = _files.Current();
         return new()
@@ -45,7 +45,7 @@ internal sealed class NodeCertificate
             ClientCertificateRequired = true,
             EnabledSslProtocols = Protocols,
             CertificateChainPolicy = PolicyFor(files, ClientAuthentication),
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => IsLetIn(certificate as X509Certificate2, chain, errors, refused),
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => IsAccepted(certificate as X509Certificate2, chain, errors, onRefused),
             AllowRenegotiation = false,
             AllowTlsResume = false,   // Without resumption, a revoked node cannot reconnect through an old TLS session.
         };
@@ -53,8 +53,8 @@ internal sealed class NodeCertificate
 
     /// <summary>Returns the TLS options for a new outbound connection.</summary>
     /// <param name="host">The host to connect to.</param>
-    /// <param name="refused">Receives the reason if the other node's certificate is refused.</param>
-    public SslClientAuthenticationOptions AsClient(string host, Action<string> refused)
+    /// <param name="onRefused">Receives the reason if the other node's certificate is refused.</param>
+    public SslClientAuthenticationOptions AsClient(string host, Action<string> onRefused)
     {
         var files = _files.Current();
         return new()
@@ -65,41 +65,41 @@ internal sealed class NodeCertificate
             CertificateChainPolicy = PolicyFor(files, ServerAuthentication),
             // Ignore a host name mismatch. All nodes have equal rights, so the authority's signature matters and the address does not.
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                IsLetIn(certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, refused),
+                IsAccepted(certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, onRefused),
             AllowRenegotiation = false,
             AllowTlsResume = false,
         };
     }
 
-    private bool IsLetIn(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, Action<string> refused)
+    private bool IsAccepted(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, Action<string> onRefused)
     {
-        if (Refusal(certificate, chain?.ChainStatus ?? [], errors) is not { } why) return true;
-        refused(why);
+        if (RefusalReason(certificate, chain?.ChainStatus ?? [], errors) is not { } why) return true;
+        onRefused(why);
         return false;
     }
 
-    private string? Refusal(X509Certificate2? certificate, X509ChainStatus[] status, SslPolicyErrors errors)
+    private string? RefusalReason(X509Certificate2? certificate, X509ChainStatus[] status, SslPolicyErrors errors)
     {
         if (certificate is null) return "it shows no certificate";
-        string who = $"its certificate ({OnOneLine(Reject.Excerpt(certificate.Subject))}, serial {certificate.SerialNumber})";
+        string description = $"its certificate ({WithoutControlCharacters(Reject.Excerpt(certificate.Subject))}, serial {certificate.SerialNumber})";
         if (status.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid))
-            return $"{who} has expired or is not valid yet ({certificate.NotBefore:u} to {certificate.NotAfter:u}), or a clock is wrong";
-        if (errors != SslPolicyErrors.None) return $"{who} was not issued for this use by a trusted authority: {Describe(status)}";
+            return $"{description} has expired or is not valid yet ({certificate.NotBefore:u} to {certificate.NotAfter:u}), or a clock is wrong";
+        if (errors != SslPolicyErrors.None) return $"{description} was not issued for this use by a trusted authority: {Describe(status)}";
         if (_tls.Revoked.Contains(ClusterTlsSettings.SignificantDigits(certificate.SerialNumber)))
-            return $"{who} is revoked by {ClusterTlsSettings.Section}.revoked";
-        return HasAName(certificate) ? null : $"{who} has none of the names of {ClusterTlsSettings.Section}.names";
+            return $"{description} is revoked by {ClusterTlsSettings.Section}.revoked";
+        return HasAllowedName(certificate) ? null : $"{description} has none of the names of {ClusterTlsSettings.Section}.names";
     }
 
-    private bool HasAName(X509Certificate2 certificate)
+    private bool HasAllowedName(X509Certificate2 certificate)
     {
         if (_tls.Names.Count == 0) return true;
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
         if (names is null) return false;
         if (names.EnumerateDnsNames().Any(name => _tls.Names.Contains(name, StringComparer.OrdinalIgnoreCase))) return true;
-        return names.EnumerateIPAddresses().Any(address => _tls.Names.Any(name => IPAddress.TryParse(name, out var mine) && mine.Equals(address)));
+        return names.EnumerateIPAddresses().Any(address => _tls.Names.Any(name => IPAddress.TryParse(name, out var allowed) && allowed.Equals(address)));
     }
 
-    private Files Read()
+    private CertificateFiles Read()
     {
         var authorities = Import(_tls.Ca, "ca");
         if (authorities.FirstOrDefault(a => !IsAuthority(a)) is { } authority)
@@ -112,21 +112,21 @@ internal sealed class NodeCertificate
         if (roots.Length == 0)
             throw new ConfigurationException($"{ClusterTlsSettings.Section}.ca: {_tls.Ca} has only intermediate authorities, and no self-signed root");
 
-        var shown = Import(_tls.Certificate, "certificate");
+        var presentedChain = Import(_tls.Certificate, "certificate");
         var own = OwnCertificate();
-        var files = new Files(SslStreamCertificateContext.Create(own, shown, offline: true), [.. roots], [.. authorities.Except(roots)]);
-        foreach (string use in new[] { ServerAuthentication, ClientAuthentication }) RefuseUnlessGood(own, shown, files, use);
+        var files = new CertificateFiles(SslStreamCertificateContext.Create(own, presentedChain, offline: true), [.. roots], [.. authorities.Except(roots)]);
+        foreach (string use in new[] { ServerAuthentication, ClientAuthentication }) ValidateOwnCertificate(own, presentedChain, files, use);
         return files;
     }
 
     // Throws if other nodes would refuse this node's certificate, so that the operator sees the error on the affected node.
-    private void RefuseUnlessGood(X509Certificate2 own, X509Certificate2Collection shown, Files files, string use)
+    private void ValidateOwnCertificate(X509Certificate2 own, X509Certificate2Collection presentedChain, CertificateFiles files, string use)
     {
         using var chain = new X509Chain { ChainPolicy = PolicyFor(files, use) };
-        chain.ChainPolicy.ExtraStore.AddRange(shown);
+        chain.ChainPolicy.ExtraStore.AddRange(presentedChain);
         chain.ChainPolicy.VerificationTime = _clock.GetUtcNow().UtcDateTime;
-        bool good = chain.Build(own);
-        if (Refusal(own, chain.ChainStatus, good ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors) is { } why)
+        bool isValid = chain.Build(own);
+        if (RefusalReason(own, chain.ChainStatus, isValid ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors) is { } why)
             throw new ConfigurationException($"{ClusterTlsSettings.Section}: no node would accept this one ({_tls.Certificate}, by {_tls.Ca}): {why}");
     }
 
@@ -165,7 +165,7 @@ internal sealed class NodeCertificate
         certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(e => e.CertificateAuthority)
         && certificate.Extensions.OfType<X509KeyUsageExtension>().All(e => e.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
 
-    private static X509ChainPolicy PolicyFor(Files files, string use)
+    private static X509ChainPolicy PolicyFor(CertificateFiles files, string use)
     {
         var policy = new X509ChainPolicy
         {
@@ -175,20 +175,20 @@ internal sealed class NodeCertificate
             RevocationMode = X509RevocationMode.NoCheck,
         };
         policy.CustomTrustStore.AddRange(files.Roots);
-        policy.ExtraStore.AddRange(files.Between);
+        policy.ExtraStore.AddRange(files.Intermediates);
         policy.ApplicationPolicy.Add(new Oid(use));
         return policy;
     }
 
     // Replaces control characters, so that an untrusted certificate cannot inject lines into the log.
-    private static string OnOneLine(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '?' : c));
+    private static string WithoutControlCharacters(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '?' : c));
 
     private static string Describe(X509ChainStatus[] status) =>
         status.Length == 0
             ? "not accepted"
             : string.Join("; ", status.Select(s => $"{s.Status}: {s.StatusInformation.Trim()}").Distinct(StringComparer.Ordinal));
 
-    private sealed record Files(SslStreamCertificateContext Own, X509Certificate2[] Roots, X509Certificate2[] Between);
+    private sealed record CertificateFiles(SslStreamCertificateContext Own, X509Certificate2[] Roots, X509Certificate2[] Intermediates);
 
     private const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1", ClientAuthentication = "1.3.6.1.5.5.7.3.2";

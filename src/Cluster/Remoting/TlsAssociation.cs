@@ -20,23 +20,24 @@ internal sealed class TlsAssociation : AssociationHandle
     private readonly Socket _socket;
     private readonly SslStream _stream;
     private readonly int _frameBytesMax;
-    private readonly TimeSpan _flushWait;
+    private readonly TimeSpan _flushTimeout;
     private readonly Action<TlsAssociation> _ended;
     // Write limits this queue by its size in bytes.
     private readonly Channel<ByteString> _outbound = Channel.CreateUnbounded<ByteString>(new() { SingleReader = true });
-    private readonly CancellationTokenSource _torn = new();
+    private readonly CancellationTokenSource _aborted = new();
     private readonly TaskCompletionSource _whenEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private long _waitingBytes;
-    private int _leaving, _closed;
+    private long _queuedBytes;
+    private int _closing, _closed;
 
-    public TlsAssociation(Address local, Address remote, Socket socket, SslStream stream, int frameBytesMax, TimeSpan flushWait, Action<TlsAssociation> ended)
-        : base(local, remote) => (_socket, _stream, _frameBytesMax, _flushWait, _ended) = (socket, stream, frameBytesMax, flushWait, ended);
+    public TlsAssociation(Address local, Address remote, Socket socket, SslStream stream, int frameBytesMax,
+        TimeSpan flushTimeout, Action<TlsAssociation> ended)
+        : base(local, remote) => (_socket, _stream, _frameBytesMax, _flushTimeout, _ended) = (socket, stream, frameBytesMax, flushTimeout, ended);
 
     /// <summary>Completes when the connection is closed.</summary>
     public Task Ended => _whenEnded.Task;
 
     /// <summary>Starts the send and receive loops. Receiving begins when Akka has registered a listener.</summary>
-    public void Begin()
+    public void Start()
     {
         _ = WriteAsync();
         _ = ReadAsync();
@@ -44,20 +45,20 @@ internal sealed class TlsAssociation : AssociationHandle
 
     public override bool Write(ByteString payload)
     {
-        if (Interlocked.Read(ref _waitingBytes) > WaitingBytesMax) return false;
-        Interlocked.Add(ref _waitingBytes, payload.Length);
+        if (Interlocked.Read(ref _queuedBytes) > QueuedBytesMax) return false;
+        Interlocked.Add(ref _queuedBytes, payload.Length);
         return _outbound.Writer.TryWrite(payload);
     }
 
     [Obsolete("Akka calls it; it is obsolete there.")]
-    public override void Disassociate() => Leave();
+    public override void Disassociate() => CloseGracefully();
 
     /// <summary>Closes the connection gracefully, after sending the queued frames.</summary>
-    public void Leave()
+    public void CloseGracefully()
     {
-        if (Interlocked.Exchange(ref _leaving, 1) != 0) return;
+        if (Interlocked.Exchange(ref _closing, 1) != 0) return;
         _outbound.Writer.TryComplete();
-        _torn.CancelAfter(_flushWait);
+        _aborted.CancelAfter(_flushTimeout);
     }
 
     private async Task ReadAsync()
@@ -65,16 +66,16 @@ internal sealed class TlsAssociation : AssociationHandle
         IHandleEventListener? listener = null;
         try
         {
-            listener = await ReadHandlerSource.Task.WaitAsync(_torn.Token).ConfigureAwait(false);
+            listener = await ReadHandlerSource.Task.WaitAsync(_aborted.Token).ConfigureAwait(false);
             var header = new byte[HeaderBytes];
             while (true)
             {
-                await _stream.ReadExactlyAsync(header, _torn.Token).ConfigureAwait(false);
+                await _stream.ReadExactlyAsync(header, _aborted.Token).ConfigureAwait(false);
                 int length = BinaryPrimitives.ReadInt32LittleEndian(header);
                 if (length < 0 || length > _frameBytesMax) throw new InvalidDataException($"a frame of {length} bytes");
                 var payload = new byte[length];
-                await _stream.ReadExactlyAsync(payload, _torn.Token).ConfigureAwait(false);
-                if (length > 0 && Volatile.Read(ref _leaving) == 0) listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(payload)));
+                await _stream.ReadExactlyAsync(payload, _aborted.Token).ConfigureAwait(false);
+                if (length > 0 && Volatile.Read(ref _closing) == 0) listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(payload)));
             }
         }
         catch (Exception)   // Any failure ends the connection.
@@ -89,14 +90,14 @@ internal sealed class TlsAssociation : AssociationHandle
         var batch = new ArrayBufferWriter<byte>(BatchBytes);
         try
         {
-            while (await _outbound.Reader.WaitToReadAsync(_torn.Token).ConfigureAwait(false))
+            while (await _outbound.Reader.WaitToReadAsync(_aborted.Token).ConfigureAwait(false))
             {
                 while (batch.WrittenCount < BatchBytes && _outbound.Reader.TryRead(out var payload)) Put(payload, batch);
-                await _stream.WriteAsync(batch.WrittenMemory, _torn.Token).ConfigureAwait(false);
-                if (batch.Capacity > BatchBytesKept) batch = new(BatchBytes);
+                await _stream.WriteAsync(batch.WrittenMemory, _aborted.Token).ConfigureAwait(false);
+                if (batch.Capacity > RetainedBufferBytesMax) batch = new(BatchBytes);
                 else batch.ResetWrittenCount();
             }
-            await _stream.ShutdownAsync().WaitAsync(_torn.Token).ConfigureAwait(false);
+            await _stream.ShutdownAsync().WaitAsync(_aborted.Token).ConfigureAwait(false);
             _socket.Shutdown(SocketShutdown.Send);
         }
         catch (Exception)
@@ -110,20 +111,20 @@ internal sealed class TlsAssociation : AssociationHandle
         BinaryPrimitives.WriteInt32LittleEndian(batch.GetSpan(HeaderBytes), payload.Length);
         batch.Advance(HeaderBytes);
         batch.Write(payload.Span);
-        Interlocked.Add(ref _waitingBytes, -payload.Length);
+        Interlocked.Add(ref _queuedBytes, -payload.Length);
     }
 
     private void Close()
     {
         if (Interlocked.Exchange(ref _closed, 1) != 0) return;
-        Volatile.Write(ref _leaving, 1);
+        Volatile.Write(ref _closing, 1);
         _outbound.Writer.TryComplete();
-        _torn.Cancel();
+        _aborted.Cancel();
         _stream.Dispose();   // This also closes the socket.
         _ended(this);
         _whenEnded.TrySetResult();
     }
 
-    private const int HeaderBytes = 4, BatchBytes = 64 * 1024, BatchBytesKept = 1024 * 1024;
-    private const long WaitingBytesMax = 4 * 1024 * 1024;
+    private const int HeaderBytes = 4, BatchBytes = 64 * 1024, RetainedBufferBytesMax = 1024 * 1024;
+    private const long QueuedBytesMax = 4 * 1024 * 1024;
 }

@@ -23,10 +23,10 @@ internal sealed class TlsTransport : Transport
     private readonly RefusalLog _refusals;
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<TlsAssociation, byte> _open = new(ReferenceEqualityComparer.Instance);
-    private readonly TimeSpan _patience, _flushWait;
-    private Socket? _listening;
+    private readonly TimeSpan _connectTimeout, _flushTimeout;
+    private Socket? _listenSocket;
     private Address? _local;
-    private int _greeting;
+    private int _handshakes;
 
     /// <summary>Creates the transport. Akka calls this constructor.</summary>
     public TlsTransport(ActorSystem system, Config config)
@@ -35,16 +35,16 @@ internal sealed class TlsTransport : Transport
         SchemeIdentifier = Scheme;
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null)
             ?? throw new ConfigurationException("akka.remote.dot-netty.tcp.maximum-frame-size is missing");
-        _patience = config.GetTimeSpan("connection-timeout");
-        _flushWait = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
+        _connectTimeout = config.GetTimeSpan("connection-timeout");
+        _flushTimeout = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
         _log = Logging.GetLogger(system, typeof(TlsTransport));
-        _refusals = new(what => _log.Warning("{0}", what), TimeProvider.System);
+        _refusals = new(message => _log.Warning("{0}", message), TimeProvider.System);
         var tls = ClusterTlsSettings.FromConfig(system.Settings.Config)
             ?? throw new ConfigurationException($"{ClusterTlsSettings.Section} names no certificate");
-        _certificate = new(tls, warn: what => _log.Warning("{0}", what));
-        var left = _certificate.NotAfter - DateTimeOffset.UtcNow;
-        if (left < RenewBefore)
-            _log.Warning("The certificate of {0} expires in {1} hours: other nodes will then refuse it", ClusterTlsSettings.Section, (int)left.TotalHours);
+        _certificate = new(tls, warn: message => _log.Warning("{0}", message));
+        var remaining = _certificate.NotAfter - DateTimeOffset.UtcNow;
+        if (remaining < RenewBefore)
+            _log.Warning("The certificate of {0} expires in {1} hours: other nodes will then refuse it", ClusterTlsSettings.Section, (int)remaining.TotalHours);
     }
 
     public override bool IsResponsibleFor(Address remote) => true;
@@ -52,24 +52,24 @@ internal sealed class TlsTransport : Transport
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         string host = Config.GetString("hostname", "") is { Length: > 0 } given ? given : IPAddress.Any.ToString();
-        var at = await EndPointOfAsync(host, Config.GetInt("port"), _stopping.Token).ConfigureAwait(false);
-        _listening = new(at.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var endPoint = await EndPointOfAsync(host, Config.GetInt("port"), _stopping.Token).ConfigureAwait(false);
+        _listenSocket = new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            _listening.Bind(at);
-            _listening.Listen(Config.GetInt("backlog", 4096));
+            _listenSocket.Bind(endPoint);
+            _listenSocket.Listen(Config.GetInt("backlog", 4096));
         }
         catch (SocketException failure)
         {
-            _listening.Dispose();
-            throw new RemoteTransportException($"cannot listen on {at} for the other nodes: {failure.Message}", failure);
+            _listenSocket.Dispose();
+            throw new RemoteTransportException($"cannot listen on {endPoint} for the other nodes: {failure.Message}", failure);
         }
-        string shown = Config.GetString("public-hostname", "") is { Length: > 0 } name ? name : host;
-        int port = Config.GetInt("public-port") is > 0 and var other ? other : ((IPEndPoint)_listening.LocalEndPoint!).Port;
-        _local = new(Scheme, System.Name, Bracketed(shown), port);
+        string publicHost = Config.GetString("public-hostname", "") is { Length: > 0 } name ? name : host;
+        int port = Config.GetInt("public-port") is > 0 and var other ? other : ((IPEndPoint)_listenSocket.LocalEndPoint!).Port;
+        _local = new(Scheme, System.Name, Bracketed(publicHost), port);
         // No connection is accepted until Akka has registered its listener.
         var listener = new TaskCompletionSource<IAssociationEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _ = AcceptAsync(_listening, listener.Task);
+        _ = AcceptAsync(_listenSocket, listener.Task);
         return (_local, listener);
     }
 
@@ -77,40 +77,40 @@ internal sealed class TlsTransport : Transport
     {
         string? refusal = null;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-        deadline.CancelAfter(_patience);
+        deadline.CancelAfter(_connectTimeout);
         Socket? socket = null;
         try
         {
             int port = remoteAddress.Port ?? throw new InvalidAssociationException($"{remoteAddress} has no port");
-            var at = await EndPointOfAsync(remoteAddress.Host, port, deadline.Token).ConfigureAwait(false);
-            socket = Tuned(new(at.AddressFamily, SocketType.Stream, ProtocolType.Tcp));
-            await socket.ConnectAsync(at, deadline.Token).ConfigureAwait(false);
+            var endPoint = await EndPointOfAsync(remoteAddress.Host, port, deadline.Token).ConfigureAwait(false);
+            socket = ConfigureSocket(new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp));
+            await socket.ConnectAsync(endPoint, deadline.Token).ConfigureAwait(false);
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             await stream.AuthenticateAsClientAsync(_certificate.AsClient(remoteAddress.Host, why => refusal = why), deadline.Token).ConfigureAwait(false);
-            return Opened(remoteAddress, socket, stream);
+            return StartAssociation(remoteAddress, socket, stream);
         }
         catch (Exception failure) when (failure is not InvalidAssociationException)
         {
             socket?.Dispose();
             string why = refusal ?? (failure is OperationCanceledException ? "no answer in time" : failure.Message);
-            if (refusal is not null) _refusals.Say($"{remoteAddress}", refusal);
+            if (refusal is not null) _refusals.Log($"{remoteAddress}", refusal);
             throw new InvalidAssociationException($"cannot talk to {remoteAddress}: {why}", failure);
         }
     }
 
     public override async Task<bool> Shutdown()
     {
-        _listening?.Dispose();
+        _listenSocket?.Dispose();
         var all = _open.Keys.ToArray();
-        foreach (var association in all) association.Leave();
+        foreach (var association in all) association.CloseGracefully();
         await Task.WhenAll(all.Select(a => a.Ended)).ConfigureAwait(false);   // Each association closes by itself when the flush timeout expires.
         await _stopping.CancelAsync().ConfigureAwait(false);
         return true;
     }
 
-    private async Task AcceptAsync(Socket listening, Task<IAssociationEventListener> whenHeard)
+    private async Task AcceptAsync(Socket listening, Task<IAssociationEventListener> listenerReady)
     {
-        var listener = await whenHeard.ConfigureAwait(false);
+        var listener = await listenerReady.ConfigureAwait(false);
         while (true)
         {
             Socket socket;
@@ -130,55 +130,55 @@ internal sealed class TlsTransport : Transport
             {
                 // For example, the process may have run out of file descriptors.
                 _log.Warning("Could not accept a connection: {0}", failure.Message);
-                await Task.Delay(AfterTrouble, CancellationToken.None).ConfigureAwait(false);
+                await Task.Delay(AcceptRetryDelay, CancellationToken.None).ConfigureAwait(false);
                 continue;
             }
             // Limit concurrent handshakes, so that unauthenticated clients can hold only a bounded number of connections until the timeout.
-            if (Interlocked.Increment(ref _greeting) > GreetingMax)
+            if (Interlocked.Increment(ref _handshakes) > HandshakesMax)
             {
-                Interlocked.Decrement(ref _greeting);
+                Interlocked.Decrement(ref _handshakes);
                 socket.Dispose();
                 continue;
             }
-            _ = GreetAsync(socket, listener);
+            _ = HandshakeAsync(socket, listener);
         }
     }
 
-    private async Task GreetAsync(Socket socket, IAssociationEventListener listener)
+    private async Task HandshakeAsync(Socket socket, IAssociationEventListener listener)
     {
         string? refusal = null, from = null;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-        deadline.CancelAfter(_patience);
+        deadline.CancelAfter(_connectTimeout);
         try
         {
-            var remote = (IPEndPoint)Tuned(socket).RemoteEndPoint!;
+            var remote = (IPEndPoint)ConfigureSocket(socket).RemoteEndPoint!;
             from = $"{remote.Address}";
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             await stream.AuthenticateAsServerAsync(_certificate.AsServer(why => refusal = why), deadline.Token).ConfigureAwait(false);
-            listener.Notify(new InboundAssociation(Opened(new(Scheme, System.Name, Bracketed(from), remote.Port), socket, stream)));
+            listener.Notify(new InboundAssociation(StartAssociation(new(Scheme, System.Name, Bracketed(from), remote.Port), socket, stream)));
         }
         catch (Exception failure)   // Untrusted input can make the TLS handshake throw any type of exception.
         {
             socket.Dispose();
             if (_stopping.IsCancellationRequested) return;
             string cause = failure is OperationCanceledException ? "the TLS handshake timed out" : $"the TLS handshake failed: {failure.Message}";
-            _refusals.Say(from ?? "an unknown address", refusal ?? cause);
+            _refusals.Log(from ?? "an unknown address", refusal ?? cause);
         }
         finally
         {
-            Interlocked.Decrement(ref _greeting);
+            Interlocked.Decrement(ref _handshakes);
         }
     }
 
-    private TlsAssociation Opened(Address remote, Socket socket, SslStream stream)
+    private TlsAssociation StartAssociation(Address remote, Socket socket, SslStream stream)
     {
-        var association = new TlsAssociation(_local!, remote, socket, stream, (int)MaximumPayloadBytes, _flushWait, ended => _open.TryRemove(ended, out _));
+        var association = new TlsAssociation(_local!, remote, socket, stream, (int)MaximumPayloadBytes, _flushTimeout, ended => _open.TryRemove(ended, out _));
         _open[association] = 0;
-        association.Begin();
+        association.Start();
         return association;
     }
 
-    private Socket Tuned(Socket socket)
+    private Socket ConfigureSocket(Socket socket)
     {
         socket.NoDelay = true;
         if (Config.GetByteSize("send-buffer-size", null) is > 0 and var send) socket.SendBufferSize = (int)send;
@@ -198,6 +198,6 @@ internal sealed class TlsTransport : Transport
     private static string Bracketed(string host) => IPAddress.TryParse(host, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{ip}]" : host;
 
     internal const string Scheme = "ssl.tcp";
-    internal const int GreetingMax = 128;
-    private static readonly TimeSpan AfterTrouble = TimeSpan.FromMilliseconds(200), RenewBefore = TimeSpan.FromDays(14);
+    internal const int HandshakesMax = 128;
+    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(200), RenewBefore = TimeSpan.FromDays(14);
 }

@@ -6,19 +6,19 @@ namespace Hhs.Cluster.Sessions;
 /// <remarks>
 /// Rejoining adds load to a channel that is merely slow. So the timeout doubles after each expiry, up to a limit, until the channel processes a message.
 /// </remarks>
-/// <param name="first">The initial timeout.</param>
-internal sealed class ProcessingTimeout(TimeSpan first)
+/// <param name="initial">The initial timeout.</param>
+internal sealed class ProcessingTimeout(TimeSpan initial)
 {
-    private readonly Dictionary<ContentHash, TimeSpan> _longer = [];
+    private readonly Dictionary<ContentHash, TimeSpan> _extended = [];
 
-    public TimeSpan With(ContentHash topic) => _longer.GetValueOrDefault(topic, first);
+    public TimeSpan For(ContentHash topic) => _extended.GetValueOrDefault(topic, initial);
 
-    public void Lost(ContentHash topic)
+    public void OnExpired(ContentHash topic)
     {
-        if (With(topic) is var last && last < first * TimesMax) _longer[topic] = last * 2;
+        if (For(topic) is var last && last < initial * FactorMax) _extended[topic] = last * 2;
     }
 
-    public void Answered(ContentHash topic) => _longer.Remove(topic);
+    public void OnProcessed(ContentHash topic) => _extended.Remove(topic);
 
-    private const int TimesMax = 16;
+    private const int FactorMax = 16;
 }

@@ -17,8 +17,8 @@ namespace Hhs.Cluster.Sessions;
 internal sealed class RemoteNodeActor : ReceiveActor
 {
     private readonly IActorRef _node;
-    private readonly Dictionary<long, Part> _routes = [];
-    private readonly Dictionary<(string Topic, PeerId Peer), Part> _parts = [];
+    private readonly Dictionary<long, SessionRoute> _routes = [];
+    private readonly Dictionary<(string Topic, PeerId Peer), SessionRoute> _byTopicAndPeer = [];
 
     public static Props Props(IActorRef node) => Akka.Actor.Props.Create(() => new RemoteNodeActor(node));
 
@@ -26,8 +26,8 @@ internal sealed class RemoteNodeActor : ReceiveActor
     {
         ActorNote.Begin(Context, "sends what is for the sessions of another node").About = $"{node.Path.Address}";
         _node = node;
-        Receive<Takes>(OnTakes);
-        Receive<Gone>(gone => Remove(gone.Route));
+        Receive<RouteUpdated>(OnRouteUpdated);
+        Receive<RouteRemoved>(removed => Remove(removed.Route));
         Receive<MeshProtocol.SendToMany>(OnSend);
         Receive<Drained>(OnDrained);
     }
@@ -37,51 +37,52 @@ internal sealed class RemoteNodeActor : ReceiveActor
     /// <param name="Topic">The object's id.</param>
     /// <param name="Peer">The name of the session's proxy.</param>
     /// <param name="Channel">The object's channel, or null if it currently has none.</param>
-    /// <param name="Number">The channel's generation, which increases with each change of channel.</param>
-    internal sealed record Takes(long Route, string Topic, PeerId Peer, IActorRef? Channel, int Number);
+    /// <param name="Generation">The channel's generation, which increases with each change of channel.</param>
+    internal sealed record RouteUpdated(long Route, string Topic, PeerId Peer, IActorRef? Channel, int Generation);
 
     /// <summary>Removes a session's subscription to an object.</summary>
-    internal sealed record Gone(long Route);
+    internal sealed record RouteRemoved(long Route);
 
-    private sealed class Part(Takes takes)
+    private sealed class SessionRoute(RouteUpdated update)
     {
-        public string Topic => takes.Topic;
-        public PeerId Peer => takes.Peer;
-        public long Route => takes.Route;
+        public string Topic => update.Topic;
+        public PeerId Peer => update.Peer;
+        public long Route => update.Route;
         public IActorRef? Channel { get; set; }
-        public int Number { get; set; }
+        public int Generation { get; set; }
         public long Sent { get; set; }
     }
 
-    private void OnTakes(Takes takes)
+    private void OnRouteUpdated(RouteUpdated update)
     {
-        if (!_routes.TryGetValue(takes.Route, out var part))
+        if (!_routes.TryGetValue(update.Route, out var subscription))
         {
-            if (_parts.TryGetValue((takes.Topic, takes.Peer), out var before)) Remove(before.Route);
-            part = new(takes);
-            _routes.Add(takes.Route, part);
-            _parts.Add((takes.Topic, takes.Peer), part);
+            if (_byTopicAndPeer.TryGetValue((update.Topic, update.Peer), out var before)) Remove(before.Route);
+            subscription = new(update);
+            _routes.Add(update.Route, subscription);
+            _byTopicAndPeer.Add((update.Topic, update.Peer), subscription);
         }
-        (part.Channel, part.Number) = (takes.Channel, takes.Number);
+        (subscription.Channel, subscription.Generation) = (update.Channel, update.Generation);
     }
 
     private void Remove(long route)
     {
-        if (_routes.Remove(route, out var part)) _parts.Remove((part.Topic, part.Peer));
+        if (_routes.Remove(route, out var subscription)) _byTopicAndPeer.Remove((subscription.Topic, subscription.Peer));
     }
 
     private void OnSend(MeshProtocol.SendToMany send)
     {
-        var bundles = new Bundles();
+        var bundles = new MessageBundles();
         foreach (var (peer, message) in send.Messages)
-            if (_parts.TryGetValue((send.TopicText, peer), out var part))
-                bundles.Add(new(part.Route, ++part.Sent, Sender.Equals(part.Channel) ? part.Number : 0), message);
+            if (_byTopicAndPeer.TryGetValue((send.TopicText, peer), out var subscription))
+                bundles.Add(new(subscription.Route, ++subscription.Sent, Sender.Equals(subscription.Channel) ? subscription.Generation : 0), message);
         foreach (var bundle in bundles.All) _node.Tell(bundle);
     }
 
     private void OnDrained(Drained drained)
     {
         foreach (var (route, channel, bytes) in drained.Parts)
-            if (_routes.TryGetValue(route, out var part) && part.Number == channel) part.Channel?.Tell(new MeshProtocol.TopicDrained(part.Peer, bytes), Self);
+            if (_routes.TryGetValue(route, out var subscription) && subscription.Generation == channel)
+                subscription.Channel?.Tell(new MeshProtocol.TopicDrained(subscription.Peer, bytes), Self);
     }
 }

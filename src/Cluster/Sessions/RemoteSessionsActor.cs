@@ -41,16 +41,16 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         Receive<Processed>(done =>
         {
             if (!_routes.TryGetValue(done.Route, out var route) || !route.Unprocessed.Remove(done.Number, out var message)) return;
-            _timeouts.Answered(route.Topic);
+            _timeouts.OnProcessed(route.Topic);
             message.Release();
         });
         Receive<ToPeers>(to => { foreach (var receiver in to.To) OnToPeer(receiver, to.Message); });
-        Receive<TellDrained>(_ => OnTellDrained());
+        Receive<FlushDrained>(_ => OnFlushDrained());
         Receive<Charged>(charged =>
         {
             if (_sessions.TryGetValue(charged.Peer, out var session)) session.Actor.Tell(new MeshProtocol.Charge(charged.Why, charged.Points));
         });
-        Receive<Parted>(parted => { if (_routes.TryGetValue(parted.Route, out var route)) _topics.Tell(new TopicsActor.JoinAnew([route.Topic])); });
+        Receive<Parted>(parted => { if (_routes.TryGetValue(parted.Route, out var route)) _topics.Tell(new TopicsActor.RejoinTopics([route.Topic])); });
         Receive<Terminated>(OnTerminated);
         Receive<Tick>(_ => OnTick());
     }
@@ -60,9 +60,9 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         public static readonly Tick Instance = new();
     }
 
-    private sealed record TellDrained
+    private sealed record FlushDrained
     {
-        public static readonly TellDrained Instance = new();
+        public static readonly FlushDrained Instance = new();
     }
 
     private sealed class Session(IActorRef actor)
@@ -79,9 +79,9 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         public ContentHash Topic => topic;
         public MeshProtocol.PeerJoined Peer => joined;
         public IActorRef? Proxy { get; set; }
-        public IActorRef? Hub { get; set; }   // This is the RemoteNodeActor on the object's node, which receives the drain reports.
-        public TimeSpan AskAgainAt { get; set; }
-        public int Asked { get; set; }
+        public IActorRef? Outbox { get; set; }   // This is the RemoteNodeActor on the object's node, which receives the drain reports.
+        public TimeSpan RetryAt { get; set; }
+        public int JoinAttempts { get; set; }
         // These messages are not released yet, so the connection's receive window bounds the list.
         public List<MeshProtocol.TopicMessage> Waiting { get; } = [];
         public Dictionary<long, (Action Release, TimeSpan At)> Unprocessed { get; } = [];
@@ -90,7 +90,7 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, TickEvery);
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, TickInterval);
 
     private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
@@ -104,15 +104,15 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         var route = new Route(++_lastNumber, ContentHash.Parse(joined.Topic), joined);
         _routes.Add(route.Number, route);
         _byTopic[(joined.Topic, joined.Peer)] = route;
-        Ask(route);
+        SendJoin(route);
     }
 
     // Sends a join request, except during shutdown. A leaving node's region stops only after forwarding all buffered messages.
     // A join would therefore delay the shutdown until the object has moved.
-    private void Ask(Route route)
+    private void SendJoin(Route route)
     {
         if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null) return;
-        route.AskAgainAt = Now + (AskAgainAfter * (1 << Math.Min(route.Asked++, DoublingsMax)));
+        route.RetryAt = Now + (JoinRetryDelay * (1 << Math.Min(route.JoinAttempts++, DoublingsMax)));
         var peer = route.Peer;
         var join = new Join(route.Topic, route.Number, peer.Peer, peer.KeyId, peer.Kind, peer.TakesEntries, peer.TakesParts, peer.TakesWide, peer.TakesRfc8785);
         _region.Tell(new ToEntity(route.Topic, join));
@@ -158,10 +158,10 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         if (!_routes.TryGetValue(to.Route, out var route) || !_sessions.TryGetValue(route.Peer.Peer, out var session)) return;
         if (to.Number != ++route.Received)
         {
-            _topics.Tell(new TopicsActor.JoinAnew([route.Topic]));
+            _topics.Tell(new TopicsActor.RejoinTopics([route.Topic]));
             return;
         }
-        route.Hub = Sender;
+        route.Outbox = Sender;
         session.Unsent.Enqueue((route, to.Channel, message.Length));
         session.Actor.Tell(new MeshProtocol.SendOnTopic(route.Peer.Topic, message));
     }
@@ -172,16 +172,16 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         while (bytes > 0 && session.Unsent.TryDequeue(out var first))
         {
             bytes -= first.Bytes;
-            if (first.Route.Hub is not { } hub) continue;
-            if (_drained.Count == 0) Timers.StartSingleTimer(nameof(TellDrained), TellDrained.Instance, DrainedAfter);
-            if (!_drained.TryGetValue(hub, out var drained)) _drained.Add(hub, drained = []);
+            if (first.Route.Outbox is not { } outbox) continue;
+            if (_drained.Count == 0) Timers.StartSingleTimer(nameof(FlushDrained), FlushDrained.Instance, DrainReportDelay);
+            if (!_drained.TryGetValue(outbox, out var drained)) _drained.Add(outbox, drained = []);
             drained[(first.Route.Number, first.Channel)] = drained.GetValueOrDefault((first.Route.Number, first.Channel)) + first.Bytes;
         }
     }
 
-    private void OnTellDrained()
+    private void OnFlushDrained()
     {
-        foreach (var (hub, drained) in _drained) hub.Tell(new Drained([.. drained.Select(d => (d.Key.Route, d.Key.Channel, d.Value))]));
+        foreach (var (outbox, drained) in _drained) outbox.Tell(new Drained([.. drained.Select(d => (d.Key.Route, d.Key.Channel, d.Value))]));
         _drained.Clear();
     }
 
@@ -198,27 +198,27 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
             }
             return;
         }
-        foreach (var one in _sessions.Values) one.Proxies.Remove(ended.ActorRef);
+        foreach (var other in _sessions.Values) other.Proxies.Remove(ended.ActorRef);
         var lost = _routes.Values.Where(r => ended.ActorRef.Equals(r.Proxy)).Select(r => r.Topic).ToHashSet();
-        if (lost.Count > 0) _topics.Tell(new TopicsActor.JoinAnew(lost));
+        if (lost.Count > 0) _topics.Tell(new TopicsActor.RejoinTopics(lost));
     }
 
     private void OnTick()
     {
         var now = Now;
-        foreach (var route in _routes.Values) if (route.Proxy is null && now >= route.AskAgainAt) Ask(route);
+        foreach (var route in _routes.Values) if (route.Proxy is null && now >= route.RetryAt) SendJoin(route);
         var lost = _routes.Values
             .Where(r => r.Unprocessed.Count > 0)
-            .Where(r => _timeouts.With(r.Topic) is var most && r.Unprocessed.Values.Any(m => now - m.At >= most))
+            .Where(r => _timeouts.For(r.Topic) is var timeout && r.Unprocessed.Values.Any(m => now - m.At >= timeout))
             .Select(r => r.Topic)
             .ToHashSet();
-        foreach (var topic in lost) _timeouts.Lost(topic);
-        if (lost.Count > 0) _topics.Tell(new TopicsActor.JoinAnew(lost));
+        foreach (var topic in lost) _timeouts.OnExpired(topic);
+        if (lost.Count > 0) _topics.Tell(new TopicsActor.RejoinTopics(lost));
     }
 
     // Keep the delay short, because it adds to the round trip of the send window.
-    private static readonly TimeSpan DrainedAfter = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan TickEvery = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DrainReportDelay = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan JoinRetryDelay = TimeSpan.FromSeconds(5);
     private const int DoublingsMax = 3;
 }

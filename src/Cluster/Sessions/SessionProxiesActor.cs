@@ -11,10 +11,10 @@ namespace Hhs.Cluster.Sessions;
 internal sealed class SessionProxiesActor : ReceiveActor
 {
     private readonly Dictionary<ContentHash, IActorRef> _channels = [];
-    private readonly TopicSubscribers<IActorRef> _members = new();
+    private readonly TopicSubscribers<IActorRef> _subscribers = new();
     private readonly Dictionary<(IActorRef Node, PeerId Peer), IActorRef> _proxies = [];
     private readonly Dictionary<IActorRef, (IActorRef Node, PeerId Peer)> _sessions = [];   // Maps each proxy to its remote session.
-    private readonly Dictionary<IActorRef, IActorRef> _hubs = [];   // Maps each remote node to its RemoteNodeActor.
+    private readonly Dictionary<IActorRef, IActorRef> _outboxes = [];   // Maps each remote node to its RemoteNodeActor.
     private long _count;
 
     public static Props Props() => Akka.Actor.Props.Create(() => new SessionProxiesActor());
@@ -22,67 +22,67 @@ internal sealed class SessionProxiesActor : ReceiveActor
     public SessionProxiesActor()
     {
         ActorNote.Begin(Context, "has a proxy for each session of another node");
-        Receive<ChannelIs>(now =>
+        Receive<ChannelChanged>(change =>
         {
-            if (now.Channel is null) _channels.Remove(now.Topic);
-            else _channels[now.Topic] = now.Channel;
-            foreach (var member in _members.Of(now.Topic)) member.Tell(now);
+            if (change.Channel is null) _channels.Remove(change.Topic);
+            else _channels[change.Topic] = change.Channel;
+            foreach (var subscriber in _subscribers.Of(change.Topic)) subscriber.Tell(change);
         });
-        Receive<Part>(part =>
+        Receive<ObjectRemoved>(removed =>
         {
-            foreach (var member in _members.Of(part.Topic)) member.Tell(part);
-            _members.RemoveTopic(part.Topic);
+            foreach (var subscriber in _subscribers.Of(removed.Topic)) subscriber.Tell(removed);
+            _subscribers.RemoveTopic(removed.Topic);
         });
         Receive<Join>(OnJoin);
-        Receive<Terminated>(gone => OnTerminated(gone.ActorRef));
+        Receive<Terminated>(terminated => OnTerminated(terminated.ActorRef));
     }
 
     /// <summary>Announces the current channel of a local object. The channel is null if the object currently has none.</summary>
-    internal sealed record ChannelIs(ContentHash Topic, IActorRef? Channel);
+    internal sealed record ChannelChanged(ContentHash Topic, IActorRef? Channel);
 
     /// <summary>Announces that an object has left this node.</summary>
-    internal sealed record Part(ContentHash Topic);
+    internal sealed record ObjectRemoved(ContentHash Topic);
 
     private void OnJoin(Join join)
     {
         if (!_proxies.TryGetValue((Sender, join.Peer), out var proxy))
         {
-            if (!_hubs.TryGetValue(Sender, out var hub))
+            if (!_outboxes.TryGetValue(Sender, out var outbox))
             {
-                _hubs.Add(Sender, hub = Context.ActorOf(RemoteNodeActor.Props(Sender), $"remote-node-{++_count}"));
-                Context.Watch(hub);
+                _outboxes.Add(Sender, outbox = Context.ActorOf(RemoteNodeActor.Props(Sender), $"remote-node-{++_count}"));
+                Context.Watch(outbox);
                 Context.Watch(Sender);
             }
-            proxy = Context.ActorOf(SessionProxyActor.Props(Sender, hub, join), $"session-proxy-{++_count}");
+            proxy = Context.ActorOf(SessionProxyActor.Props(Sender, outbox, join), $"session-proxy-{++_count}");
             _proxies.Add((Sender, join.Peer), proxy);
             _sessions.Add(proxy, (Sender, join.Peer));
             Context.Watch(proxy);
         }
-        _members.Add(join.Topic, proxy);
-        proxy.Tell(new SessionProxyActor.TakePart(join, _channels.GetValueOrDefault(join.Topic)));
+        _subscribers.Add(join.Topic, proxy);
+        proxy.Tell(new SessionProxyActor.JoinTopic(join, _channels.GetValueOrDefault(join.Topic)));
     }
 
-    private void OnTerminated(IActorRef gone)
+    private void OnTerminated(IActorRef terminated)
     {
-        if (Forget(gone)) return;
+        if (RemoveProxy(terminated)) return;
         // A remote node or its outbox has terminated. Stop that node's proxies, so that its sessions join again.
-        var (node, hub) = _hubs.FirstOrDefault(h => h.Key.Equals(gone) || h.Value.Equals(gone));
+        var (node, outbox) = _outboxes.FirstOrDefault(h => h.Key.Equals(terminated) || h.Value.Equals(terminated));
         if (node is null) return;
-        _hubs.Remove(node);
-        Context.Unwatch(hub);
-        Context.Stop(hub);
+        _outboxes.Remove(node);
+        Context.Unwatch(outbox);
+        Context.Stop(outbox);
         foreach (var (_, proxy) in _proxies.Where(s => s.Key.Node.Equals(node)).ToArray())
         {
-            Forget(proxy);
+            RemoveProxy(proxy);
             Context.Stop(proxy);
         }
     }
 
-    private bool Forget(IActorRef proxy)
+    private bool RemoveProxy(IActorRef proxy)
     {
         if (!_sessions.Remove(proxy, out var session)) return false;
         _proxies.Remove(session);
-        _members.RemoveSubscriber(proxy);
+        _subscribers.RemoveSubscriber(proxy);
         return true;
     }
 

@@ -13,114 +13,116 @@ namespace Hhs.Cluster.Sessions;
 /// </remarks>
 internal sealed class SessionProxyActor : ReceiveActor
 {
-    private readonly IActorRef _node, _hub;
+    private readonly IActorRef _node, _outbox;
     private readonly Join _peer;
     private readonly PeerId _self;
-    private readonly Dictionary<ContentHash, Part> _parts = [];
+    private readonly Dictionary<ContentHash, TopicRoute> _subscriptions = [];
 
-    public static Props Props(IActorRef node, IActorRef hub, Join peer) => Akka.Actor.Props.Create(() => new SessionProxyActor(node, hub, peer));
+    public static Props Props(IActorRef node, IActorRef outbox, Join peer) => Akka.Actor.Props.Create(() => new SessionProxyActor(node, outbox, peer));
 
-    public SessionProxyActor(IActorRef node, IActorRef hub, Join peer)
+    public SessionProxyActor(IActorRef node, IActorRef outbox, Join peer)
     {
         ActorNote.Begin(Context, "a session of another node, to the objects here").About = peer.KeyId.Short;
-        (_node, _hub, _peer, _self) = (node, hub, peer, new(Self.Path.Name));
-        Receive<TakePart>(OnTakePart);
-        Receive<SessionProxiesActor.ChannelIs>(now => { if (_parts.TryGetValue(now.Topic, out var part)) Follow(now.Topic, part, now.Channel); });
-        Receive<SessionProxiesActor.Part>(gone =>
+        (_node, _outbox, _peer, _self) = (node, outbox, peer, new(Self.Path.Name));
+        Receive<JoinTopic>(OnJoinTopic);
+        Receive<SessionProxiesActor.ChannelChanged>(change =>
+            { if (_subscriptions.TryGetValue(change.Topic, out var subscription)) SwitchChannel(change.Topic, subscription, change.Channel); });
+        Receive<SessionProxiesActor.ObjectRemoved>(removed =>
         {
-            if (!_parts.Remove(gone.Topic, out var part)) return;
-            End(gone.Topic, part);
-            _node.Tell(new Parted(part.Route));
+            if (!_subscriptions.Remove(removed.Topic, out var subscription)) return;
+            Unsubscribe(removed.Topic, subscription);
+            _node.Tell(new Parted(subscription.Route));
         });
         Receive<Leave>(leave =>
         {
             // The session has left already, or has joined again with a new route.
-            if (!_parts.TryGetValue(leave.Topic, out var part) || part.Route != leave.Route) return;
-            _parts.Remove(leave.Topic);
-            End(leave.Topic, part);
+            if (!_subscriptions.TryGetValue(leave.Topic, out var subscription) || subscription.Route != leave.Route) return;
+            _subscriptions.Remove(leave.Topic);
+            Unsubscribe(leave.Topic, subscription);
         });
         Receive<Ended>(_ => Context.Stop(Self));
         Receive<FromPeer>(OnFromPeer);
         Receive<Done>(done =>
         {
-            if (!_parts.TryGetValue(done.Topic, out var part)) return;
-            if (part.Unprocessed.Remove(done.Number)) _node.Tell(new Processed(part.Route, done.Number));
+            if (!_subscriptions.TryGetValue(done.Topic, out var subscription)) return;
+            if (subscription.Unprocessed.Remove(done.Number)) _node.Tell(new Processed(subscription.Route, done.Number));
         });
-        Receive<MeshProtocol.SendOnTopic>(send => _hub.Tell(new MeshProtocol.SendToMany(send.TopicText, [(_self, send.Message)]), Sender));
+        Receive<MeshProtocol.SendOnTopic>(send => _outbox.Tell(new MeshProtocol.SendToMany(send.TopicText, [(_self, send.Message)]), Sender));
         Receive<MeshProtocol.Charge>(charge => _node.Tell(new Charged(_peer.Peer, charge.Why, charge.Points)));
     }
 
     /// <summary>Subscribes the session to an object. The channel is null if the object currently has none.</summary>
-    internal sealed record TakePart(Join Join, IActorRef? Channel);
+    internal sealed record JoinTopic(Join Join, IActorRef? Channel);
 
     private sealed record Done(ContentHash Topic, long Number);
 
-    private sealed class Part(long route)
+    private sealed class TopicRoute(long route)
     {
         public long Route => route;
         public IActorRef? Channel { get; set; }
-        public int Number { get; set; }   // The channel's generation, which increases with each change of channel.
+        public int Generation { get; set; }   // The channel's generation, which increases with each change of channel.
         public HashSet<long> Unprocessed { get; } = [];
         // Messages that arrived while there was no channel. They are not acknowledged yet, so the receive window bounds the list.
-        public List<FromPeer> Early { get; } = [];
+        public List<FromPeer> Buffered { get; } = [];
     }
 
-    private void OnTakePart(TakePart take)
+    private void OnJoinTopic(JoinTopic request)
     {
-        var (topic, route) = (take.Join.Topic, take.Join.Route);
-        if (_parts.TryGetValue(topic, out var part) && part.Route >= route)
+        var (topic, route) = (request.Join.Topic, request.Join.Route);
+        if (_subscriptions.TryGetValue(topic, out var subscription) && subscription.Route >= route)
         {
-            if (part.Route == route) _node.Tell(new Joined(topic, route));   // The join request was repeated.
+            if (subscription.Route == route) _node.Tell(new Joined(topic, route));   // The join request was repeated.
             return;
         }
-        if (part is not null) End(topic, part);
-        _parts[topic] = part = new(route);
+        if (subscription is not null) Unsubscribe(topic, subscription);
+        _subscriptions[topic] = subscription = new(route);
         _node.Tell(new Joined(topic, route));
-        Follow(topic, part, take.Channel);
+        SwitchChannel(topic, subscription, request.Channel);
     }
 
-    private void Follow(ContentHash topic, Part part, IActorRef? next)
+    private void SwitchChannel(ContentHash topic, TopicRoute subscription, IActorRef? next)
     {
-        if (Equals(part.Channel, next)) return;
-        var (name, before) = (topic.ToString(), part.Channel);
-        (part.Channel, part.Number) = (next, part.Number + 1);
-        _hub.Tell(new RemoteNodeActor.Takes(part.Route, name, _self, next, part.Number));
+        if (Equals(subscription.Channel, next)) return;
+        var (name, before) = (topic.ToString(), subscription.Channel);
+        (subscription.Channel, subscription.Generation) = (next, subscription.Generation + 1);
+        _outbox.Tell(new RemoteNodeActor.RouteUpdated(subscription.Route, name, _self, next, subscription.Generation));
         before?.Tell(new MeshProtocol.PeerLeft(name, _self, next), Self);
         // Acknowledge the pending messages now, because the old channel either hands them over or drops them.
-        foreach (long number in part.Unprocessed) _node.Tell(new Processed(part.Route, number));
-        part.Unprocessed.Clear();
+        foreach (long number in subscription.Unprocessed) _node.Tell(new Processed(subscription.Route, number));
+        subscription.Unprocessed.Clear();
         if (next is null) return;
-        next.Tell(new MeshProtocol.PeerJoined(name, _self, _peer.KeyId, _peer.Kind, Self, before, _hub)
+        next.Tell(new MeshProtocol.PeerJoined(name, _self, _peer.KeyId, _peer.Kind, Self, before, _outbox)
         {
             TakesEntries = _peer.TakesEntries, TakesParts = _peer.TakesParts, TakesWide = _peer.TakesWide, TakesRfc8785 = _peer.TakesRfc8785,
         }, Self);
-        foreach (var early in part.Early) PassOn(early, part, next);
-        part.Early.Clear();
+        foreach (var buffered in subscription.Buffered) Deliver(buffered, subscription, next);
+        subscription.Buffered.Clear();
     }
 
-    private void End(ContentHash topic, Part part)
+    private void Unsubscribe(ContentHash topic, TopicRoute subscription)
     {
-        Follow(topic, part, null);
-        _hub.Tell(new RemoteNodeActor.Gone(part.Route));
+        SwitchChannel(topic, subscription, null);
+        _outbox.Tell(new RemoteNodeActor.RouteRemoved(subscription.Route));
     }
 
     private void OnFromPeer(FromPeer from)
     {
         // The session has left the object.
-        if (!_parts.TryGetValue(from.Topic, out var part) || part.Route != from.Route) _node.Tell(new Processed(from.Route, from.Number));
-        else if (part.Channel is { } channel) PassOn(from, part, channel);
-        else part.Early.Add(from);
+        if (!_subscriptions.TryGetValue(from.Topic, out var subscription) || subscription.Route != from.Route)
+            _node.Tell(new Processed(from.Route, from.Number));
+        else if (subscription.Channel is { } channel) Deliver(from, subscription, channel);
+        else subscription.Buffered.Add(from);
     }
 
-    private void PassOn(FromPeer from, Part part, IActorRef channel)
+    private void Deliver(FromPeer from, TopicRoute subscription, IActorRef channel)
     {
         var (self, done) = (Self, new Done(from.Topic, from.Number));
-        part.Unprocessed.Add(from.Number);
+        subscription.Unprocessed.Add(from.Number);
         channel.Tell(new MeshProtocol.TopicMessage(from.Topic.ToString(), _self, from.Message, () => self.Tell(done)), Self);
     }
 
     protected override void PostStop()
     {
-        foreach (var (topic, part) in _parts) End(topic, part);
+        foreach (var (topic, subscription) in _subscriptions) Unsubscribe(topic, subscription);
     }
 }

@@ -23,14 +23,14 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
     private readonly IActorRef _mesh, _proxies;
     private readonly IJournal _journal;
     private readonly ClusterSettings _settings;
-    private readonly Dictionary<ContentHash, IActorRef> _here = [];
-    private readonly HashSet<ContentHash> _elsewhere = [];
+    private readonly Dictionary<ContentHash, IActorRef> _localChannels = [];
+    private readonly HashSet<ContentHash> _remoteObjects = [];
     private readonly HashSet<ContentHash> _leaving = [];
     // The local and remote objects that are attachments, whose topics are opened as quiet topics.
     private readonly HashSet<ContentHash> _quiet = [];
-    private long _highest, _looks;
-    private bool _isLooking, _isToLookAgain;
-    private IActorRef _remote = ActorRefs.Nobody, _mediator = ActorRefs.Nobody;
+    private long _highestNumber, _polls;
+    private bool _isPolling, _isPollPending;
+    private IActorRef _remoteChannel = ActorRefs.Nobody, _mediator = ActorRefs.Nobody;
 
     public static Props Props(IActorRef mesh, IJournal journal, IActorRef proxies, ClusterSettings settings) =>
         Akka.Actor.Props.Create(() => new TopicsActor(mesh, journal, proxies, settings));
@@ -40,12 +40,12 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         (_mesh, _journal, _proxies, _settings) = (mesh, journal, proxies, settings);
         Receive<Begin>(begin =>
         {
-            _remote = begin.Remote;
+            _remoteChannel = begin.Remote;
             Become(_note.Enter(Running));
             _mediator.Tell(new Subscribe(AllNodes, Self));
-            Look();
+            Poll();
             Cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberUp));
-            Timers.StartPeriodicTimer(nameof(LookAgain), LookAgain.Instance, _settings.LookAgain);
+            Timers.StartPeriodicTimer(nameof(PollStore), PollStore.Instance, _settings.PollInterval);
         });
     }
 
@@ -59,14 +59,14 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
     internal sealed record Left(ContentHash Id);
 
     /// <summary>Makes peers join these remote objects again, because the objects have moved or messages were lost.</summary>
-    internal sealed record JoinAnew(IReadOnlyCollection<ContentHash> Ids);
+    internal sealed record RejoinTopics(IReadOnlyCollection<ContentHash> Ids);
 
-    private sealed record LookAgain
+    private sealed record PollStore
     {
-        public static readonly LookAgain Instance = new();
+        public static readonly PollStore Instance = new();
     }
 
-    private sealed record Stored(IReadOnlyList<NumberedObject> Objects)
+    private sealed record StoreListing(IReadOnlyList<NumberedObject> Objects)
     {
         /// <summary>The ids of the store's attachments. Null if they have not been read, which is necessary only when an object is new.</summary>
         public IReadOnlySet<ContentHash>? Quiet { get; init; }
@@ -87,45 +87,45 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         Receive<MeshProtocol.CloseTopic>(close => OnClose(close.Topic, close.Channel));
         Receive<Leaving>(leaving => _leaving.Add(leaving.Id));
         Receive<Left>(left => _leaving.Remove(left.Id));
-        Receive<JoinAnew>(anew =>
+        Receive<RejoinTopics>(rejoin =>
         {
-            foreach (var id in anew.Ids.Where(_elsewhere.Contains))
+            foreach (var id in rejoin.Ids.Where(_remoteObjects.Contains))
             {
-                _mesh.Tell(new MeshProtocol.CloseTopic(id, _remote));
-                Open(id, _remote);
+                _mesh.Tell(new MeshProtocol.CloseTopic(id, _remoteChannel));
+                Open(id, _remoteChannel);
             }
         });
         Receive<Carried>(OnCarried);
-        Receive<LookAgain>(_ => Look());
+        Receive<PollStore>(_ => Poll());
         Receive<ClusterEvent.MemberUp>(_ =>
         {
             // Poll twice more, because broadcasts do not reach a new member until the subscriptions have spread.
-            Timers.StartSingleTimer(nameof(Soon), LookAgain.Instance, Soon);
-            Timers.StartSingleTimer(nameof(Later), LookAgain.Instance, Later);
+            Timers.StartSingleTimer(nameof(FirstPollDelay), PollStore.Instance, FirstPollDelay);
+            Timers.StartSingleTimer(nameof(SecondPollDelay), PollStore.Instance, SecondPollDelay);
         });
-        Receive<Stored>(OnStored);
+        Receive<StoreListing>(OnStoreListing);
         Receive<Status.Failure>(failure =>
         {
             Context.GetLogger().Warning(failure.Cause, "Could not list the objects in the store");   // The next poll tries again.
-            OnLooked();
+            OnPolled();
         });
         Receive<SubscribeAck>(_ => { });
     }
 
-    private void OnStored(Stored stored)
+    private void OnStoreListing(StoreListing stored)
     {
-        ContentHash[] unknown = [.. stored.Objects.Select(o => o.ObjectId).Where(id => !_here.ContainsKey(id) && !_elsewhere.Contains(id))];
+        ContentHash[] unknown = [.. stored.Objects.Select(o => o.ObjectId).Where(id => !_localChannels.ContainsKey(id) && !_remoteObjects.Contains(id))];
         if (unknown.Length > 0 && stored.Quiet is null)
         {
             var journal = _journal;
-            StoreThreads.AskAsync(Context.System, () => stored with { Quiet = QuietObjects.In(journal).Keys.ToHashSet() }).PipeTo(Self);
+            StoreThreads.RunAsync(Context.System, () => stored with { Quiet = AttachmentIndex.All(journal).Keys.ToHashSet() }).PipeTo(Self);
             return;
         }
-        _elsewhere.UnionWith(unknown);
+        _remoteObjects.UnionWith(unknown);
         _quiet.UnionWith(unknown.Where(id => stored.Quiet!.Contains(id)));
-        if (stored.Objects.Count > 0) _highest = Math.Max(_highest, stored.Objects[^1].Number);
-        if (unknown.Length > 0) _mesh.Tell(new MeshProtocol.OpenTopics(unknown, _remote) { Quiet = stored.Quiet });
-        OnLooked();
+        if (stored.Objects.Count > 0) _highestNumber = Math.Max(_highestNumber, stored.Objects[^1].Number);
+        if (unknown.Length > 0) _mesh.Tell(new MeshProtocol.OpenTopics(unknown, _remoteChannel) { Quiet = stored.Quiet });
+        OnPolled();
     }
 
     private void Open(ContentHash id, IActorRef channel) => _mesh.Tell(new MeshProtocol.OpenTopic(id, channel) { IsQuiet = _quiet.Contains(id) });
@@ -135,59 +135,59 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void OnOpen(ContentHash id, IActorRef channel, bool isQuiet)
     {
-        if (_elsewhere.Remove(id)) _mesh.Tell(new MeshProtocol.CloseTopic(id, _remote));
-        bool isNews = SetQuiet(id, isQuiet) || !_here.ContainsKey(id);
-        _here[id] = channel;
+        if (_remoteObjects.Remove(id)) _mesh.Tell(new MeshProtocol.CloseTopic(id, _remoteChannel));
+        bool hasChanged = SetQuiet(id, isQuiet) || !_localChannels.ContainsKey(id);
+        _localChannels[id] = channel;
         Open(id, channel);
-        _proxies.Tell(new SessionProxiesActor.ChannelIs(id, channel));
-        if (isNews) Tell(new(id, IsOpen: true, isQuiet));
+        _proxies.Tell(new SessionProxiesActor.ChannelChanged(id, channel));
+        if (hasChanged) Broadcast(new(id, IsOpen: true, isQuiet));
     }
 
     private void OnClose(ContentHash id, IActorRef channel)
     {
-        if (!_here.TryGetValue(id, out var now) || !now.Equals(channel)) return;   // A newer channel has replaced this channel.
-        _here.Remove(id);
+        if (!_localChannels.TryGetValue(id, out var current) || !current.Equals(channel)) return;   // A newer channel has replaced this channel.
+        _localChannels.Remove(id);
         _mesh.Tell(new MeshProtocol.CloseTopic(id, channel));
-        _proxies.Tell(new SessionProxiesActor.ChannelIs(id, null));
+        _proxies.Tell(new SessionProxiesActor.ChannelChanged(id, null));
         if (!_leaving.Contains(id))
         {
             _quiet.Remove(id);
-            Tell(new(id, IsOpen: false));
+            Broadcast(new(id, IsOpen: false));
             return;
         }
-        _proxies.Tell(new SessionProxiesActor.Part(id));
-        if (_elsewhere.Add(id)) Open(id, _remote);
+        _proxies.Tell(new SessionProxiesActor.ObjectRemoved(id));
+        if (_remoteObjects.Add(id)) Open(id, _remoteChannel);
     }
 
     private void OnCarried(Carried carried)
     {
-        if (_here.ContainsKey(carried.Id)) return;   // The message is this node's own broadcast, or is outdated.
+        if (_localChannels.ContainsKey(carried.Id)) return;   // The message is this node's own broadcast, or is outdated.
         bool hasChanged = SetQuiet(carried.Id, carried.IsQuiet);
-        if (carried.IsOpen && (_elsewhere.Add(carried.Id) || hasChanged)) Open(carried.Id, _remote);
-        else if (!carried.IsOpen && _elsewhere.Remove(carried.Id)) _mesh.Tell(new MeshProtocol.CloseTopic(carried.Id, _remote));
+        if (carried.IsOpen && (_remoteObjects.Add(carried.Id) || hasChanged)) Open(carried.Id, _remoteChannel);
+        else if (!carried.IsOpen && _remoteObjects.Remove(carried.Id)) _mesh.Tell(new MeshProtocol.CloseTopic(carried.Id, _remoteChannel));
     }
 
     // Polls the store for new objects, with at most one query at a time. New objects usually have the highest numbers.
     // An object that was acquired long before its first entry is the exception, so some polls read the whole list.
-    private void Look()
+    private void Poll()
     {
-        _isToLookAgain = _isLooking;
-        if (_isLooking) return;
-        _isLooking = true;
-        var (journal, from) = (_journal, _looks++ % LooksUntilAll == 0 ? 0 : Math.Max(0, _highest - Overlap));
-        StoreThreads.AskAsync(Context.System, () => new Stored(journal.ObjectsFrom(from))).PipeTo(Self);
+        _isPollPending = _isPolling;
+        if (_isPolling) return;
+        _isPolling = true;
+        var (journal, from) = (_journal, _polls++ % PollsPerFullScan == 0 ? 0 : Math.Max(0, _highestNumber - Overlap));
+        StoreThreads.RunAsync(Context.System, () => new StoreListing(journal.ObjectsFrom(from))).PipeTo(Self);
     }
 
-    private void OnLooked()
+    private void OnPolled()
     {
-        _isLooking = false;
-        if (_isToLookAgain) Look();
+        _isPolling = false;
+        if (_isPollPending) Poll();
     }
 
-    private void Tell(Carried carried) => _mediator.Tell(new Publish(AllNodes, carried));
+    private void Broadcast(Carried carried) => _mediator.Tell(new Publish(AllNodes, carried));
 
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(2), Later = TimeSpan.FromSeconds(6);
-    private const int LooksUntilAll = 120;
+    private static readonly TimeSpan FirstPollDelay = TimeSpan.FromSeconds(2), SecondPollDelay = TimeSpan.FromSeconds(6);
+    private const int PollsPerFullScan = 120;
     private const long Overlap = 1000;
     private const string AllNodes = "hhs-objects";
 }

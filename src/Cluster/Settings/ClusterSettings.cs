@@ -4,10 +4,10 @@ using Hhs.Actors.Configuration;
 namespace Hhs.Cluster;
 
 /// <summary>Settings of a cluster. HOCON: <c>hhs.cluster</c>; cluster.conf explains each key.</summary>
-internal sealed record ClusterSettings(int NumberOfShards, TimeSpan LookAgain, TimeSpan LostAfter, TimeSpan LeftAfterFenced)
+internal sealed record ClusterSettings(int NumberOfShards, TimeSpan PollInterval, TimeSpan LostAfter, TimeSpan LeftAfterFenced)
 {
     /// <summary>Returns true if the configuration sets <c>hhs.cluster.listen</c>.</summary>
-    public static bool Names(Config config) => config.GetString("hhs.cluster.listen") is { Length: > 0 };
+    public static bool IsConfigured(Config config) => config.GetString("hhs.cluster.listen") is { Length: > 0 };
 
     /// <summary>Translates <c>hhs.cluster.listen</c> and <c>hhs.cluster.seeds</c> to Akka's keys. The result is empty if <c>listen</c> is not set.</summary>
     /// <param name="config">The configuration to read.</param>
@@ -16,7 +16,7 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan LookAgain, T
     /// <exception cref="ConfigurationException">An address is invalid, or there are neither seeds nor a discovery method.</exception>
     public static Config AkkaAddresses(Config config, string scheme, string system)
     {
-        if (!Names(config)) return Config.Empty;
+        if (!IsConfigured(config)) return Config.Empty;
         var self = ClusterAddress.Parse(config.GetString("hhs.cluster.listen"), "hhs.cluster.listen");
         var seeds = config.GetStringList("hhs.cluster.seeds").Select(seed => ClusterAddress.Parse(seed, "hhs.cluster.seeds")).ToArray();
         if (seeds.Length == 0 && !config.HasPath("akka.discovery.method"))

@@ -20,33 +20,34 @@ internal sealed class ClusterSingletons : ISingletonHost
 
     public IActorRef Start(IActorContext context, string name, Props props)
     {
-        var kept = BackoffSupervisor.Props(Backoff.OnStop(props, "it", RetryMin, RetryMax, RandomFactor, ForEver)
+        var supervised = BackoffSupervisor.Props(Backoff.OnStop(props, "it", RetryMin, RetryMax, RandomFactor, UnlimitedRetries)
             .WithSupervisorStrategy(new OneForOneStrategy(failure => failure is ActorInitializationException ? Directive.Stop : Directive.Resume)));
-        var manager = context.ActorOf(ClusterSingletonManager.Props(kept, PoisonPill.Instance, ClusterSingletonManagerSettings.Create(context.System)), name);
+        var manager = context.ActorOf(ClusterSingletonManager.Props(supervised, PoisonPill.Instance, ClusterSingletonManagerSettings.Create(context.System)),
+            name);
         var proxy = ClusterSingletonProxy.Props(manager.Path.ToStringWithoutAddress(), ClusterSingletonProxySettings.Create(context.System));
         return context.ActorOf(proxy, $"{name}-proxy");
     }
 
-    public bool IsSucceeded(ActorSystem system)
+    public bool HasSuccessor(ActorSystem system)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
         return cluster.State.Members.Any(m => m.Status is MemberStatus.Up or MemberStatus.WeaklyUp && !m.UniqueAddress.Equals(cluster.SelfUniqueAddress));
     }
 
-    public IEnumerable<Address> Others(ActorSystem system)
+    public IEnumerable<Address> OtherNodes(ActorSystem system)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
         var up = cluster.State.Members.Except(cluster.State.Unreachable).Where(member => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp);
         return up.Select(member => member.Address).Where(address => address != cluster.SelfAddress);
     }
 
-    public string? WhyNotIn(ActorSystem system)
+    public string? WhyNotInCluster(ActorSystem system)
     {
         var self = Akka.Cluster.Cluster.Get(system).SelfMember.Status;
         return self == MemberStatus.Up ? null : $"the node is not up in its cluster ({self})";
     }
 
     private const double RandomFactor = 0.2;
-    private const int ForEver = -1;
+    private const int UnlimitedRetries = -1;
     private static readonly TimeSpan RetryMin = TimeSpan.FromSeconds(1), RetryMax = TimeSpan.FromSeconds(10);
 }

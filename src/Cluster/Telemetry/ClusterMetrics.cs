@@ -20,20 +20,20 @@ internal static class ClusterMetrics
     private static readonly Counter<long> Bytes = HhsMeter.Instance.CreateCounter<long>(
         "hhs.cluster.bytes", "By", "Their bytes, without what Akka adds, by kind.");
 
-    public static void Nodes(int up, int unreachable)
+    public static void AddNodes(int up, int unreachable)
     {
         Members.Add(up);
         Unreachable.Add(unreachable);
         Objects.Add(0);   // Add zero, so that a node without objects also reports this series.
     }
 
-    public static void TakenUp() => Objects.Add(1);
+    public static void ObjectAcquired() => Objects.Add(1);
 
-    public static void GivenUp() => Objects.Add(-1);
+    public static void ObjectStopped() => Objects.Add(-1);
 
     public static void Released(long since) => Release.Record(Stopwatch.GetElapsedTime(since).TotalSeconds);
 
-    public static void Wrote(string kind, int bytes)
+    public static void MessageWritten(string kind, int bytes)
     {
         var tag = new KeyValuePair<string, object?>("kind", kind);
         Messages.Add(1, tag);

@@ -9,7 +9,7 @@ internal sealed class NodeCountActor : ReceiveActor
 {
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
     private readonly HashSet<UniqueAddress> _up = [], _unreachable = [];
-    private (int Up, int Unreachable) _told;
+    private (int Up, int Unreachable) _reported;
 
     public static Props Props() => Akka.Actor.Props.Create(() => new NodeCountActor());
 
@@ -21,17 +21,17 @@ internal sealed class NodeCountActor : ReceiveActor
             if (change.Member.Status == MemberStatus.Up) _up.Add(change.Member.UniqueAddress);
             else _up.Remove(change.Member.UniqueAddress);
             if (change is ClusterEvent.MemberRemoved) _unreachable.Remove(change.Member.UniqueAddress);
-            Tell(_up.Count, _unreachable.Count);
+            Report(_up.Count, _unreachable.Count);
         });
         Receive<ClusterEvent.UnreachableMember>(gone =>
         {
             _unreachable.Add(gone.Member.UniqueAddress);
-            Tell(_up.Count, _unreachable.Count);
+            Report(_up.Count, _unreachable.Count);
         });
         Receive<ClusterEvent.ReachableMember>(back =>
         {
             _unreachable.Remove(back.Member.UniqueAddress);
-            Tell(_up.Count, _unreachable.Count);
+            Report(_up.Count, _unreachable.Count);
         });
     }
 
@@ -45,12 +45,12 @@ internal sealed class NodeCountActor : ReceiveActor
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
-        Tell(0, 0);
+        Report(0, 0);
     }
 
-    private void Tell(int up, int unreachable)
+    private void Report(int up, int unreachable)
     {
-        ClusterMetrics.Nodes(up - _told.Up, unreachable - _told.Unreachable);
-        _told = (up, unreachable);
+        ClusterMetrics.AddNodes(up - _reported.Up, unreachable - _reported.Unreachable);
+        _reported = (up, unreachable);
     }
 }

@@ -21,13 +21,13 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
         if (name.IsConstructedGenericType) return IsAllowed(name.GetGenericTypeDefinition()) && name.GetGenericArguments().All(IsAllowed);
         string assembly = name.AssemblyName?.Name ?? "";
         if (_assemblies.Contains(assembly) || name.FullName.StartsWith(CollectionExpression, StringComparison.Ordinal)) return true;
-        if (assembly.StartsWith("System.", StringComparison.Ordinal) || assembly == "mscorlib") return OfTheSystem.Contains(name.FullName);
-        return Ours.TryGetValue(assembly, out var namespaces) && !Never.Contains(name.FullName)
+        if (assembly.StartsWith("System.", StringComparison.Ordinal) || assembly == "mscorlib") return SystemTypes.Contains(name.FullName);
+        return OwnPrefixes.TryGetValue(assembly, out var namespaces) && !Denied.Contains(name.FullName)
             && Array.Exists(namespaces, n => name.FullName.StartsWith(n, StringComparison.Ordinal));
     }
 
     // The name prefixes of message data for each assembly. They exclude the namespaces for sockets and files.
-    private static readonly Dictionary<string, string[]> Ours = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string[]> OwnPrefixes = new(StringComparer.Ordinal)
     {
         ["Hhs.Actors"] = ["Hhs.Actors.Objects."],
         ["Hhs.Cluster"] = ["Hhs.Cluster.Wire.FacadeSerializer+"],
@@ -36,9 +36,9 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
         ["Hhs.Replicas"] = ["Hhs.Actors.Collections.", "Hhs.Actors.Node.MemberAccess", "Hhs.Actors.Objects.", "Hhs.Actors.Spaces."],
     };
 
-    private static readonly HashSet<string> Never = new(StringComparer.Ordinal) { "Hhs.Model.Identity.SecretKey" };
+    private static readonly HashSet<string> Denied = new(StringComparer.Ordinal) { "Hhs.Model.Identity.SecretKey" };
 
-    private static readonly HashSet<string> OfTheSystem = new(StringComparer.Ordinal)
+    private static readonly HashSet<string> SystemTypes = new(StringComparer.Ordinal)
     {
         "System.Boolean", "System.Byte", "System.Char", "System.DateTime", "System.Guid", "System.TimeSpan",
         "System.Int16", "System.Int32", "System.Int64", "System.UInt16", "System.UInt32", "System.UInt64",

@@ -17,10 +17,10 @@ internal static class NodeMessageFormats
         // In this format and in "open-1", only attachments have the extra field. Older nodes can therefore still read all other messages.
         Of<Carried>("carried-1",
             (m, to) => { to.Put(m.Id); to.Write(m.IsOpen); if (m.IsQuiet) to.Write(true); },
-            from => new(from.Hash(), from.ReadBoolean(), from.HasMore() && from.ReadBoolean())),
+            from => new(from.ReadHash(), from.ReadBoolean(), from.HasMore() && from.ReadBoolean())),
         Of<Charged>("charged-1",
             (m, to) => { to.Write(m.Peer.Text); to.Write((int)CodeOf(m.Why)); to.Write(m.Why.Detail ?? ""); to.Write(m.Points); },
-            from => new(new(from.ReadString()), new(from.Known<RejectCode>(from.ReadInt32()), from.ReadString()), from.ReadInt32())),
+            from => new(new(from.ReadString()), new(from.ToEnum<RejectCode>(from.ReadInt32()), from.ReadString()), from.ReadInt32())),
         Of<Drained>("drained-2",
             (m, to) => to.Put(m.Parts, part =>
             {
@@ -28,11 +28,11 @@ internal static class NodeMessageFormats
                 to.Write7BitEncodedInt(part.Channel);
                 to.Write7BitEncodedInt(part.Bytes);
             }),
-            from => new(from.List(() => (from.Read7BitEncodedInt64(), from.Read7BitEncodedInt(), from.Read7BitEncodedInt())))),
+            from => new(from.ReadList(() => (from.Read7BitEncodedInt64(), from.Read7BitEncodedInt(), from.Read7BitEncodedInt())))),
         Of("ended-1", Ended.Instance),
         Of<FromPeer>("from-peer-1",
             (m, to) => { to.Put(m.Topic); to.Write(m.Route); to.Write(m.Number); to.Write(m.Message.Span); },
-            from => new(from.Hash(), from.ReadInt64(), from.ReadInt64(), from.Rest())),
+            from => new(from.ReadHash(), from.ReadInt64(), from.ReadInt64(), from.ReadRemaining())),
         Of<Join>("join-4",
             (m, to) =>
             {
@@ -41,10 +41,10 @@ internal static class NodeMessageFormats
                 foreach (bool takes in (bool[])[m.TakesEntries, m.TakesParts, m.TakesWide, m.TakesRfc8785]) to.Write(takes);
             },
             from => new(
-                from.Hash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.Hash()),
-                from.Known<PeerKind>(from.ReadByte()), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean())),
-        Of<Joined>("joined-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.Hash(), from.ReadInt64())),
-        Of<Leave>("leave-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.Hash(), from.ReadInt64())),
+                from.ReadHash(), from.ReadInt64(), new(from.ReadString()), new KeyId(from.ReadHash()),
+                from.ToEnum<PeerKind>(from.ReadByte()), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean(), from.ReadBoolean())),
+        Of<Joined>("joined-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
+        Of<Leave>("leave-1", (m, to) => { to.Put(m.Topic); to.Write(m.Route); }, from => new(from.ReadHash(), from.ReadInt64())),
         Of<Parted>("parted-1", (m, to) => to.Write(m.Route), from => new(from.ReadInt64())),
         Of<Processed>("processed-1", (m, to) => { to.Write(m.Route); to.Write(m.Number); }, from => new(from.ReadInt64(), from.ReadInt64())),
         Of("settings-changed-1", SettingsChanged.Instance),
@@ -55,25 +55,25 @@ internal static class NodeMessageFormats
                 to.Write(m.Message.Span);
             },
             from => new(
-                To: from.List(() => new Receiver(from.Read7BitEncodedInt64(), from.Read7BitEncodedInt64(), from.Read7BitEncodedInt())),
-                Message: from.Rest())),
+                To: from.ReadList(() => new Receiver(from.Read7BitEncodedInt64(), from.Read7BitEncodedInt64(), from.Read7BitEncodedInt())),
+                Message: from.ReadRemaining())),
         Of("follow-lost-1", ObjectProtocol.FollowLost.Instance),
         Of<ObjectProtocol.Grew>("grew-1",   // The entries are not sent, because they are in the shared store.
-            (m, to) => { to.Put(m.Id); to.Write(m.Count); }, from => new(from.Hash(), from.ReadInt32(), [])),
+            (m, to) => { to.Put(m.Id); to.Write(m.Count); }, from => new(from.ReadHash(), from.ReadInt32(), [])),
         Of<ObjectsProtocol.Create>("create-2",
             (m, to) => { to.Write(m.Rules?.Name ?? ""); to.Write(JsonText.Write(m.Payload)); },
             from =>
             {
                 var rules = RulesNamed(from.ReadString());
-                return new(Map(from.Rest())) { Rules = rules };
+                return new(Map(from.ReadRemaining())) { Rules = rules };
             }),
-        Of<ObjectsProtocol.Drop>("drop-1", (m, to) => to.Put(m.Id), from => new(from.Hash())),
+        Of<ObjectsProtocol.Drop>("drop-1", (m, to) => to.Put(m.Id), from => new(from.ReadHash())),
         Of<ObjectsProtocol.Follow>("follow-1",
             (m, to) => { to.Put(m.Id); to.Write(m.By is not null); if (m.By is { } by) to.Put(by); },
-            from => new(from.Hash(), from.ReadBoolean() ? from.Hash() : null)),
+            from => new(from.ReadHash(), from.ReadBoolean() ? from.ReadHash() : null)),
         Of<ObjectsProtocol.Open>("open-1",
-            (m, to) => { to.Put(m.Id); if (m.PiecesMax is { } most) to.Write(most); },
-            from => new(from.Hash()) { PiecesMax = from.HasMore() ? from.ReadInt32() : null }),
+            (m, to) => { to.Put(m.Id); if (m.PiecesMax is { } piecesMax) to.Write(piecesMax); },
+            from => new(from.ReadHash()) { PiecesMax = from.HasMore() ? from.ReadInt32() : null }),
         Of<ObjectsProtocol.ToObject>("to-object-1",
             (m, to) =>
             {
@@ -83,16 +83,16 @@ internal static class NodeMessageFormats
                 // Send the remaining time instead of a deadline, because the nodes' clocks differ. Older nodes ignore the bytes after the request.
                 if (awaited is not null) to.Write((int)Math.Max(0, awaited.Left.TotalMilliseconds));
             },
-            from => new(from.Hash(), Question(from, facade.Read(from.BaseStream)))));
+            from => new(from.ReadHash(), WithTimeout(from, facade.Read(from.BaseStream)))));
 
     // Nodes of earlier releases do not know RejectCode.OtherVersion.
     private static RejectCode CodeOf(Reject why) => why.Code == RejectCode.OtherVersion ? RejectCode.Unsupported : why.Code;
 
-    private static object Question(BinaryReader from, object said) =>
-        from.HasMore() ? ObjectProtocol.Awaited.For(said, TimeSpan.FromMilliseconds(from.ReadInt32())) : said;
+    private static object WithTimeout(BinaryReader from, object request) =>
+        from.HasMore() ? ObjectProtocol.Awaited.For(request, TimeSpan.FromMilliseconds(from.ReadInt32())) : request;
 
     private static RuleSet? RulesNamed(string name) =>
-        name.Length == 0 || name == RuleSet.Ours.Name ? null
+        name.Length == 0 || name == RuleSet.Native.Name ? null
         : RuleSet.Find(name) ?? throw new InvalidDataException($"the TypeScript rule set {Reject.Excerpt(name)} is unknown to this node");
 
     private static Literal.Map Map(byte[] json)

@@ -26,7 +26,7 @@ namespace Hhs.Cluster.Wire;
     public override byte[] ToBinary(object obj)
     {
         byte[] bytes = obj is ToEntity(var id, var inner) ? [.. id.ToBytes(), .. _formats.Write(inner)] : _formats.Write(obj);
-        ClusterMetrics.Wrote(Manifest(obj), bytes.Length);
+        ClusterMetrics.MessageWritten(Manifest(obj), bytes.Length);
         return bytes;
     }
 

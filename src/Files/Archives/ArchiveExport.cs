@@ -24,18 +24,18 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
     {
         List<ArchivedObject> written = [], attached = [];
         var files = ArchivedAttachments.None;
-        var packed = new GZipStream(to, CompressionLevel.Optimal);
-        await using (packed.ConfigureAwait(false))
+        var gzip = new GZipStream(to, CompressionLevel.Optimal);
+        await using (gzip.ConfigureAwait(false))
         {
-            var all = WithReferences(objects).Select(id => (Id: id, Rules: StoredReplica.RulesOf(id, journal))).ToArray();
+            var all = WithReferences(objects).Select(id => (Id: id, Rules: ReplicaStorage.RulesOf(id, journal))).ToArray();
             // Earlier releases know only the oldest rule set, and refuse a later format version. Write the old version if they can read all objects.
-            bool isOld = all.All(one => one.Rules is null || one.Rules == RuleSet.D3c0937.Name);
-            await WriteAsync(packed, Literal.Map.Of((Head, isOld ? VersionWithoutRules : Version))).ConfigureAwait(false);
-            foreach (var (id, rules) in all) written.Add(await WriteAsync(packed, id, rules).ConfigureAwait(false));
+            bool fitsOldVersion = all.All(one => one.Rules is null || one.Rules == RuleSet.D3c0937.Name);
+            await WriteAsync(gzip, Literal.Map.Of((Head, fitsOldVersion ? VersionWithoutRules : Version))).ConfigureAwait(false);
+            foreach (var (id, rules) in all) written.Add(await WriteAsync(gzip, id, rules).ConfigureAwait(false));
             // Attachments come last, so that a truncated archive still has the objects.
             if (attachments is not null) files = await attachments().ConfigureAwait(false);
-            foreach (var id in files.Stored.Except(objects)) attached.Add(await WriteAsync(packed, id, rules: null).ConfigureAwait(false));
-            await WriteAsync(packed, Literal.Map.Of((End, _entries))).ConfigureAwait(false);
+            foreach (var id in files.Stored.Except(objects)) attached.Add(await WriteAsync(gzip, id, rules: null).ConfigureAwait(false));
+            await WriteAsync(gzip, Literal.Map.Of((End, _entries))).ConfigureAwait(false);
         }
         return new(written) { Attachments = attached, IncompleteAttachments = files.Incomplete };
     }
@@ -57,23 +57,23 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
                     JournalFault.MissingPredecessor,
                     $"object {id}, which another one depends on, is not here: connect to a peer that has it first");
             }
-            foreach (var reference in StoredReplica.References(id, journal).Order()) Visit(reference);
+            foreach (var reference in ReplicaStorage.References(id, journal).Order()) Visit(reference);
             all.Add(id);
         }
     }
 
-    private async Task<ArchivedObject> WriteAsync(Stream packed, ContentHash id, string? rules)
+    private async Task<ArchivedObject> WriteAsync(Stream gzip, ContentHash id, string? rules)
     {
         string? name = _names[id].FirstOrDefault();
         var head = Literal.Map.Of((Object, id.ToString()));
         if (rules is not null) head = head.With(Rules, rules);
-        await WriteAsync(packed, name is null ? head : head.With(Name, name)).ConfigureAwait(false);
+        await WriteAsync(gzip, name is null ? head : head.With(Name, name)).ConfigureAwait(false);
         int count = 0;
         foreach (var entry in journal.ReadIndex(id))
         {
             cancel.ThrowIfCancellationRequested();
             if (!journal.TryReadPayload(id, entry.Header.Hash, out var payload)) break;
-            await packed.WriteAsync(LinesOf(entry.Header, payload), cancel).ConfigureAwait(false);
+            await gzip.WriteAsync(LinesOf(entry.Header, payload), cancel).ConfigureAwait(false);
             count++;
             if (++_entries % 1000 == 0) progress?.Report(_entries);
         }
@@ -93,12 +93,12 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
         return _line.Written.ToArray();
     }
 
-    private async Task WriteAsync(Stream packed, Literal line)
+    private async Task WriteAsync(Stream gzip, Literal line)
     {
         _line.Clear();
         JsonText.Write(line, _line);
         _line.Add((byte)'\n');
-        await packed.WriteAsync(_line.Written.ToArray(), cancel).ConfigureAwait(false);
+        await gzip.WriteAsync(_line.Written.ToArray(), cancel).ConfigureAwait(false);
     }
 
     public const string Head = "hhs-archive";

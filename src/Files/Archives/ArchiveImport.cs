@@ -20,17 +20,17 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
     private readonly List<Entry> _batch = [];
     private readonly LocalNames _names = new(journal);
     // The local names that existed before the import. One snapshot is enough, because the import names each object only once.
-    private readonly Lazy<ILookup<ContentHash, string>> _given = new(() => new LocalNames(journal).All.ToLookup(n => n.Id, n => n.Name));
+    private readonly Lazy<ILookup<ContentHash, string>> _existingNames = new(() => new LocalNames(journal).All.ToLookup(n => n.Id, n => n.Name));
     private long _entries;
-    private int _batchBytes, _earlyBytes;
+    private int _batchBytes, _deferredBytes;
     private string? _rules;   // The name of the rule set of the object that is being read.
 
     public async Task<ArchiveReport> ReadAsync()
     {
         try
         {
-            var packed = new GZipStream(from, CompressionMode.Decompress);
-            await using (packed.ConfigureAwait(false)) return Report(await ReadAsync(new ArchiveLines(packed)).ConfigureAwait(false));
+            var gzip = new GZipStream(from, CompressionMode.Decompress);
+            await using (gzip.ConfigureAwait(false)) return Report(await ReadAsync(new ArchiveLines(gzip)).ConfigureAwait(false));
         }
         catch (InvalidDataException damaged)
         {
@@ -66,11 +66,11 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         if (version > ArchiveExport.Version) throw new InvalidDataException("the archive was written by a later release: install a newer release");
         while (true)
         {
-            var line = await lines.NextAsync(cancel).ConfigureAwait(false) as Literal.Map ?? throw CutOff();
+            var line = await lines.NextAsync(cancel).ConfigureAwait(false) as Literal.Map ?? throw Truncated();
             if (line.Text(ArchiveExport.Entry) is { } name && _objects.Count > 0)
             {
-                var payload = await lines.NextAsync(cancel).ConfigureAwait(false) ?? throw CutOff();
-                await TakeAsync(lines, name, line[ArchiveExport.Header], payload).ConfigureAwait(false);
+                var payload = await lines.NextAsync(cancel).ConfigureAwait(false) ?? throw Truncated();
+                await AddEntryAsync(lines, name, line[ArchiveExport.Header], payload).ConfigureAwait(false);
                 continue;
             }
             await StoreAsync().ConfigureAwait(false);
@@ -89,7 +89,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         }
     }
 
-    private async Task TakeAsync(ArchiveLines lines, string name, Literal? header, Literal payload)
+    private async Task AddEntryAsync(ArchiveLines lines, string name, Literal? header, Literal payload)
     {
         if (!Header.TryRead(header, out var read, out var why) || !Entry.TryMake(read, payload, out var entry, out why)) throw lines.Damaged(why.Detail);
         if (entry.Hash.ToString() != name) throw lines.Damaged($"entry {Reject.Excerpt(name)} does not match its hash");
@@ -100,12 +100,12 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         if (journal.Contains(o.Id, entry.Hash)) return;
         _batch.Add(entry);
         _batchBytes += JsonText.Write(payload).Length;
-        if (_batch.Count % EntriesAtOnce == 0 || _batchBytes >= BytesAtOnce) await StoreAsync(isWhole: false).ConfigureAwait(false);
+        if (_batch.Count % BatchEntries == 0 || _batchBytes >= BatchBytes) await StoreAsync(isComplete: false).ConfigureAwait(false);
     }
 
     // Stores the batch. If a damaged entry was fetched again, the archive can list that entry after its successors.
     // The successors then remain in the batch until it arrives. Once the object has been read completely, a missing predecessor is an error.
-    private async Task StoreAsync(bool isWhole = true)
+    private async Task StoreAsync(bool isComplete = true)
     {
         while (_batch.Count > 0)
         {
@@ -114,33 +114,34 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
             {
                 await node.TakeAsync(o.Id, [.. _batch], _rules, cancel).ConfigureAwait(false);
             }
-            catch (HhsException early) when (!isWhole && early.Why == ObjectProtocol.Take.Early && _batch.Count < EarlyMax && _earlyBytes < EarlyBytesMax)
+            catch (HhsException missingPredecessor) when (!isComplete && missingPredecessor.Why == ObjectProtocol.Take.Early
+                && _batch.Count < DeferredEntriesMax && _deferredBytes < DeferredBytesMax)
             {
-                _earlyBytes += _batchBytes;
+                _deferredBytes += _batchBytes;
                 break;
             }
             int stored = _batch.RemoveAll(entry => journal.Contains(o.Id, entry.Hash));
             _objects[^1] = o with { New = o.New + stored };
         }
         _batchBytes = 0;
-        if (_batch.Count == 0) _earlyBytes = 0;
+        if (_batch.Count == 0) _deferredBytes = 0;
         if (_objects.Count > 0) _objects[^1] = _objects[^1] with { Name = NameOf(_objects[^1]) };
     }
 
     // Returns the object's local name, and assigns the archive's name if that is free. A name that is in use is never reassigned.
     private string? NameOf(ArchivedObject o)
     {
-        if (_given.Value[o.Id].FirstOrDefault() is { } given) return given;
-        if (o.Name is null || LocalNames.WhyNot(o.Name) is not null || !journal.Contains(o.Id, o.Id)) return null;
-        if (_names.TryFind(o.Name, out var taken)) return taken == o.Id ? o.Name : null;
-        _names.Give(o.Name, o.Id);
+        if (_existingNames.Value[o.Id].FirstOrDefault() is { } existingName) return existingName;
+        if (o.Name is null || LocalNames.WhyInvalid(o.Name) is not null || !journal.Contains(o.Id, o.Id)) return null;
+        if (_names.TryFind(o.Name, out var owner)) return owner == o.Id ? o.Name : null;
+        _names.Assign(o.Name, o.Id);
         return o.Name;
     }
 
-    private static InvalidDataException CutOff() => new("the archive ends before its last line: it was cut off");
+    private static InvalidDataException Truncated() => new("the archive ends before its last line: it was cut off");
 
-    private const int EntriesAtOnce = 256;
-    private const int BytesAtOnce = 4 << 20;
-    private const int EarlyMax = 10_000;
-    private const int EarlyBytesMax = 16 << 20;
+    private const int BatchEntries = 256;
+    private const int BatchBytes = 4 << 20;
+    private const int DeferredEntriesMax = 10_000;
+    private const int DeferredBytesMax = 16 << 20;
 }

@@ -17,16 +17,16 @@ internal sealed class ArchiveLines(Stream stream)
     public async ValueTask<Literal?> NextAsync(CancellationToken cancel)
     {
         Number++;
-        int looked = 0;
+        int scanned = 0;
         while (true)
         {
-            int length = _buffer.AsSpan(_start + looked, _end - _start - looked).IndexOf((byte)'\n');
-            if (length >= 0) return Read(looked + length);
-            looked = _end - _start;
-            if (looked > BytesMax) throw Damaged("it is longer than a valid line can be");
-            MakeRoom();
+            int length = _buffer.AsSpan(_start + scanned, _end - _start - scanned).IndexOf((byte)'\n');
+            if (length >= 0) return Read(scanned + length);
+            scanned = _end - _start;
+            if (scanned > BytesMax) throw Damaged("it is longer than a valid line can be");
+            EnsureCapacity();
             int count = await FillAsync(cancel).ConfigureAwait(false);
-            if (count == 0) return looked == 0 ? null : throw Damaged("the file ends in the middle of it");
+            if (count == 0) return scanned == 0 ? null : throw Damaged("the file ends in the middle of it");
             _end += count;
         }
     }
@@ -41,7 +41,7 @@ internal sealed class ArchiveLines(Stream stream)
         return LiteralReader.TryRead(line, BytesMax, out var literal, out var why) ? literal : throw Damaged(why.Detail);
     }
 
-    private void MakeRoom()
+    private void EnsureCapacity()
     {
         if (_start > 0) _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
         (_start, _end) = (0, _end - _start);

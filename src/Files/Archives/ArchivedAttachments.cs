@@ -16,12 +16,12 @@ internal sealed record ArchivedAttachments(IReadOnlyList<ContentHash> Stored, in
     public static async Task<ArchivedAttachments> OfAsync(HhsNode node, IReadOnlyList<ContentHash> objects, CancellationToken cancel)
     {
         // An archive is copied directly from the store. Load only the objects that may refer to attachments.
-        if (QuietObjects.In(node.Journal).Count == 0) objects = [.. objects.Where(id => NamingMarks.Has(node.Journal, id))];
-        var named = new List<KeptAttachment>();
-        foreach (var id in objects) named.AddRange(await node.Kept.ListAsync(id, cancel).ConfigureAwait(false));
-        var files = named.Where(kept => kept.Attachment.Size > 0).DistinctBy(kept => kept.Attachment.Id).ToList();
+        if (AttachmentIndex.All(node.Journal).Count == 0) objects = [.. objects.Where(id => ReferenceMarkers.Has(node.Journal, id))];
+        var referenced = new List<ListedAttachment>();
+        foreach (var id in objects) referenced.AddRange(await node.Kept.ListAsync(id, cancel).ConfigureAwait(false));
+        var files = referenced.Where(status => status.Attachment.Size > 0).DistinctBy(status => status.Attachment.Id).ToList();
         // An attachment reference can hold the id of any other object, which must not be exported. Such a reference has no stored bytes, so it is skipped.
-        var stored = files.Where(kept => kept.Here > 0).Select(kept => kept.Attachment.Id);
-        return new([.. stored], files.Count(kept => kept.Here < kept.Attachment.Size));
+        var stored = files.Where(status => status.StoredBytes > 0).Select(status => status.Attachment.Id);
+        return new([.. stored], files.Count(status => status.StoredBytes < status.Attachment.Size));
     }
 }

@@ -6,13 +6,13 @@ namespace Hhs.Files.Spelling;
 /// <summary>A number with a currency or another unit around it, such as -$12.50 or 60,00 €.</summary>
 /// <param name="Before">The text before the number.</param>
 /// <param name="Number">The number, without a sign.</param>
-/// <param name="Behind">The text behind the number.</param>
-internal readonly partial record struct Amount(string Before, string Number, string Behind)
+/// <param name="After">The text behind the number.</param>
+internal readonly partial record struct Amount(string Before, string Number, string After)
 {
     /// <summary>Splits a text into its number and the text around it. Returns null unless the text has exactly one number.</summary>
-    public static Amount? In(string text)
+    public static Amount? Parse(string text)
     {
-        text = Digits.Plain(text);
+        text = Digits.ToAscii(text);
         int first = text.AsSpan().IndexOfAnyInRange('0', '9'), last = text.AsSpan().LastIndexOfAnyInRange('0', '9');
         if (first < 0) return null;
         bool followsMark = first > 0 && text[first - 1] is '.' or ',';
@@ -25,16 +25,16 @@ internal readonly partial record struct Amount(string Before, string Number, str
     }
 
     /// <summary>The number with its sign. Null if the surrounding text changes the value, as in 1.5k, 12.50 DR or &lt;5.</summary>
-    public string? Signed => Changing().IsMatch($"{Before} {Behind}") || IsMillions || CanBeCents ? null : IsNegative ? $"-{Number}" : Number;
+    public string? Signed => ValueModifier().IsMatch($"{Before} {After}") || IsMillions || CanBeCents ? null : IsNegative ? $"-{Number}" : Number;
 
     /// <summary>The letters and symbols of the unit. Empty if there is no unit.</summary>
-    public string Unit => string.Concat((Before + Behind).Where(unit => char.IsLetter(unit) || IsCurrency(unit) || unit is '%' or '‰'));
+    public string Unit => string.Concat((Before + After).Where(unit => char.IsLetter(unit) || IsCurrency(unit) || unit is '%' or '‰'));
 
     // In "12,-", "12:-" and "500/-", the dash means zero cents and is not a minus sign.
-    private bool IsNegative => Before.AsSpan().ContainsAny("-(") || Behind is ['-', ..] or [.., not ('.' or ',' or ':' or '/' or '-'), '-'];
+    private bool IsNegative => Before.AsSpan().ContainsAny("-(") || After is ['-', ..] or [.., not ('.' or ',' or ':' or '/' or '-'), '-'];
 
     // "5 m" means metres, but "£5m" means millions.
-    private bool IsMillions => Behind.Trim() is "m" or "b" && Before.Any(IsCurrency);
+    private bool IsMillions => After.Trim() is "m" or "b" && Before.Any(IsCurrency);
 
     // Fr. -.50 is half a franc.
     private bool CanBeCents => Before.EndsWith('-') && Number[0] is '.' or ',' && Before.Any(char.IsLetter);
@@ -43,11 +43,11 @@ internal readonly partial record struct Amount(string Before, string Number, str
 
     // Debit and credit have opposite signs for a bank and for its customer, so the sign is unknown.
     // The same holds for a triangle, which is a loss in Japan and a gain in a list of shares.
-    private const string Sides = "[SHDC]|(?i:dr|cr|db|debit|credit|soll|haben|af|bij)";
+    private const string DebitCredit = "[SHDC]|(?i:dr|cr|db|debit|credit|soll|haben|af|bij)";
 
-    private const string Multiples = "[kKMB]|[kKMT](?:EUR|CHF|USD|SEK)|T(?=€)|(?i:mn|bn|mio|mrd|mln|mld|mds?|mil|tsd|tkr|mkr|bin|rb|jt|lakhs?|lacs?|crores?"
+    private const string Multipliers = "[kKMB]|[kKMT](?:EUR|CHF|USD|SEK)|T(?=€)|(?i:mn|bn|mio|mrd|mln|mld|mds?|mil|tsd|tkr|mkr|bin|rb|jt|lakhs?|lacs?|crores?"
         + "|thousands?|[mb]illi[oa]\\p{L}+|milh\\p{L}+|mill[oó]n\\p{L}*|mily\\p{L}+|тыс|млн|млрд|ألف|مليون|هزار|میلیون|लाख|करोड़)";
 
-    [GeneratedRegex($@"[<>≤≥▲△▼▽千万萬億亿兆만억천]|ล้าน|(?<![\p{{L}}°/])(?:{Sides}|{Multiples})(?![\p{{L}}$/])", RegexOptions.CultureInvariant)]
-    private static partial Regex Changing();
+    [GeneratedRegex($@"[<>≤≥▲△▼▽千万萬億亿兆만억천]|ล้าน|(?<![\p{{L}}°/])(?:{DebitCredit}|{Multipliers})(?![\p{{L}}$/])", RegexOptions.CultureInvariant)]
+    private static partial Regex ValueModifier();
 }

@@ -13,7 +13,7 @@ internal readonly record struct Cell(string Text, Literal? Value = null)
     public string? Serial { get; init; }
 
     /// <summary>True if the cell has no value and only whitespace.</summary>
-    public bool IsEmpty => Value is null && Text.AsSpan().Trim(Spelling.CellText.Blanks).IsEmpty;
+    public bool IsEmpty => Value is null && Text.AsSpan().Trim(Spelling.CellText.Whitespace).IsEmpty;
 
     /// <summary>Placeholder for a formula cell whose result is not stored in the file.</summary>
     public static readonly Cell NotCalculated = new("#FORMULA!");

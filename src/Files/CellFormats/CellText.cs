@@ -19,16 +19,16 @@ internal static partial class CellText
     /// <param name="text">The cell's trimmed text.</param>
     public static Kind Of(string text)
     {
-        if (IsNothing(text)) return Kind.Nothing;
+        if (IsMissingValue(text)) return Kind.Nothing;
         if (text[0] == Mark && NeedsMark(text[1..])) return Kind.Marked;
         if (NumberSpelling.IsNumber(text)) return Kind.Number;
-        if (Truth(text) is not null) return Kind.Boolean;
-        if (Json(text) is not null) return Kind.Json;
+        if (ParseBoolean(text) is not null) return Kind.Boolean;
+        if (ParseJson(text) is not null) return Kind.Json;
         return DateSpelling.Read(text, dayFirst: true) is not null || DateSpelling.Read(text, dayFirst: false) is not null ? Kind.Date : Kind.Word;
     }
 
     /// <summary>Returns true if a text is empty or a placeholder for a missing value, such as n/a.</summary>
-    public static bool IsNothing(string text) => text.Length == 0 || NoValue.Contains(text);
+    public static bool IsMissingValue(string text) => text.Length == 0 || MissingValues.Contains(text);
 
     /// <summary>Returns true if a text needs a leading apostrophe, because a spreadsheet or the import would otherwise change it.</summary>
     public static bool NeedsMark(string text)
@@ -36,10 +36,10 @@ internal static partial class CellText
         text = text.TrimStart(Mark);   // A text that starts with apostrophes needs another one exactly if the rest of the text does.
         if (text.Length == 0) return true;
         bool looksLikeFormula = text[0] is '=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠';
-        if (looksLikeFormula || text.Trim(Blanks) != text || text.StartsWith("```", StringComparison.Ordinal)) return true;
+        if (looksLikeFormula || text.Trim(Whitespace) != text || text.StartsWith("```", StringComparison.Ordinal)) return true;
         return Of(text) switch
         {
-            Kind.Word => Guessed().IsMatch(text),
+            Kind.Word => AutoConverted().IsMatch(text),
             // A date in ISO format needs no apostrophe, because it is read back unchanged.
             Kind.Date => DateSpelling.Read(text, dayFirst: true) != text || DateSpelling.Read(text, dayFirst: false) != text,
             _ => true,
@@ -55,11 +55,11 @@ internal static partial class CellText
         [Mark, .. var rest] when NeedsMark(rest) => rest,
         // Shops and banks write ="007", so that a spreadsheet keeps the zeros.
         ['=', '"', .. var inner, '"'] when !inner.Contains('"') => inner,
-        _ => cell.Trim(Blanks),
+        _ => cell.Trim(Whitespace),
     };
 
     /// <summary>Parses a boolean as spreadsheets in several languages write it. Returns null for any other text.</summary>
-    public static bool? Truth(string text)
+    public static bool? ParseBoolean(string text)
     {
         if (text.Equals("true", StringComparison.OrdinalIgnoreCase) || True.Contains(text)) return true;
         if (text.Equals("false", StringComparison.OrdinalIgnoreCase) || False.Contains(text)) return false;
@@ -67,19 +67,19 @@ internal static partial class CellText
     }
 
     /// <summary>Parses a JSON array or object. Returns null for any other text.</summary>
-    public static Literal? Json(string text)
+    public static Literal? ParseJson(string text)
     {
         if (text is not ['[' or '{', ..] || !LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out _)) return null;
         return literal is Literal.Array or Literal.Map ? literal : null;
     }
 
     /// <summary>The characters that are trimmed from a cell. NUL is included because fixed-width exports pad with it.</summary>
-    public static readonly char[] Blanks = [' ', '\t', '\r', '\n', '\u00a0', '\ufeff', '\0'];
+    public static readonly char[] Whitespace = [' ', '\t', '\r', '\n', '\u00a0', '\ufeff', '\0'];
 
     /// <summary>The apostrophe that marks the rest of a cell as text.</summary>
     public const char Mark = '\'';
 
-    private static readonly HashSet<string> NoValue = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly HashSet<string> MissingValues = new(StringComparer.OrdinalIgnoreCase)
     {
         "n/a", "na", "nan", "null", "-", "–", "—", "#n/a", "#div/0!", "#ref!", "#value!", "#name?", "#num!", "#null!", "#spill!", "#calc!",
         "\\N", "#nv", "#wert!", "#valeur!", "#valor!", "#n/d", "#н/д", "#дел/0!", "#знач!",
@@ -99,5 +99,5 @@ internal static partial class CellText
     [GeneratedRegex(
         "^([0-9]+([.,:/-][0-9]+){0,2}( [ap]m?)?|" + Month + "[ -]?[0-9]{1,4}|[0-9]{1,4}[ -]?" + Month + ")$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Guessed();
+    private static partial Regex AutoConverted();
 }

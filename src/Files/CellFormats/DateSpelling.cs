@@ -11,7 +11,7 @@ internal static partial class DateSpelling
     public static string? Read(string text, bool dayFirst)
     {
         if (text.Length is < 6 or > LengthMax) return null;
-        text = Digits.Plain(text);
+        text = Digits.ToAscii(text);
         if (!text.AsSpan().ContainsAnyInRange('0', '9')) return null;
         bool looksLikeIso = text is [_, _, _, _, '-', _, _, '-', _, _];   // This is a fast path for the most common format.
         if (looksLikeIso && DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _)) return text;

@@ -8,29 +8,29 @@ internal static class Digits
     /// <summary>
     /// Returns the text with ASCII digits and signs, and without bidirectional control characters. A text without digits is returned unchanged.
     /// </summary>
-    public static ReadOnlySpan<char> Plain(ReadOnlySpan<char> text)
+    public static ReadOnlySpan<char> ToAscii(ReadOnlySpan<char> text)
     {
-        if (Ascii.IsValid(text) || !AreIn(text)) return text;
+        if (Ascii.IsValid(text) || !HasDigit(text)) return text;
         var plain = new StringBuilder(text.Length);
         for (int i = 0; i < text.Length; i++)
         {
             // In Switzerland, –.50 is half a franc, so this dash must not become a minus sign.
             if (text[i..] is ['–', '.' or ',', ..]) plain.Append('–');
-            else if (!Directions.Contains(text[i])) plain.Append(Plain(text[i]));
+            else if (!BidiControls.Contains(text[i])) plain.Append(ToAscii(text[i]));
         }
         return plain.ToString();
     }
 
     /// <summary>Returns the string with ASCII digits and signs. An unchanged string is not copied.</summary>
-    public static string Plain(string text) => Plain(text.AsSpan()) is var plain && plain.SequenceEqual(text) ? text : plain.ToString();
+    public static string ToAscii(string text) => ToAscii(text.AsSpan()) is var plain && plain.SequenceEqual(text) ? text : plain.ToString();
 
-    private static bool AreIn(ReadOnlySpan<char> text)
+    private static bool HasDigit(ReadOnlySpan<char> text)
     {
         foreach (char unit in text) if (char.IsDigit(unit)) return true;
         return false;
     }
 
-    private static char Plain(char unit) => unit switch
+    private static char ToAscii(char unit) => unit switch
     {
         >= '！' and <= '～' => (char)(unit - '！' + '!'),   // These are the full-width forms of ASCII characters.
         '−' or '–' or '\u2010' or '\u2011' or '\u2012' => '-',
@@ -39,5 +39,5 @@ internal static class Digits
         _ => char.IsDigit(unit) ? (char)('0' + (int)char.GetNumericValue(unit)) : unit,
     };
 
-    private const string Directions = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
+    private const string BidiControls = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
 }

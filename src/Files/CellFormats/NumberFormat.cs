@@ -12,8 +12,8 @@ internal sealed partial class NumberFormat(string? format)
 {
     private enum Kind { Number, Date, DateAndTime, Time, Duration, Code }
 
-    private readonly string[] _sections = [.. Sections().Matches(Known(format)).Select(m => m.Value)];
-    private readonly string _plain = Literals().Replace(Known(format), "").Split(';')[0].ToLowerInvariant();
+    private readonly string[] _sections = [.. Sections().Matches(OrEmptyIfTooLong(format)).Select(m => m.Value)];
+    private readonly string _plain = Literals().Replace(OrEmptyIfTooLong(format), "").Split(';')[0].ToLowerInvariant();
     private Kind? _kind;
 
     /// <summary>True for a built-in format that the workbook identifies only by number, and whose meaning depends on the spreadsheet's language.</summary>
@@ -23,9 +23,9 @@ internal sealed partial class NumberFormat(string? format)
     /// <param name="value">The number stored in the workbook.</param>
     /// <param name="from1904">True if the workbook counts days from 1904, as old Macs did.</param>
     public Cell Show(double value, bool from1904 = false) =>
-        IsLocal ? Shown(value, from1904) with { Serial = value.ToString(CultureInfo.InvariantCulture) } : Shown(value, from1904);
+        IsLocal ? FormatNumber(value, from1904) with { Serial = value.ToString(CultureInfo.InvariantCulture) } : FormatNumber(value, from1904);
 
-    private Cell Shown(double value, bool from1904) => (_kind ??= Find()) switch
+    private Cell FormatNumber(double value, bool from1904) => (_kind ??= DetectKind()) switch
     {
         // The same built-in format number means a date in Japan and a time in China.
         Kind.DateAndTime when IsLocal && value is >= 0 and < 1 => new(Time(Milliseconds(value))),
@@ -39,7 +39,7 @@ internal sealed partial class NumberFormat(string? format)
     /// <summary>Converts a workbook's date to the cell that a user sees. If the format shows only a time of day, the day is ignored.</summary>
     public Cell Show(DateTime date)
     {
-        if ((_kind ??= Find()) is Kind.Number or Kind.Code)
+        if ((_kind ??= DetectKind()) is Kind.Number or Kind.Code)
         {
             string text = DateSpelling.Write(date);
             return new(text, text);
@@ -60,9 +60,9 @@ internal sealed partial class NumberFormat(string? format)
     }
 
     // Ignores formats over 255 characters. No spreadsheet writes them, and the cost of formatting each cell grows with the length.
-    private static string Known(string? format) => format is { Length: <= 255 } ? format : "";
+    private static string OrEmptyIfTooLong(string? format) => format is { Length: <= 255 } ? format : "";
 
-    private Kind Find()
+    private Kind DetectKind()
     {
         if (_plain.Contains("general", StringComparison.Ordinal)) return Kind.Number;
         if (_plain.AsSpan().ContainsAny("#?")) return _sections.Any(IsCode) ? Kind.Code : Kind.Number;
@@ -112,15 +112,15 @@ internal sealed partial class NumberFormat(string? format)
         string section = _sections[isBeyondFirst ? 1 : 0];
         string digits = value.ToString("0", CultureInfo.InvariantCulture);
         var text = new StringBuilder();
-        int left = digits.Length;
+        int remaining = digits.Length;
         var parts = Parts().Matches(section).ToArray();
         int first = Array.FindIndex(parts, p => p.Groups["digit"].Success);
         for (int i = parts.Length - 1; i >= 0; i--)
         {
             if (!parts[i].Groups["digit"].Success) text.Insert(0, parts[i].Groups["literal"].Value);
-            else if (i == first && left > 0) text.Insert(0, digits[..left]);
+            else if (i == first && remaining > 0) text.Insert(0, digits[..remaining]);
             else if (i == first) text.Insert(0, parts[i].Value == "0" ? "0" : "");
-            else if (left > 0) text.Insert(0, digits[--left]);
+            else if (remaining > 0) text.Insert(0, digits[--remaining]);
             else if (parts[i].Value == "0") text.Insert(0, '0');
         }
         return text.ToString();

@@ -19,7 +19,7 @@ internal static class NumberSpelling
     {
         value = 0;
         Span<char> plain = stackalloc char[LengthMax];
-        int length = text.Length <= LengthMax - 2 ? Plain(Digits.Plain(text), mark, plain) : 0;
+        int length = text.Length <= LengthMax - 2 ? Normalize(Digits.ToAscii(text), mark, plain) : 0;
         return length > 0 && double.TryParse(plain[..length], NumberStyles.Float, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
     }
 
@@ -29,7 +29,7 @@ internal static class NumberSpelling
     /// <summary>Returns true if a text is a number with at most a short unit before or after it, such as $12.5 or 3 kg.</summary>
     public static bool HasUnit(string text)
     {
-        text = Digits.Plain(text);
+        text = Digits.ToAscii(text);
         int first = text.AsSpan().IndexOfAnyInRange('0', '9'), last = text.AsSpan().LastIndexOfAnyInRange('0', '9');
         // A leading word makes the text a name, as in "item 1". Three capitals are accepted as a currency code.
         if (first > 0 && text[..first].Trim() is var before && before.Any(char.IsLetter) && !(before.Length == 3 && before.All(char.IsAsciiLetterUpper)))
@@ -40,10 +40,10 @@ internal static class NumberSpelling
     }
 
     /// <summary>Returns the signed number in an amount such as -$12.50 or 60,00 €. Returns the text unchanged if it is not such an amount.</summary>
-    public static string WithoutUnit(string text) => Amount.In(text)?.Signed ?? text;
+    public static string WithoutUnit(string text) => Amount.Parse(text)?.Signed ?? text;
 
     /// <summary>Parses an app's decimal that is stored as a string to preserve its trailing zero, such as 1.10. Returns null for any other text.</summary>
-    public static double? Decimal(string text)
+    public static double? ParseStoredDecimal(string text)
     {
         bool isPlain = text is [.., '0'] && text.Length <= DigitsMax && text.Contains('.') && !text.AsSpan().ContainsAnyExcept("-.0123456789");
         return isPlain && TryRead(text, '.', out double value) ? value : null;
@@ -66,7 +66,7 @@ internal static class NumberSpelling
     }
 
     // Rewrites a number in the form that double.Parse accepts. Returns the length written, or 0 if the text is not a number.
-    private static int Plain(ReadOnlySpan<char> text, char mark, Span<char> plain)
+    private static int Normalize(ReadOnlySpan<char> text, char mark, Span<char> plain)
     {
         var unsigned = text switch
         {
@@ -77,7 +77,7 @@ internal static class NumberSpelling
         };
         bool hasPlus = text is ['+', ..], negative = unsigned.Length < text.Length && !hasPlus;
         text = unsigned;
-        int at = 0, whole = 0, sinceGroup = 0, decimals = 0, significant = 0;
+        int at = 0, integerDigits = 0, sinceGroup = 0, decimals = 0, significant = 0;
         char group = '\0';
         bool fraction = false, isIndian = false;
         if (negative) plain[at++] = '-';
@@ -87,7 +87,7 @@ internal static class NumberSpelling
             if (char.IsAsciiDigit(unit))
             {
                 if (fraction) decimals++;
-                else if (whole++ > 0 && plain[negative ? 1 : 0] == '0') return 0;
+                else if (integerDigits++ > 0 && plain[negative ? 1 : 0] == '0') return 0;
                 sinceGroup++;
                 if (unit != '0' || significant > 0) significant++;
                 plain[at++] = unit;
@@ -96,21 +96,21 @@ internal static class NumberSpelling
             {
                 if (group != '\0' && sinceGroup != 3) return 0;
                 fraction = true;
-                if (whole == 0) plain[at++] = '0';
+                if (integerDigits == 0) plain[at++] = '0';
                 plain[at++] = '.';
             }
-            else if (unit is 'e' or 'E' && whole > 0)
+            else if (unit is 'e' or 'E' && integerDigits > 0)
             {
                 if (!IsExponent(text[(i + 1)..]) || (group != '\0' && !fraction)) return 0;
                 text[i..].CopyTo(plain[at..]);
                 return at + text.Length - i;
             }
-            else if (!fraction && Groups.Contains(unit) && whole > 0)
+            else if (!fraction && Groups.Contains(unit) && integerDigits > 0)
             {
                 // India has groups of two before the last three digits.
-                isIndian |= group == ',' && sinceGroup == 2 && whole <= 4;
+                isIndian |= group == ',' && sinceGroup == 2 && integerDigits <= 4;
                 int groupDigits = isIndian ? 2 : 3;
-                bool fits = group == '\0' ? whole <= 3 : group == unit && sinceGroup == groupDigits;
+                bool fits = group == '\0' ? integerDigits <= 3 : group == unit && sinceGroup == groupDigits;
                 if (!fits) return 0;
                 (group, sinceGroup) = (unit, 0);
             }
@@ -119,10 +119,10 @@ internal static class NumberSpelling
         if (group != '\0' && !fraction)
         {
             if (sinceGroup != 3 || group == ' ') return 0;
-            if (group == '.' && whole > 9 && IPAddress.TryParse(text, out _)) return 0;
+            if (group == '.' && integerDigits > 9 && IPAddress.TryParse(text, out _)) return 0;
         }
         if (hasPlus && decimals > SignedDecimalsMax) return 0;   // A text such as +1.5551234567 is a telephone number.
-        bool isEmpty = whole + decimals == 0 || (fraction && decimals == 0);
+        bool isEmpty = integerDigits + decimals == 0 || (fraction && decimals == 0);
         int significantMax = decimals == 0 ? DigitsMax : DigitsMax + 2;
         return isEmpty || significant > significantMax ? 0 : at;
     }

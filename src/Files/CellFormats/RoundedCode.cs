@@ -11,16 +11,16 @@ internal static partial class RoundedCode
     public static bool Is(string text) => Parts(text) is not null;
 
     /// <summary>Returns true if a spreadsheet could have produced the text by rounding the value.</summary>
-    public static bool IsOf(string text, Literal? value)
+    public static bool IsRoundingOf(string text, Literal? value)
     {
         if (Parts(text) is not var (rounded, lastPlace)) return false;
-        double whole = value switch
+        double fullValue = value switch
         {
             Literal.Number number => number.Value,
             Literal.String digits when double.TryParse(digits.Value, NumberStyles.None, CultureInfo.InvariantCulture, out double number) => number,
             _ => double.NaN,
         };
-        return Math.Abs(whole - rounded) <= lastPlace / 2;
+        return Math.Abs(fullValue - rounded) <= lastPlace / 2;
     }
 
     private static (double Value, double LastPlace)? Parts(string text)

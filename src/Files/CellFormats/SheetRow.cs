@@ -39,7 +39,7 @@ internal sealed record ImportRow(int Line, IReadOnlyList<KeyValuePair<string, Li
     public IReadOnlyList<string>? Texts { get; init; }
 
     /// <summary>The row as a single value. Null if the row is empty or could not be read.</summary>
-    public Literal? Whole
+    public Literal? AsValue
     {
         get
         {

@@ -18,7 +18,7 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
     }
 
     private readonly SortedDictionary<string, Column> _columns = new(StringComparer.Ordinal);
-    private readonly Column _only = new();
+    private readonly Column _singleColumn = new();
     private readonly bool _isMap = rows.ValueName is null;
 
     public async Task<int> WriteAsync(TextWriter to, CancellationToken cancel)
@@ -27,13 +27,13 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
         await foreach (var row in rows.Read().WithCancellation(cancel).ConfigureAwait(false))
         {
             areMaps &= row is Literal.Map { Count: > 0 } map && map.Entries.ToArray().All(e => e.Key.Length > 0 && !e.Key.Any(char.IsControl));
-            Look(_only, row);
-            if (areMaps) foreach (var (name, value) in ((Literal.Map)row).Entries.ToArray()) Look(ColumnOf(name), value);
+            Scan(_singleColumn, row);
+            if (areMaps) foreach (var (name, value) in ((Literal.Map)row).Entries.ToArray()) Scan(ColumnOf(name), value);
         }
         bool isTable = _isMap || (areMaps && _columns.Count > 1);
         // A single column of strings such as 1.10 is written as text, except in a log that also has numbers.
         // In a set, 1.10 and 1.1 would otherwise be imported as one element.
-        _only.HasTexts |= !_only.HasValues || rows.ValueName != LogWriter.RecordColumn;
+        _singleColumn.HasTexts |= !_singleColumn.HasValues || rows.ValueName != LogWriter.RecordColumn;
         var csv = CsvWriter.Create(to, new() { Separator = separator, WriteByteOrderMark = false }, leaveOpen: true);
         await using (csv.ConfigureAwait(false))
         {
@@ -47,7 +47,7 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
             await foreach (var row in rows.Read().WithCancellation(cancel).ConfigureAwait(false))
             {
                 if (isTable) foreach (string name in names) Write(csv, Cell(_columns[name], ((Literal.Map)row)[name]));
-                else Write(csv, Cell(_only, row));
+                else Write(csv, Cell(_singleColumn, row));
                 await csv.EndRecordAsync(cancel).ConfigureAwait(false);
                 count++;
             }
@@ -61,7 +61,7 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
         return column;
     }
 
-    private void Look(Column column, Literal value)
+    private void Scan(Column column, Literal value)
     {
         if (value is Literal.String text) column.HasTexts |= !IsDecimal(text);
         else if (!(_isMap && value.Equals(ItemJson.Null))) column.HasValues = true;
@@ -71,7 +71,7 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
     {
         null => "",
         _ when _isMap && value.Equals(ItemJson.Null) => "",
-        Literal.Boolean truth => truth.Value ? "true" : "false",
+        Literal.Boolean boolean => boolean.Value ? "true" : "false",
         Literal.Number number => NumberSpelling.Write(number.Value, decimalMark),
         Literal.String text when !column.HasTexts && IsDecimal(text) => NumberSpelling.Write(text.Value, decimalMark),
         // If a column also has other types, every string gets an apostrophe, so that the import can tell the strings apart.
@@ -80,7 +80,7 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
     };
 
     // A decimal property stores 1.10 as a string and 1.25 as a number. See ItemJson.
-    private static bool IsDecimal(Literal.String text) => NumberSpelling.Decimal(text.Value) is not null;
+    private static bool IsDecimal(Literal.String text) => NumberSpelling.ParseStoredDecimal(text.Value) is not null;
 
     // Also quotes a cell with any character that another program or the import could mistake for the separator.
     private static void Write(CsvWriter csv, string cell)

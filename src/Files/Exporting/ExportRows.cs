@@ -44,11 +44,11 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
         var at = status.Frontier;
         return new("record", () => PagesAsync(cancel));
 
-        async IAsyncEnumerable<Literal> PagesAsync([EnumeratorCancellation] CancellationToken ended)
+        async IAsyncEnumerable<Literal> PagesAsync([EnumeratorCancellation] CancellationToken pageCancel)
         {
             for (int from = 0; ; from += PageRows)
             {
-                var page = await source.AskAsync<IReadOnlyList<LogRecord>>(new LogMessages.GetRecords(from, PageRows), at, ended).ConfigureAwait(false);
+                var page = await source.AskAsync<IReadOnlyList<LogRecord>>(new LogMessages.GetRecords(from, PageRows), at, pageCancel).ConfigureAwait(false);
                 foreach (var record in page) yield return record.Value;
                 if (page.Count < PageRows) yield break;
             }

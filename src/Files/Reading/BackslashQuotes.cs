@@ -4,10 +4,10 @@ namespace Hhs.Files.Reading;
 /// <param name="text">The source, which is disposed with this reader.</param>
 internal sealed class BackslashQuotes(TextReader text) : TextReader
 {
-    private bool _isQuoted, _owesQuote;
+    private bool _isQuoted, _hasPendingQuote;
 
     /// <summary>Returns true if the file has a backslash before a quote anywhere.</summary>
-    public static bool AreIn(TextFile file)
+    public static bool OccurIn(TextFile file)
     {
         using var all = file.Open();
         char[] block = new char[BlockUnits];
@@ -21,16 +21,16 @@ internal sealed class BackslashQuotes(TextReader text) : TextReader
 
     public override int Read()
     {
-        if (_owesQuote)
+        if (_hasPendingQuote)
         {
-            _owesQuote = false;
+            _hasPendingQuote = false;
             return '"';
         }
         int next = text.Read();
         if (next == '"') _isQuoted = !_isQuoted;
         if (next != '\\' || text.Peek() is not ('"' or '\\')) return next;
         next = text.Read();
-        _owesQuote = next == '"' && _isQuoted;
+        _hasPendingQuote = next == '"' && _isQuoted;
         return next;
     }
 

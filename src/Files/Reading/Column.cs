@@ -15,20 +15,20 @@ namespace Hhs.Files.Reading;
 /// The reason is that a number cannot be converted back to the code.
 /// </remarks>
 /// <param name="name">The column's name.</param>
-/// <param name="known">
+/// <param name="knownKind">
 /// The type that an option or the app's item type prescribes, with <see cref="CellText.Kind.Word"/> for text.
 /// Cells of other types then do not affect the column's type. Null to infer the type.
 /// </param>
-/// <param name="hasDates">True if the caller has specified the order of day and month.</param>
-internal sealed partial class Column(string name, CellText.Kind? known, bool hasDates)
+/// <param name="hasDateOrder">True if the caller has specified the order of day and month.</param>
+internal sealed partial class Column(string name, CellText.Kind? knownKind, bool hasDateOrder)
 {
     private enum Mode { Text, Values, Dates }
 
-    private readonly bool _isText = known == CellText.Kind.Word;
+    private readonly bool _isText = knownKind == CellText.Kind.Word;
     private readonly Dictionary<CellText.Kind, int> _kinds = [];
     private readonly NumberCells _numbers = new();
     private readonly DateCells _dates = new();
-    private (int Line, string Text)? _odd, _noNumber, _rounded, _firstDate, _otherUnit;
+    private (int Line, string Text)? _firstWord, _firstNonNumber, _rounded, _firstDate, _otherUnit;
     private bool _hasPlainWords;
     private string? _unit;
     private bool _dayFirst;
@@ -41,7 +41,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     public bool HasUnits { get; init; }
 
     /// <summary>True if a user has typed the cells directly, so that no spreadsheet can have rounded them.</summary>
-    public bool IsTyped { get; init; }
+    public bool IsUserInput { get; init; }
 
     /// <summary>True if any cell is not empty.</summary>
     public bool IsUsed { get; private set; }
@@ -71,11 +71,11 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     };
 
     /// <summary>A warning that the cells may be imported differently from how a user reads them, or null.</summary>
-    public string? Surprise { get; private set; }
+    public string? Warning { get; private set; }
 
     private bool HasValues => Has(CellText.Kind.Number) || Has(CellText.Kind.Boolean) || Has(CellText.Kind.Json);
 
-    private bool IsNumeric => !_isText && HasValues && !Has(CellText.Kind.Date) && _odd is null && Code is null && Version is null;
+    private bool IsNumeric => !_isText && HasValues && !Has(CellText.Kind.Date) && _firstWord is null && Code is null && Version is null;
 
     private bool IsDated => !_isText && Has(CellText.Kind.Date) && !HasOther(CellText.Kind.Date, CellText.Kind.Marked) && (Code ?? OtherDate) is null;
 
@@ -83,26 +83,26 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     {
         get
         {
-            if (known is not null) return null;
+            if (knownKind is not null) return null;
             if ((Rounded ?? _numbers.Code) is { } code) return code;
-            return hasDates ? null : _dates.Version;
+            return hasDateOrder ? null : _dates.Version;
         }
     }
 
-    private (int Line, string Text)? Version => known is null && _numbers.AreVersions ? _numbers.LostZero : null;
+    private (int Line, string Text)? Version => knownKind is null && _numbers.AreVersions ? _numbers.LostZero : null;
 
-    private (int Line, string Text)? Rounded => HasUnits || IsTyped || _numbers.AreMeasured ? null : _rounded;
+    private (int Line, string Text)? Rounded => HasUnits || IsUserInput || _numbers.HasRealDecimals ? null : _rounded;
 
     private (int Line, string Text)? OtherDate => _dates.OtherCalendar ?? _dates.Period;
 
     /// <summary>Scans one cell for type inference.</summary>
-    public void Look(Cell cell, int line)
+    public void Scan(Cell cell, int line)
     {
-        if (HasUnits && cell.Value is null) LookAtUnit(CellText.Read(cell.Text), line);
+        if (HasUnits && cell.Value is null) ScanUnit(CellText.Read(cell.Text), line);
         cell = WithoutUnit(cell);
         if (cell.IsEmpty) return;
         IsUsed = true;
-        string text = cell.Text.Trim(CellText.Blanks);
+        string text = cell.Text.Trim(CellText.Whitespace);
         if (cell.Value is null && RoundedCode.Is(text)) _rounded ??= (line, text);
         if (_isText) return;
         var kind = cell.Value switch
@@ -114,32 +114,32 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
         };
         if (IsBit(cell)) kind = CellText.Kind.Boolean;
         var at = (line, Reject.Excerpt(text));
-        if (HasUnits && kind is not (CellText.Kind.Number or CellText.Kind.Nothing)) _noNumber ??= at;
-        if (known is not null && kind != known) return;
+        if (HasUnits && kind is not (CellText.Kind.Number or CellText.Kind.Nothing)) _firstNonNumber ??= at;
+        if (knownKind is not null && kind != knownKind) return;
         _kinds[kind] = _kinds.GetValueOrDefault(kind) + 1;
         // The export puts an apostrophe on every string in a mixed column. So a word with an apostrophe does not turn the other cells into text.
         if (kind == CellText.Kind.Word && text[0] != CellText.Mark)
         {
-            _odd ??= at;
-            _hasPlainWords = _hasPlainWords || !NearValue.Is(text);
+            _firstWord ??= at;
+            _hasPlainWords = _hasPlainWords || !ValueLikeText.Is(text);
         }
         if (kind == CellText.Kind.Date) _firstDate ??= at;
-        if (cell.Value is Literal.Number number) _numbers.Look(number.Value, at);
+        if (cell.Value is Literal.Number number) _numbers.Scan(number.Value, at);
         if (cell.Value is not null) return;
-        if (kind == CellText.Kind.Number) _numbers.Look(text, at);
-        if (kind == CellText.Kind.Date) _dates.Look(text, at);
+        if (kind == CellText.Kind.Number) _numbers.Scan(text, at);
+        if (kind == CellText.Kind.Date) _dates.Scan(text, at);
     }
 
-    private void LookAtUnit(string text, int line)
+    private void ScanUnit(string text, int line)
     {
-        if (Amount.In(text)?.Unit is not { Length: > 0 } unit) return;
+        if (Amount.Parse(text)?.Unit is not { Length: > 0 } unit) return;
         if (!unit.Equals(_unit ??= unit, StringComparison.OrdinalIgnoreCase)) _otherUnit ??= (line, Reject.Excerpt(text));
     }
 
     /// <summary>Returns true if the first cell is a short word above a numeric column, so that the word can be the column's unit.</summary>
     public bool HasUnit(Cell first)
     {
-        bool isShortWord = CellText.Of(first.Text.Trim(CellText.Blanks)) == CellText.Kind.Word && first.Text.Length <= UnitLengthMax;
+        bool isShortWord = CellText.Of(first.Text.Trim(CellText.Whitespace)) == CellText.Kind.Word && first.Text.Length <= UnitLengthMax;
         return isShortWord && IsNumeric && Has(CellText.Kind.Number);
     }
 
@@ -147,52 +147,52 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     /// <param name="mark">The decimal mark.</param>
     /// <param name="dayFirst">True if dates begin with the day.</param>
     /// <param name="isMarkGuessed">True if the file does not determine the decimal mark with certainty.</param>
-    public void Settle(char mark, bool dayFirst, bool isMarkGuessed = false)
+    public void DecideType(char mark, bool dayFirst, bool isMarkGuessed = false)
     {
         (_mark, _dayFirst) = (mark, dayFirst);
-        if (IsDated && _dates.Orders.Against(dayFirst) is null) _mode = Mode.Dates;
-        else if (IsNumeric && _numbers.Marks.Against(mark == '.') is null) _mode = Mode.Values;
-        Surprise = DoubtOfCells() ?? _mode switch
+        if (IsDated && _dates.Orders.InvalidIn(dayFirst) is null) _mode = Mode.Dates;
+        else if (IsNumeric && _numbers.Marks.InvalidIn(mark == '.') is null) _mode = Mode.Values;
+        Warning = CellWarning() ?? _mode switch
         {
-            Mode.Dates => DoubtOfDates(),
-            Mode.Values => DoubtOfNumbers(isMarkGuessed),
+            Mode.Dates => DateWarning(),
+            Mode.Values => NumberWarning(isMarkGuessed),
             _ => !_isText && WhyText() is { } why ? $"'{name}' is taken as text: {why}" : null,
         };
     }
 
-    private string? DoubtOfCells()
+    private string? CellWarning()
     {
         if (Rounded is var (roundedLine, rounded))
             return $"'{name}' has {rounded} in line {roundedLine}, which is taken as text: a spreadsheet may have cut digits off";
-        if (_noNumber is var (wordLine, word)) return $"'{name}' has '{word}' in line {wordLine}, which is not a number";
+        if (_firstNonNumber is var (wordLine, word)) return $"'{name}' has '{word}' in line {wordLine}, which is not a number";
         return _otherUnit is var (line, text)
             ? $"'{name}' has more than one unit: line {line} has '{text}', and lines before it have {Reject.Excerpt(_unit!)}" : null;
     }
 
-    private string? DoubtOfDates()
+    private string? DateWarning()
     {
-        var doubted = _dates.LastCentury;
-        if (!hasDates && _dayFirst) doubted ??= _dates.YearAtEitherEnd;
-        if (doubted is not var (line, text)) return null;
+        var suspect = _dates.LastCentury;
+        if (!hasDateOrder && _dayFirst) suspect ??= _dates.YearAtEitherEnd;
+        if (suspect is not var (line, text)) return null;
         return $"'{name}' has years of two digits: {text} in line {line} is taken for {DateSpelling.Read(text, _dayFirst)}";
     }
 
-    private string? DoubtOfNumbers(bool isMarkGuessed)
+    private string? NumberWarning(bool isMarkGuessed)
     {
         if (isMarkGuessed && AmbiguousNumber is var (markLine, marked) && NumberSpelling.TryRead(marked, _mark, out double value))
             return string.Create(CultureInfo.InvariantCulture, $"'{name}' is read with a decimal point: {marked} in line {markLine} is taken for {value}");
-        if (known is not null) return null;
+        if (knownKind is not null) return null;
         if (_numbers.LostZero is var (zeroLine, zero)) return $"'{name}' is taken as numbers, not versions: {zero} in line {zeroLine} loses its last zero";
-        return _numbers.Day is var (line, day) && OfDates().IsMatch(name)
+        return _numbers.SerialDate is var (line, day) && DateColumnName().IsMatch(name)
             ? $"'{name}' is taken as numbers: {day} in line {line} can be a spreadsheet's date" : null;
     }
 
     private string? WhyText()
     {
-        if (IsNumeric && _numbers.Marks.Against(_mark == '.') is var (markLine, marked)) return $"line {markLine} has {marked}, with another decimal mark";
-        if (IsDated && _dates.Orders.Against(_dayFirst) is var (dateLine, date)) return $"line {dateLine} has {date}, with day and month in another order";
+        if (IsNumeric && _numbers.Marks.InvalidIn(_mark == '.') is var (markLine, marked)) return $"line {markLine} has {marked}, with another decimal mark";
+        if (IsDated && _dates.Orders.InvalidIn(_dayFirst) is var (dateLine, date)) return $"line {dateLine} has {date}, with day and month in another order";
         int words = _kinds.GetValueOrDefault(CellText.Kind.Word), all = _kinds.Values.Sum() - _kinds.GetValueOrDefault(CellText.Kind.Nothing);
-        if (_odd is var (line, text)) return words * 2 <= all || !_hasPlainWords ? $"line {line} has '{text}'" : null;
+        if (_firstWord is var (line, text)) return words * 2 <= all || !_hasPlainWords ? $"line {line} has '{text}'" : null;
         if (Version is var (zeroLine, zero)) return $"a number would lose the last zero of {zero} in line {zeroLine}";
         if (_dates.OtherCalendar is var (yearLine, year)) return $"{year} in line {yearLine} can be a date of the Buddhist or a Hijri calendar";
         if (_dates.Period is var (periodLine, period)) return $"{period} in line {periodLine} can have two times, or a time zone";
@@ -206,15 +206,15 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     {
         cell = WithoutUnit(cell);
         if (cell.IsEmpty) return null;
-        if (IsBit(cell)) return cell.Text.Trim(CellText.Blanks) == "1";
+        if (IsBit(cell)) return cell.Text.Trim(CellText.Whitespace) == "1";
         if (_mode == Mode.Text) return CellText.Read(cell.Text);
         if (cell.Value is not null) return cell.Value;
         if (cell.Text[0] == CellText.Mark) return _mode == Mode.Values ? cell.Text[1..] : CellText.Read(cell.Text);
-        string text = cell.Text.Trim(CellText.Blanks);
+        string text = cell.Text.Trim(CellText.Whitespace);
         if (Rounded is not null && RoundedCode.Is(text)) return text;
         if (_mode == Mode.Dates && DateSpelling.Read(text, _dayFirst) is { } date) return date;
         if (_mode == Mode.Values && NumberSpelling.TryRead(text, _mark, out double number)) return number;
-        if (_mode == Mode.Values && (CellText.Truth(text) is { } truth ? truth : CellText.Json(text)) is { } other) return other;
+        if (_mode == Mode.Values && (CellText.ParseBoolean(text) is { } boolean ? boolean : CellText.ParseJson(text)) is { } other) return other;
         // If the file has changed since the scan, a cell may not fit the column's type.
         return CellText.Of(text) == CellText.Kind.Nothing ? null : (Literal)text;
     }
@@ -222,7 +222,7 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     private Cell WithoutUnit(Cell cell) => HasUnits && cell.Value is null ? new(NumberSpelling.WithoutUnit(CellText.Read(cell.Text))) : cell;
 
     // Databases export booleans as 0 and 1.
-    private bool IsBit(Cell cell) => known == CellText.Kind.Boolean && cell.Text.Trim(CellText.Blanks) is "0" or "1";
+    private bool IsBit(Cell cell) => knownKind == CellText.Kind.Boolean && cell.Text.Trim(CellText.Whitespace) is "0" or "1";
 
     private bool Has(CellText.Kind kind) => _kinds.ContainsKey(kind);
 
@@ -237,5 +237,5 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     // Matches column names that suggest dates.
     [GeneratedRegex(@"(?i:(?<!\p{L})(?:date|due|born|birthday|since|fecha|data|tarih|дата)(?!\p{L})|datum)|Date(?!\p{Ll})|日付|日期",
         RegexOptions.CultureInvariant)]
-    private static partial Regex OfDates();
+    private static partial Regex DateColumnName();
 }

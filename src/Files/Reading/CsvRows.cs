@@ -9,7 +9,7 @@ namespace Hhs.Files.Reading;
 /// <param name="skip">The number of lines to skip: 1 if the first line names the separator, and otherwise 0.</param>
 internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumerable<SheetRow>
 {
-    private long? _behindQuote;
+    private long? _badQuoteLine;
 
     /// <summary>Warnings about the quotes in the lines read so far, one sentence each.</summary>
     public IEnumerable<string> Notes
@@ -17,7 +17,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         get
         {
             if (HasBackslashes) yield return "a backslash before a quote or another backslash is read as an escape, as in MySQL";
-            if (_behindQuote is { } line) yield return $"line {line} has text behind a closing quote: a quote may be missing, or should be doubled";
+            if (_badQuoteLine is { } line) yield return $"line {line} has text behind a closing quote: a quote may be missing, or should be doubled";
         }
     }
 
@@ -25,18 +25,18 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
     /// Opens a file. If no separator is given, it comes from a first line such as <c>sep=;</c>, or is the character that gives the most
     /// lines the same number of cells.
     /// </summary>
-    public static (CsvRows Rows, char Separator) Open(TextFile file, char? asked, int? header)
+    public static (CsvRows Rows, char Separator) Open(TextFile file, char? requested, int? header)
     {
         char[] first = new char[6];
         using (var text = file.Open()) Array.Resize(ref first, text.ReadBlock(first));
         bool isNamed = first is ['s' or 'S', 'e' or 'E', 'p' or 'P', '=', _, .. var after] && after is ([] or ['\r' or '\n']);
         char? named = isNamed && CanSeparate(first[4]) ? first[4] : null;
-        if (asked is { } other && !CanSeparate(other))
+        if (requested is { } other && !CanSeparate(other))
             throw new ImportException($"'{other}' cannot be a separator", nameof(ImportOptions.Separator), "an ASCII character other than a quote");
         int skip = named is null ? 0 : 1;
-        if (BackslashQuotes.AreIn(file))
+        if (BackslashQuotes.OccurIn(file))
         {
-            char likely = asked ?? named ?? Find(file, header, hasBackslashes: true);
+            char likely = requested ?? named ?? DetectSeparator(file, header, hasBackslashes: true);
             // Prefer standard quoting, because a cell such as "C:\files\" is valid CSV.
             if (!AreQuotesPaired(hasBackslashes: false) && AreQuotesPaired(hasBackslashes: true))
                 return (new(file, likely, skip) { HasBackslashes = true }, likely);
@@ -44,10 +44,10 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
             bool AreQuotesPaired(bool hasBackslashes)
             {
                 var trial = new CsvRows(file, likely, skip) { IsTrial = true, HasBackslashes = hasBackslashes };
-                return trial.All(_ => trial._behindQuote is null) && trial._behindQuote is null;
+                return trial.All(_ => trial._badQuoteLine is null) && trial._badQuoteLine is null;
             }
         }
-        char separator = asked ?? named ?? Find(file, header, hasBackslashes: false);
+        char separator = requested ?? named ?? DetectSeparator(file, header, hasBackslashes: false);
         return (new(file, separator, skip), separator);
     }
 
@@ -62,7 +62,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         var options = new CsvReaderOptions
         {
             Separator = separator, HasHeader = false, TrimWhitespace = true, TrackLineNumbers = true, MaxRecordSize = SheetRow.BytesMax,
-            OnMalformedRecord = Malformed,
+            OnMalformedRecord = OnMalformed,
         };
         using var csv = CsvReader.Create(text, options);
         while (Next(csv)) yield return new((int)csv.LineNumber + skip, CellsOf(csv));
@@ -76,11 +76,11 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
     /// <summary>True if the file escapes quotes with a backslash.</summary>
     private bool HasBackslashes { get; init; }
 
-    private void Malformed(CsvMalformedRecord record)
+    private void OnMalformed(CsvMalformedRecord record)
     {
         if (record.Reason == CsvMalformedReason.UnterminatedQuote && !IsTrial)
             throw new ImportException($"line {record.LineNumber + skip} has a quote that is never closed");
-        if (record.Reason is CsvMalformedReason.UnterminatedQuote or CsvMalformedReason.TextAfterClosingQuote) _behindQuote ??= record.LineNumber + skip;
+        if (record.Reason is CsvMalformedReason.UnterminatedQuote or CsvMalformedReason.TextAfterClosingQuote) _badQuoteLine ??= record.LineNumber + skip;
     }
 
     private Cell[] CellsOf(CsvReader csv)
@@ -106,7 +106,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private static char Find(TextFile file, int? header, bool hasBackslashes)
+    private static char DetectSeparator(TextFile file, int? header, bool hasBackslashes)
     {
         var best = (Share: 0.5, Width: 1, Separator: NoSeparator, Rows: Array.Empty<SheetRow>());
         foreach (char candidate in "\t;|,")
@@ -117,12 +117,12 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
             double share = (double)usual.Count() / rows.Length;
             if (share > best.Share || (share == best.Share && usual.Key > best.Width)) best = (share, usual.Key, candidate, rows);
         }
-        return best.Separator is NoSeparator or '\t' || !IsInTexts(file, best.Separator, best.Rows, header) ? best.Separator : NoSeparator;
+        return best.Separator is NoSeparator or '\t' || !IsPunctuation(file, best.Separator, best.Rows, header) ? best.Separator : NoSeparator;
     }
 
     // Returns true if the candidate separator is only punctuation within a single column. For example, "todo" above "milk; eggs" names one column.
     // In contrast, "People" above "id;name" is a title, which is skipped.
-    private static bool IsInTexts(TextFile file, char mark, SheetRow[] rows, int? header)
+    private static bool IsPunctuation(TextFile file, char mark, SheetRow[] rows, int? header)
     {
         if (header > 0) return rows.Any(row => row.Line == header && row.Cells.Length == 1);
         int wide = Array.FindIndex(rows, row => row.Cells.Length > 1);

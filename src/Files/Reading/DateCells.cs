@@ -6,16 +6,16 @@ namespace Hhs.Files.Reading;
 internal sealed class DateCells
 {
     private (int Line, string Text)? _version, _otherCalendar;
-    private bool _hasNoVersion, _hasOurCalendar;
+    private bool _hasNoVersion, _hasGregorianYear;
 
     /// <summary>The evidence for day-first order (the first reading) and for month-first order (the second reading).</summary>
-    public TwoWays Orders { get; } = new();
+    public AmbiguousCells Orders { get; } = new();
 
     /// <summary>The first cell such as 1.2.10, if all cells could be version numbers. Otherwise null.</summary>
     public (int Line, string Text)? Version => _hasNoVersion ? null : _version;
 
     /// <summary>The first cell such as 31/12/2567 or 1403/10/11, if all years suggest a Buddhist or Hijri calendar. Otherwise null.</summary>
-    public (int Line, string Text)? OtherCalendar => _hasOurCalendar ? null : _otherCalendar;
+    public (int Line, string Text)? OtherCalendar => _hasGregorianYear ? null : _otherCalendar;
 
     /// <summary>The first cell with an ending such as 10:00-11:00, which can be a time range or a time with a UTC offset.</summary>
     public (int Line, string Text)? Period { get; private set; }
@@ -27,17 +27,17 @@ internal sealed class DateCells
     public (int Line, string Text)? LastCentury { get; private set; }
 
     /// <summary>Scans a cell that is a valid date in at least one order of day and month.</summary>
-    public void Look(string text, (int, string) at)
+    public void Scan(string text, (int, string) at)
     {
-        text = Digits.Plain(text);
+        text = Digits.ToAscii(text);
         string? dayFirst = DateSpelling.Read(text, dayFirst: true), monthFirst = DateSpelling.Read(text, dayFirst: false);
-        Orders.Look(dayFirst, monthFirst, at);
+        Orders.Add(dayFirst, monthFirst, at);
         string date = (dayFirst ?? monthFirst)!;
         if (DateSpelling.CanBeVersion(text)) _version ??= at;
         else _hasNoVersion = true;
         // The years 1300 to 1499 suggest a Hijri calendar, and 2400 to 2699 suggest the Buddhist calendar.
         if (date is ['1', '3' or '4', ..] or ['2', '4' or '5' or '6', ..]) _otherCalendar ??= at;
-        else _hasOurCalendar = true;
+        else _hasGregorianYear = true;
         if (DateSpelling.CanBePeriod(text)) Period ??= at;
         if (text.AsSpan().Contains(date.AsSpan(0, 4), StringComparison.Ordinal)) return;
         if (date[0] == '1') LastCentury ??= at;

@@ -19,7 +19,7 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
     /// <param name="valueName">The name of the single column in an export of the target's type. Null for a map.</param>
     public static HeaderRow Find(IReadOnlyList<SheetRow> first, int? line, string? valueName)
     {
-        int above = line is null ? FactsAbove(first) : 0;
+        int above = line is null ? CountPreambleRows(first) : 0;
         // Use the most common row width. In a tie, prefer the larger width, because titles have fewer cells.
         int width = first.Skip(above).GroupBy(row => row.Width).OrderByDescending(g => g.Count()).ThenByDescending(g => g.Key).First().Key;
         if (line == 0) return new(first[0].Line - 1, [.. Enumerable.Range(0, width).Select(i => (Letter(i), false))], []);
@@ -36,7 +36,7 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
         var notes = new List<string>();
         if (at == 1) notes.Add($"line {first[0].Line} is left out: it stands above the columns' names");
         else if (at > 1) notes.Add($"lines {first[0].Line} to {first[at - 1].Line} are left out: they stand above the columns' names");
-        return new(names.Line, Named(names, notes), notes);
+        return new(names.Line, AssignNames(names, notes), notes);
     }
 
     // Detects a header of two rows: group titles above some columns, and the names of the other columns merged across both rows.
@@ -45,10 +45,10 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
 
     // Returns the number of preamble rows to skip. A bank statement begins with pairs such as the account and its balance, then an empty line.
     // The preamble can have more rows than the table.
-    private static int FactsAbove(IReadOnlyList<SheetRow> first)
+    private static int CountPreambleRows(IReadOnlyList<SheetRow> first)
     {
         int at = first.Index().FirstOrDefault(row => row.Item.Filled > 2).Index;
-        if (at is <= 0 or > FactsMax) return 0;
+        if (at is <= 0 or > PreambleRowsMax) return 0;
         bool followsEmptyLine = first[at].Line > first[at - 1].Line + 1;
         return first[at].Filled > 4 && followsEmptyLine ? at : 0;
     }
@@ -59,15 +59,15 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
         // A year is a valid column name if the header also has words.
         bool hasWords = kinds.Any(k => k.Kind == CellText.Kind.Word);
         var value = kinds.FirstOrDefault(k => k.Kind is not (CellText.Kind.Word or CellText.Kind.Marked) && !(hasWords && IsYear(k.Cell.Text)));
-        if (value.Cell.Text is { } odd)
+        if (value.Cell.Text is { } nonName)
         {
             throw new ImportException(
-                $"line {names.Line} has '{Reject.Excerpt(odd)}' where the columns' names are expected",
+                $"line {names.Line} has '{Reject.Excerpt(nonName)}' where the columns' names are expected",
                 nameof(ImportOptions.Header),
                 "0 if there are none",
                 $"{names.Line + 1} if line {names.Line + 1} has them");
         }
-        if (width > 1 || valueName is null || names.Cells[0].Text.Trim(CellText.Blanks).Equals(valueName, StringComparison.OrdinalIgnoreCase)) return;
+        if (width > 1 || valueName is null || names.Cells[0].Text.Trim(CellText.Whitespace).Equals(valueName, StringComparison.OrdinalIgnoreCase)) return;
         // In a single column of words, or in a file with one word, the first word could be either the header or a value.
         if (at + 1 == first.Count || first.Skip(at + 1).SelectMany(row => row.Cells).Any(c => !c.IsEmpty && KindOf(c) == CellText.Kind.Word))
         {
@@ -79,7 +79,7 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
         }
     }
 
-    private static (string, bool)[] Named(SheetRow row, List<string> notes)
+    private static (string, bool)[] AssignNames(SheetRow row, List<string> notes)
     {
         var names = new (string, bool)[row.Cells.Length];
         var taken = new HashSet<string>(StringComparer.Ordinal);
@@ -87,26 +87,26 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
         var lastNumbers = new Dictionary<string, int>(StringComparer.Ordinal);
         for (int i = 0; i < names.Length; i++)
         {
-            string given = CellText.Read(row.Cells[i].Text).ReplaceLineEndings(" ");
-            string name = given.Length == 0 ? Letter(i) : given;
-            int number = lastNumbers.GetValueOrDefault(given, 1);
-            while (!taken.Add(name)) name = string.Create(CultureInfo.InvariantCulture, $"{given} {++number}");
-            lastNumbers[given] = number;
-            if (given.Length > 0 && name != given) notes.Add($"column {Letter(i)} is called '{name}': there is another '{given}'");
-            names[i] = (name, given.Length > 0);
+            string headerText = CellText.Read(row.Cells[i].Text).ReplaceLineEndings(" ");
+            string name = headerText.Length == 0 ? Letter(i) : headerText;
+            int number = lastNumbers.GetValueOrDefault(headerText, 1);
+            while (!taken.Add(name)) name = string.Create(CultureInfo.InvariantCulture, $"{headerText} {++number}");
+            lastNumbers[headerText] = number;
+            if (headerText.Length > 0 && name != headerText) notes.Add($"column {Letter(i)} is called '{name}': there is another '{headerText}'");
+            names[i] = (name, headerText.Length > 0);
         }
         return names;
     }
 
-    private static CellText.Kind KindOf(Cell cell) => cell.Value is null ? CellText.Of(cell.Text.Trim(CellText.Blanks)) : CellText.Kind.Number;
+    private static CellText.Kind KindOf(Cell cell) => cell.Value is null ? CellText.Of(cell.Text.Trim(CellText.Whitespace)) : CellText.Kind.Number;
 
     private static bool IsYear(string text) =>
-        text.Trim(CellText.Blanks) is { Length: 4 } year
+        text.Trim(CellText.Whitespace) is { Length: 4 } year
             && int.TryParse(year, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             && number is >= 1800 and < 2100;
 
     // Returns a column's letters as in spreadsheets: A to Z, then AA.
     public static string Letter(int index) => index < 26 ? $"{(char)('A' + index)}" : Letter((index / 26) - 1) + Letter(index % 26);
 
-    private const int FactsMax = 20;
+    private const int PreambleRowsMax = 20;
 }

@@ -24,7 +24,7 @@ internal sealed class JsonSource : IImportSource
         using (var text = file.Open())
         {
             while (first.Count < 2 && text.ReadLine() is { } line) if (HasValue(line)) first.Add(line);
-            char[] rest = new char[RestUnits];
+            char[] rest = new char[BufferChars];
             while (text.Read(rest, 0, rest.Length) > 0) cancel.ThrowIfCancellationRequested();
         }
         if (first.Count == 0) throw new ImportException("there is nothing in it");
@@ -76,13 +76,13 @@ internal sealed class JsonSource : IImportSource
         }
         catch (JsonException failure)
         {
-            return new(number, null, null, $"it is not JSON: {Plain(failure)}");
+            return new(number, null, null, $"it is not JSON: {MessageWithoutPosition(failure)}");
         }
     }
 
     private IEnumerable<ImportRow> Values()
     {
-        using var stream = Bounded.Json(_file.OpenUtf8(), _isArray);
+        using var stream = BoundedStream.Json(_file.OpenUtf8(), _isArray);
         var all = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(stream, topLevelValues: !_isArray, LenientSerializer, _cancel);
         var elements = all.ToBlockingEnumerable(_cancel).GetEnumerator();
         using (elements)
@@ -99,7 +99,7 @@ internal sealed class JsonSource : IImportSource
         }
         catch (JsonException failure)
         {
-            throw new ImportException($"it is not JSON: line {failure.LineNumber + 1}: {Plain(failure)}");
+            throw new ImportException($"it is not JSON: line {failure.LineNumber + 1}: {MessageWithoutPosition(failure)}");
         }
     }
 
@@ -133,9 +133,9 @@ internal sealed class JsonSource : IImportSource
     };
 
     // Removes the position from a .NET message, because that position refers to the buffer and not to the file.
-    private static string Plain(JsonException failure) => failure.Message.Split(" Path: ")[0].Split(" LineNumber: ")[0].TrimEnd('.');
+    private static string MessageWithoutPosition(JsonException failure) => failure.Message.Split(" Path: ")[0].Split(" LineNumber: ")[0].TrimEnd('.');
 
-    private const int RestUnits = 64 * 1024;
+    private const int BufferChars = 64 * 1024;
     private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
     private static readonly JsonSerializerOptions LenientSerializer = new() { AllowTrailingCommas = true, ReadCommentHandling = JsonCommentHandling.Skip };
 }

@@ -9,13 +9,13 @@ internal sealed partial class NumberCells
 {
     private readonly HashSet<int> _beforeOneDigit = [], _beforeZero = [];
     private (int Line, string Text)? _exponent, _signed, _plus, _endsInZero;
-    private bool _hasDecimals, _hasUnsigned, _hasNegative, _hasNoVersion, _hasNoDay;
+    private bool _hasDecimals, _hasUnsigned, _hasNegative, _hasNoVersion, _hasNonDate;
 
     /// <summary>The evidence for a decimal point (the first reading) and for a decimal comma (the second reading).</summary>
-    public TwoWays Marks { get; } = new();
+    public AmbiguousCells Marks { get; } = new();
 
     /// <summary>True if a cell has decimals or an exponent that a rounded long code cannot have.</summary>
-    public bool AreMeasured { get; private set; }
+    public bool HasRealDecimals { get; private set; }
 
     /// <summary>
     /// A cell that could be a code, unless another cell rules that out.
@@ -39,35 +39,35 @@ internal sealed partial class NumberCells
     public bool AreVersions => LostZero is not null && _beforeZero.Overlaps(_beforeOneDigit);
 
     /// <summary>The first cell, if all cells could be a spreadsheet's serial numbers of dates from 1950 to 2100. Otherwise null.</summary>
-    public (int Line, string Text)? Day { get => _hasNoDay ? null : field; private set; }
+    public (int Line, string Text)? SerialDate { get => _hasNonDate ? null : field; private set; }
 
     /// <summary>Scans a cell's numeric value.</summary>
-    public void Look(double value, (int, string) at)
+    public void Scan(double value, (int, string) at)
     {
-        _hasNoDay |= value is < FirstDay or > LastDay;
-        Day ??= at;
+        _hasNonDate |= value is < FirstDay or > LastDay;
+        SerialDate ??= at;
     }
 
     /// <summary>Scans a cell whose text is a number with at least one of the decimal marks.</summary>
-    public void Look(string text, (int, string) at)
+    public void Scan(string text, (int, string) at)
     {
-        text = Digits.Plain(text);
+        text = Digits.ToAscii(text);
         bool byPoint = NumberSpelling.TryRead(text, '.', out double withPoint), byComma = NumberSpelling.TryRead(text, ',', out double withComma);
-        Marks.Look(byPoint ? withPoint : null, byComma ? withComma : null, at);
-        Look(byPoint ? withPoint : withComma, at);
+        Marks.Add(byPoint ? withPoint : null, byComma ? withComma : null, at);
+        Scan(byPoint ? withPoint : withComma, at);
         bool hasDecimals = text.Contains(byPoint ? '.' : ','), hasExponent = text.AsSpan().ContainsAny('e', 'E');
         _hasDecimals |= hasDecimals;
-        AreMeasured |= (hasDecimals || hasExponent) && !RoundedCode.Is(text);
+        HasRealDecimals |= (hasDecimals || hasExponent) && !RoundedCode.Is(text);
         // An exponent with a plus sign does not suggest a code, because the R language writes 100000 as 1e+05.
         if (hasExponent && !text.Contains('+')) _exponent ??= at;
         if (text is ['(', ..] or [.., '-']) _signed ??= at;
         else _hasUnsigned = true;
         if (text[0] == '+') _plus ??= at;
         _hasNegative |= text[0] == '-';
-        if (!_hasNoVersion) LookAtVersion(text, at);
+        if (!_hasNoVersion) ScanVersion(text, at);
     }
 
-    private void LookAtVersion(string text, (int, string) at)
+    private void ScanVersion(string text, (int, string) at)
     {
         _hasNoVersion = !Version().IsMatch(text);
         if (_hasNoVersion || text.IndexOf('.', StringComparison.Ordinal) is not (> 0 and var point)) return;

@@ -19,17 +19,18 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
     /// <param name="cancel">Cancels the scan.</param>
     /// <param name="kindOf">Returns the type that the app expects in a column. Null if the app's item type is unknown.</param>
     /// <exception cref="ImportException">The file cannot be imported.</exception>
-    public IImportSource Look(ImportOptions options, string? valueName, CancellationToken cancel, Func<string, CellText.Kind?>? kindOf = null)
+    public IImportSource Scan(ImportOptions options, string? valueName, CancellationToken cancel, Func<string, CellText.Kind?>? kindOf = null)
     {
-        var format = options.Format ?? Find();
-        if (format == FileFormat.Xlsx) return new Table(XlsxRows.Open(Open, options.Sheet, cancel), options, hasPoint: false, valueName, kindOf, cancel);
+        var format = options.Format ?? DetectFormat();
+        if (format == FileFormat.Xlsx)
+            return new Table(XlsxRows.Open(Open, options.Sheet, cancel), options, assumesDecimalPoint: false, valueName, kindOf, cancel);
         var text = new TextFile(Open, options.Encoding);
         if (format is FileFormat.Json or FileFormat.Jsonl) return new JsonSource(text, format == FileFormat.Jsonl, cancel);
         var (rows, separator) = CsvRows.Open(text, options.Separator ?? (options.Format == FileFormat.Tsv ? '\t' : null), options.Header);
-        return new Table(rows, options, hasPoint: separator == ',', valueName, kindOf, cancel) { NotesOfFile = rows.Notes };
+        return new Table(rows, options, assumesDecimalPoint: separator == ',', valueName, kindOf, cancel) { ReaderNotes = rows.Notes };
     }
 
-    private FileFormat Find()
+    private FileFormat DetectFormat()
     {
         byte[] start = new byte[StartBytes];
         using (var stream = Open()) Array.Resize(ref start, stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false));
@@ -42,7 +43,7 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
         // This is the signature of Excel files before 2007.
         if (text.StartsWith("\u00d0\u00cf\u0011\u00e0", StringComparison.Ordinal)) return FileFormat.Xlsx;
         string content = text.Replace("\0", "", StringComparison.Ordinal).TrimStart('\u00ef', '\u00bb', '\u00bf', '\u00ff', '\u00fe', ' ', '\t', '\r', '\n');
-        foreach (var (begins, what) in Others) if (content.StartsWith(begins, StringComparison.Ordinal)) throw new ImportException(what);
+        foreach (var (begins, advice) in UnsupportedFormats) if (content.StartsWith(begins, StringComparison.Ordinal)) throw new ImportException(advice);
         return Path.GetExtension(Name).ToUpperInvariant() switch
         {
             ".JSON" => FileFormat.Json,
@@ -52,7 +53,7 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
     }
 
     // The signatures of unsupported file formats, each with advice for the user.
-    private static readonly (string Begins, string What)[] Others =
+    private static readonly (string Begins, string What)[] UnsupportedFormats =
     [
         ("%PDF", "it is a PDF: export the table as .xlsx or .csv where it was made"),
         ("\u001f\u008b", "it is compressed: unpack it first, such as with gunzip"),

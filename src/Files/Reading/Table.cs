@@ -11,20 +11,20 @@ internal sealed class Table : IImportSource
     private readonly IEnumerable<SheetRow> _rows;
     private readonly HeaderRow _header;
     private readonly Column[] _columns;
-    private readonly SortedDictionary<int, string> _leftOut = [];
+    private readonly SortedDictionary<int, string> _skippedLines = [];
     private bool _hasRows;
 
     /// <summary>Finds the header, and scans all rows to infer the column types.</summary>
     /// <param name="rows">The rows. Each enumeration reads the file again.</param>
     /// <param name="options">The import options.</param>
-    /// <param name="hasPoint">True to assume a decimal point in ambiguous numbers, because the file uses the comma as its separator.</param>
+    /// <param name="assumesDecimalPoint">True to assume a decimal point in ambiguous numbers, because the file uses the comma as its separator.</param>
     /// <param name="valueName">The name of the single column in an export of the target's type. Null for a map.</param>
     /// <param name="kindOf">Returns the type that the app expects in a column. Null if the app's item type is unknown.</param>
     /// <param name="cancel">Cancels the scan.</param>
     public Table(
         IEnumerable<SheetRow> rows,
         ImportOptions options,
-        bool hasPoint,
+        bool assumesDecimalPoint,
         string? valueName,
         Func<string, CellText.Kind?>? kindOf,
         CancellationToken cancel)
@@ -38,8 +38,8 @@ internal sealed class Table : IImportSource
         if (texts.Concat(amounts).FirstOrDefault(name => !names.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } unknown)
             throw new ImportException($"there is no column '{unknown}', but {string.Join(", ", names.Take(NamesMax).Select(Reject.Excerpt))}");
         _columns = [.. names.Select(name => new Column(name, KindOf(name), options.Dates is not null) { HasUnits = amounts.Contains(name) })];
-        LookAtAll(cancel);
-        Settle(options, hasPoint);
+        ScanAll(cancel);
+        DecideTypes(options, assumesDecimalPoint);
 
         CellText.Kind? KindOf(string name)
         {
@@ -49,23 +49,23 @@ internal sealed class Table : IImportSource
     }
 
     /// <summary>Warnings from the reader that produced the rows.</summary>
-    public IEnumerable<string> NotesOfFile { get; init; } = [];
+    public IEnumerable<string> ReaderNotes { get; init; } = [];
 
     /// <inheritdoc/>
-    public IReadOnlyList<ImportColumn> Columns => [.. Used.Select(i => new ImportColumn(_columns[i].Name, _columns[i].Kind))];
+    public IReadOnlyList<ImportColumn> Columns => [.. UsedColumns.Select(i => new ImportColumn(_columns[i].Name, _columns[i].Kind))];
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Notes =>
     [
-        .. NotesOfFile, .. _header.Notes, .. _hasRows ? (string[])[] : [$"no row is below the columns' names in line {_header.Line}"],
-        .. _leftOut.Select(line => $"line {line.Key} is left out: {line.Value}"), .. _columns.Select(c => c.Surprise).OfType<string>(),
+        .. ReaderNotes, .. _header.Notes, .. _hasRows ? (string[])[] : [$"no row is below the columns' names in line {_header.Line}"],
+        .. _skippedLines.Select(line => $"line {line.Key} is left out: {line.Value}"), .. _columns.Select(c => c.Warning).OfType<string>(),
     ];
 
     /// <inheritdoc/>
     public IEnumerable<ImportRow> Rows()
     {
-        int[] used = [.. Used.OrderBy(i => _columns[i].Name, StringComparer.Ordinal)];   // Maps store their keys in this order.
-        foreach (var row in Data())
+        int[] used = [.. UsedColumns.OrderBy(i => _columns[i].Name, StringComparer.Ordinal)];   // Maps store their keys in this order.
+        foreach (var row in DataRows())
         {
             if (row.Width > _columns.Length)
             {
@@ -79,22 +79,22 @@ internal sealed class Table : IImportSource
             {
                 var cell = used[i] < row.Cells.Length ? row.Cells[used[i]] : new("");
                 fields[i] = new(_columns[used[i]].Name, _columns[used[i]].Read(cell));
-                texts[i] = cell.Serial ?? cell.Text.Trim(CellText.Blanks);
+                texts[i] = cell.Serial ?? cell.Text.Trim(CellText.Whitespace);
             }
             yield return new(row.Line, fields, used.Length == 1 ? fields[0].Value : null) { Texts = texts };
         }
     }
 
     // A column without a name and without values is ignored. A trailing separator on each line produces such a column.
-    private IEnumerable<int> Used => Enumerable.Range(0, _columns.Length).Where(i => _columns[i].IsUsed || _header.Names[i].IsGiven);
+    private IEnumerable<int> UsedColumns => Enumerable.Range(0, _columns.Length).Where(i => _columns[i].IsUsed || _header.Names[i].IsGiven);
 
-    private IEnumerable<SheetRow> Data() => _rows.Where(row => row.Line > _header.Line && !_leftOut.ContainsKey(row.Line));
+    private IEnumerable<SheetRow> DataRows() => _rows.Where(row => row.Line > _header.Line && !_skippedLines.ContainsKey(row.Line));
 
     // The first row may hold units, and the last row may hold totals. Both are scanned after the other rows, which determine the column types.
-    private void LookAtAll(CancellationToken cancel)
+    private void ScanAll(CancellationToken cancel)
     {
         SheetRow? first = null, last = null;
-        foreach (var row in Data())
+        foreach (var row in DataRows())
         {
             cancel.ThrowIfCancellationRequested();
             if (first is null)
@@ -102,44 +102,45 @@ internal sealed class Table : IImportSource
                 first = row;
                 continue;
             }
-            if (last is { } before) Look(before);
+            if (last is { } before) Scan(before);
             last = row;
         }
-        if (last is { } end && HasTotals(end)) _leftOut.Add(end.Line, "it has totals");
-        else if (last is { } row) Look(row);
+        if (last is { } end && HasTotals(end)) _skippedLines.Add(end.Line, "it has totals");
+        else if (last is { } row) Scan(row);
         if (first is not { } top) return;
         _hasRows = true;
-        var words = top.Cells.Index().Where(c => CellText.Of(c.Item.Text.Trim(CellText.Blanks)) != CellText.Kind.Nothing).ToArray();
+        var words = top.Cells.Index().Where(c => CellText.Of(c.Item.Text.Trim(CellText.Whitespace)) != CellText.Kind.Nothing).ToArray();
         bool fillsSome = words.Length > 0 && words.Length < _columns.Length;
-        if (fillsSome && Array.TrueForAll(words, c => c.Index < _columns.Length && _columns[c.Index].HasUnit(c.Item))) _leftOut.Add(top.Line, "it has units");
-        else Look(top);
+        if (fillsSome && Array.TrueForAll(words, c => c.Index < _columns.Length && _columns[c.Index].HasUnit(c.Item)))
+            _skippedLines.Add(top.Line, "it has units");
+        else Scan(top);
     }
 
-    private void Look(SheetRow row)
+    private void Scan(SheetRow row)
     {
-        if (row.Width <= _columns.Length) for (int i = 0; i < row.Cells.Length && i < _columns.Length; i++) _columns[i].Look(row.Cells[i], row.Line);
+        if (row.Width <= _columns.Length) for (int i = 0; i < row.Cells.Length && i < _columns.Length; i++) _columns[i].Scan(row.Cells[i], row.Line);
     }
 
     private bool HasTotals(SheetRow row)
     {
-        string[] texts = [.. row.Cells.Where(cell => !cell.IsEmpty).Select(cell => cell.Text.Trim(CellText.Blanks))];
+        string[] texts = [.. row.Cells.Where(cell => !cell.IsEmpty).Select(cell => cell.Text.Trim(CellText.Whitespace))];
         if (texts.Length <= 1 || texts.Length >= _columns.Length) return false;
         if (!TotalWords.Contains(texts[0].TrimEnd(':', '：'))) return false;
         return texts.Any(text => CellText.Of(text) == CellText.Kind.Number || NumberSpelling.HasUnit(text));
     }
 
     // A decimal mark or date order that one column proves also applies to the ambiguous columns, because one program wrote the whole file.
-    private void Settle(ImportOptions options, bool hasPoint)
+    private void DecideTypes(ImportOptions options, bool assumesDecimalPoint)
     {
         char[] marks = [.. _columns.Select(c => c.OwnMark).OfType<char>().Distinct()];
         bool[] orders = [.. _columns.Select(c => c.OwnDayFirst).OfType<bool>().Distinct()];
         char? mark = marks.Length == 1 ? marks[0] : null;
-        if (options.Decimal is { } asked) mark = asked == DecimalMark.Comma ? ',' : '.';
+        if (options.Decimal is { } requested) mark = requested == DecimalMark.Comma ? ',' : '.';
         bool? dayFirst = orders.Length == 1 ? orders[0] : null;
         if (options.Dates is { } order) dayFirst = order == DateOrder.DayFirst;
         foreach (var column in _columns)
         {
-            if (mark is null && !hasPoint && column.AmbiguousNumber is var (numberLine, number))
+            if (mark is null && !assumesDecimalPoint && column.AmbiguousNumber is var (numberLine, number))
             {
                 throw new ImportException(
                     $"'{number}' in line {numberLine}, column '{column.Name}', can be a thousand and more, or a number with three decimals",
@@ -157,11 +158,11 @@ internal sealed class Table : IImportSource
             }
             // In much of the world, 15.000 means fifteen thousand.
             // Commas between cells or a time such as 8.30 do not rule that out, so the mark counts as guessed.
-            bool mayBeThousands = mark == '.' && !hasPoint && column.AmbiguousNumber?.Text.Contains('.') == true;
+            bool mayBeThousands = mark == '.' && !assumesDecimalPoint && column.AmbiguousNumber?.Text.Contains('.') == true;
             bool isGuessed = options.Decimal is null && (mark is null || mayBeThousands);
             char ownMark = options.Decimal is null ? column.OwnMark ?? mark ?? '.' : mark!.Value;
             bool ownDayFirst = options.Dates is null ? column.OwnDayFirst ?? dayFirst ?? true : dayFirst!.Value;
-            column.Settle(ownMark, ownDayFirst, isGuessed);
+            column.DecideType(ownMark, ownDayFirst, isGuessed);
         }
     }
 

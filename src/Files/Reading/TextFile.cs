@@ -11,10 +11,10 @@ internal sealed class TextFile
 
     /// <param name="open">Opens the file at its start.</param>
     /// <param name="encoding">The name of the encoding. Null for UTF-8, or for UTF-16 if the first bytes indicate that.</param>
-    public TextFile(Func<Stream> open, string? encoding) => (_open, _encoding) = (open, encoding is null ? Show(open) : Named(encoding));
+    public TextFile(Func<Stream> open, string? encoding) => (_open, _encoding) = (open, encoding is null ? DetectEncoding(open) : EncodingByName(encoding));
 
     /// <summary>Opens a reader at the start of the file.</summary>
-    public TextReader Open() => new Checked(this, new StreamReader(_open(), _encoding, detectEncodingFromByteOrderMarks: true, BufferBytes));
+    public TextReader Open() => new StrictReader(this, new StreamReader(_open(), _encoding, detectEncodingFromByteOrderMarks: true, BufferBytes));
 
     /// <summary>Opens the file as a UTF-8 stream, transcoding it if necessary.</summary>
     public Stream OpenUtf8()
@@ -35,7 +35,7 @@ internal sealed class TextFile
     }
 
     /// <summary>Creates the exception for bytes that are invalid in the file's encoding.</summary>
-    public ImportException NotReadable()
+    public ImportException DecodingError()
     {
         if (_encoding is not UTF8Encoding) return new($"it is not {_encoding.WebName}", nameof(ImportOptions.Encoding));
         using var stream = _open();
@@ -71,7 +71,7 @@ internal sealed class TextFile
         return Western.GetString(line, from, Math.Min(line.Length - from, 2 * ExcerptBytes)).Trim();
     }
 
-    private static Encoding Named(string name)
+    private static Encoding EncodingByName(string name)
     {
         try
         {
@@ -88,7 +88,7 @@ internal sealed class TextFile
     }
 
     // Detects UTF-16 without a byte order mark by its zero bytes, which do not occur at the start of other text files.
-    private static Encoding Show(Func<Stream> open)
+    private static Encoding DetectEncoding(Func<Stream> open)
     {
         using var stream = open();
         Span<byte> start = stackalloc byte[4];
@@ -111,7 +111,7 @@ internal sealed class TextFile
     private const int LineBytesMax = 1 << 20;
     private const int ExcerptBytes = 20;
 
-    private sealed class Checked(TextFile file, StreamReader text) : TextReader
+    private sealed class StrictReader(TextFile file, StreamReader text) : TextReader
     {
         private readonly StringBuilder _line = new();
 
@@ -143,7 +143,7 @@ internal sealed class TextFile
             }
             catch (DecoderFallbackException)
             {
-                throw file.NotReadable();
+                throw file.DecodingError();
             }
         }
 

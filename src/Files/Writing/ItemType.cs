@@ -7,8 +7,8 @@ namespace Hhs.Files.Writing;
 /// <summary>Description of the app's item type for a map or log.</summary>
 /// <param name="Properties">The JSON names of the type's properties.</param>
 /// <param name="TypeOf">Returns a property's .NET type, or null if that type does not determine the JSON form.</param>
-/// <param name="WhyNot">Returns the reason why a value is not a valid item, or null if it is valid.</param>
-internal sealed record ItemType(IReadOnlyList<string> Properties, Func<string, Type?> TypeOf, Func<Literal, string?> WhyNot)
+/// <param name="Validate">Returns the reason why a value is not a valid item, or null if it is valid.</param>
+internal sealed record ItemType(IReadOnlyList<string> Properties, Func<string, Type?> TypeOf, Func<Literal, string?> Validate)
 {
     private readonly PropertyNames _names = new(Properties);
 

@@ -18,12 +18,12 @@ namespace Hhs.Files.Writing;
 /// </remarks>
 internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, ImportOptions options) : RowWriter(options)
 {
-    private readonly string _mark = CanonicalJson.Hash(new Literal.Array(log.Id.ToString(), "import", name)).ToString()[..MarkLength];
+    private readonly string _noncePrefix = CanonicalJson.Hash(new Literal.Array(log.Id.ToString(), "import", name)).ToString()[..NoncePrefixLength];
     private readonly PropertyNames _names = new();
     private readonly HashSet<ulong> _stored = [], _byOthers = [];
-    private readonly Dictionary<ulong, uint> _count = [];
+    private readonly Dictionary<ulong, uint> _occurrences = [];
     private readonly StoredRows _storedRows = new(options), _rowsByOthers = new(options);
-    private int _twice;
+    private int _duplicates;
 
     /// <summary>The name of the only column of a log's export.</summary>
     public const string RecordColumn = "record";
@@ -54,9 +54,9 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
                     .ConfigureAwait(false);
             foreach (var payload in payloads.OfType<Literal.Map>())
             {
-                if (payload.Text(GuardedObject.Nonce) is { Length: MarkLength + 16 } nonce
-                    && ulong.TryParse(nonce.AsSpan(MarkLength), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong record))
-                    yield return (record, nonce.StartsWith(_mark, StringComparison.Ordinal), Appended(payload));
+                if (payload.Text(GuardedObject.Nonce) is { Length: NoncePrefixLength + 16 } nonce
+                    && ulong.TryParse(nonce.AsSpan(NoncePrefixLength), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong record))
+                    yield return (record, nonce.StartsWith(_noncePrefix, StringComparison.Ordinal), Appended(payload));
             }
         }
     }
@@ -74,74 +74,74 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
     private async Task FindRespelledAsync(IImportSource source, CancellationToken cancel)
     {
         HashSet<ulong> found = [];
-        HashSet<int> sought = [];
-        foreach (var row in source.Rows().Select(Named))
+        HashSet<int> wantedHashes = [];
+        foreach (var row in source.Rows().Select(WithPropertyNames))
         {
             cancel.ThrowIfCancellationRequested();
             if (ValueOf(row) is not { } value) continue;
-            ulong record = Next(value);
+            ulong record = NextRecordId(value);
             found.Add(record);
-            if (!_stored.Contains(record)) sought.UnionWith(_storedRows.HashesOf(row, value));
+            if (!_stored.Contains(record)) wantedHashes.UnionWith(_storedRows.HashesOf(row, value));
         }
-        _count.Clear();
-        if (sought.Count == 0) return;
-        HashSet<(ulong, bool)> kept = [];   // Two devices can have imported the same record concurrently.
+        _occurrences.Clear();
+        if (wantedHashes.Count == 0) return;
+        HashSet<(ulong, bool)> loaded = [];   // Two devices can have imported the same record concurrently.
         await foreach (var (record, isOwn, value) in ImportedAsync(cancel).ConfigureAwait(false))
         {
-            if (value is null || found.Contains(record) || !sought.Contains(_storedRows.HashOf(value))) continue;
-            if (kept.Add((record, isOwn))) (isOwn ? _storedRows : _rowsByOthers).Add(value);
+            if (value is null || found.Contains(record) || !wantedHashes.Contains(_storedRows.HashOf(value))) continue;
+            if (loaded.Add((record, isOwn))) (isOwn ? _storedRows : _rowsByOthers).Add(value);
         }
     }
 
-    private ImportRow Named(ImportRow row) =>
+    private ImportRow WithPropertyNames(ImportRow row) =>
         HasProperties && row.Fields is { } fields ? row with { Fields = [.. fields.Select(f => KeyValuePair.Create(_names.Of(f.Key), f.Value))] } : row;
 
     private Literal? ValueOf(ImportRow row) => HasProperties && row.Fields is { } fields
-        ? Literal.Map.FromPairs([.. fields.Where(f => f.Value is not null).Select(f => KeyValuePair.Create(f.Key, f.Value!))]) : row.Whole;
+        ? Literal.Map.FromPairs([.. fields.Where(f => f.Value is not null).Select(f => KeyValuePair.Create(f.Key, f.Value!))]) : row.AsValue;
 
     /// <inheritdoc/>
-    public override async Task TakeAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
+    public override async Task ImportAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
     {
         var records = new List<(int Line, IObjectCommand Append)>();
-        foreach (var row in rows.Select(Named))
+        foreach (var row in rows.Select(WithPropertyNames))
         {
             var value = ValueOf(row);
-            if ((value is null ? row.Problem ?? "it is empty" : WhyNot(value) ?? type?.WhyNot(value)) is { } why)
+            if ((value is null ? row.Problem ?? "it is empty" : SizeError(value) ?? type?.Validate(value)) is { } why)
             {
-                Refuse(row.Line, why);
+                RejectRow(row.Line, why);
                 continue;
             }
-            Show(() => value!);
-            ulong record = Next(value!);
-            if (_stored.Contains(record)) Keep();
-            else if (_storedRows.Take(row, value!)) KeepRespelled(row.Line);
-            else if (_storedRows.TakeUnsigned(row)) Refuse(row.Line, StoredRows.Unsigned);
+            AddToPreview(() => value!);
+            ulong record = NextRecordId(value!);
+            if (_stored.Contains(record)) CountUnchanged();
+            else if (_storedRows.TryMatch(row, value!)) CountRespelled(row.Line);
+            else if (_storedRows.TryMatchUnsigned(row)) RejectRow(row.Line, StoredRows.UnsignedReason);
             else
             {
-                if (_byOthers.Contains(record) || _rowsByOthers.Take(row, value!)) _twice++;
-                string nonce = string.Create(CultureInfo.InvariantCulture, $"{_mark}{record:x16}");
+                if (_byOthers.Contains(record) || _rowsByOthers.TryMatch(row, value!)) _duplicates++;
+                string nonce = string.Create(CultureInfo.InvariantCulture, $"{_noncePrefix}{record:x16}");
                 records.Add((row.Line, new ObjectMessages.Marked(nonce, new LogMessages.Append(value!))));
             }
         }
-        foreach (var some in records.Chunk(OperationsAtOnce))
-            await WriteAsync(() => log.ApplyAllAsync([.. some.Select(r => r.Append)]), some[^1].Line, some.Length).ConfigureAwait(false);
+        foreach (var batch in records.Chunk(OperationsPerRequest))
+            await WriteAsync(() => log.ApplyAllAsync([.. batch.Select(r => r.Append)]), batch[^1].Line, batch.Length).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     /// <remarks>Duplicates need a warning, because files such as bank statements often overlap, and a record cannot be removed from a log.</remarks>
-    protected override string? Doubt => _twice == 0 ? null : string.Create(
-        CultureInfo.InvariantCulture, $"an import with another name already added {_twice} of these rows: import overlapping files under one name");
+    protected override string? Warning => _duplicates == 0 ? null : string.Create(
+        CultureInfo.InvariantCulture, $"an import with another name already added {_duplicates} of these rows: import overlapping files under one name");
 
-    private ulong Next(Literal value)
+    private ulong NextRecordId(Literal value)
     {
         Span<byte> bytes = stackalloc byte[ContentHash.SizeBytes];
         CanonicalJson.Hash(value).CopyTo(bytes);
         ulong content = BinaryPrimitives.ReadUInt64BigEndian(bytes);
-        uint before = _count.GetValueOrDefault(content);
-        _count[content] = before + 1;
+        uint before = _occurrences.GetValueOrDefault(content);
+        _occurrences[content] = before + 1;
         return content + before;
     }
 
-    private const int MarkLength = 12;   // Twelve Base64 characters hold 72 bits.
+    private const int NoncePrefixLength = 12;   // Twelve Base64 characters hold 72 bits.
     private const int PageEntries = 256;
 }

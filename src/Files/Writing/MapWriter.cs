@@ -42,17 +42,18 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     public override async Task BeginAsync(IImportSource source, CancellationToken cancel)
     {
         foreach (string name in type?.Properties ?? []) _names.Add(name);
-        if (Map is not null) await LookAtItemsAsync(Map, cancel).ConfigureAwait(false);
+        if (Map is not null) await LoadItemsAsync(Map, cancel).ConfigureAwait(false);
         string[] columns = ColumnsOf(source);
-        if (Options.Key is { } asked) _key = PropertyNames.Find(columns, asked);
+        if (Options.Key is { } requested) _key = PropertyNames.Find(columns, requested);
         else if (columns.Contains(KeyBesideKey)) _key = KeyBesideKey;
         else _key = PropertyNames.Find(columns, KeyColumn) ?? PropertyNames.Find(columns, "id");
         if (_key is null)
-            throw Options.Key is null ? NoKey(source, columns, cancel) : new($"there is no column '{Options.Key}'", nameof(ImportOptions.Key), columns);
+            throw Options.Key is null ? NoKeyError(source, columns, cancel) : new($"there is no column '{Options.Key}'", nameof(ImportOptions.Key), columns);
         _keyIsProperty = _key != KeyBesideKey && (_key != KeyColumn) && (!PropertyNames.AreSame(_key, KeyColumn) || _names.Has(KeyColumn));
         string[] properties = [.. columns.Distinct().Where(column => column != ItselfColumn && (column != _key || _keyIsProperty))];
-        if (properties.GroupBy(WithoutSlash).FirstOrDefault(same => same.Count() > 1) is { } twins)
-            throw new ImportException($"'{string.Join("' and '", twins.Take(2).Select(Reject.Excerpt))}' would be one property: rename one of these columns");
+        if (properties.GroupBy(WithoutSlash).FirstOrDefault(same => same.Count() > 1) is { } duplicates)
+            throw new ImportException(
+                $"'{string.Join("' and '", duplicates.Take(2).Select(Reject.Excerpt))}' would be one property: rename one of these columns");
         Notes.AddRange(_names.Assign([.. properties.Select(WithoutSlash)], IsMeant));
 
         bool IsMeant(string column, string property) => type?.Properties.Contains(property) == true || HasValuesOf(source, column, property, cancel);
@@ -89,14 +90,14 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         string? cell = row.Texts?[at];
         if (cell is [not CellText.Mark, ..] && _items.ContainsKey(cell)) return cell;
         // macOS writes an accented letter as two code points.
-        if (!Ascii.IsValid(key) && Accents.Spellings(key).FirstOrDefault(_items.ContainsKey) is { } spelled) return spelled;
+        if (!Ascii.IsValid(key) && NameNormalizer.Spellings(key).FirstOrDefault(_items.ContainsKey) is { } spelled) return spelled;
         if (cell != key) return key;
         string?[] dates = [DateSpelling.Read(key, dayFirst: true), DateSpelling.Read(key, dayFirst: false)];
         return dates.OfType<string>().Distinct().ToArray() is [var only] && _items.ContainsKey(only) ? only : key;
     }
 
     // Creates the exception for a missing key column. It suggests the columns whose values are unique.
-    private static ImportException NoKey(IImportSource source, string[] columns, CancellationToken cancel)
+    private static ImportException NoKeyError(IImportSource source, string[] columns, CancellationToken cancel)
     {
         var keys = columns
             .Distinct(StringComparer.Ordinal)
@@ -119,7 +120,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
             columns);
     }
 
-    private async Task LookAtItemsAsync(ObjectHandle record, CancellationToken cancel)
+    private async Task LoadItemsAsync(ObjectHandle record, CancellationToken cancel)
     {
         var items = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(), null, cancel).ConfigureAwait(false);
         foreach (var item in items) _items.Add(item.Key, item);
@@ -131,7 +132,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     }
 
     /// <inheritdoc/>
-    public override async Task TakeAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
+    public override async Task ImportAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
     {
         var lines = new Dictionary<string, int>(StringComparer.Ordinal);
         var (changed, added) = (new List<StoredItem>(), new List<StoredItem>());
@@ -157,30 +158,30 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     // Returns the changes to write for a row. Returns null if the row is rejected or already stored.
     private StoredItem? DifferenceOf(ImportRow row)
     {
-        if (!TryTake(row, out string key, out var properties, out string why))
+        if (!TryReadRow(row, out string key, out var properties, out string why))
         {
-            Refuse(row.Line, why);
+            RejectRow(row.Line, why);
             return null;
         }
-        Show(() => _keyIsProperty ? MapOf(properties) : MapOf(properties).With(_key!, key));
+        AddToPreview(() => _keyIsProperty ? MapOf(properties) : MapOf(properties).With(_key!, key));
         var old = _items.GetValueOrDefault(key);
         var known = old?.Properties ?? Literal.Map.Empty;
         var itself = properties.Find(p => p.Key == ItselfColumn).Value ?? old?.Itself ?? Literal.Boolean.True;
         properties.RemoveAll(p => p.Key == ItselfColumn);
         // Keep a stored barcode with all its digits if a spreadsheet has rounded the cell to 4.00638E+12.
-        properties.RemoveAll(p => p.Value is Literal.String text && RoundedCode.IsOf(text.Value, known[p.Key]));
+        properties.RemoveAll(p => p.Value is Literal.String text && RoundedCode.IsRoundingOf(text.Value, known[p.Key]));
         Literal Written() => itself.Equals(Literal.Boolean.True)
             ? MapOf([.. known.Entries.ToArray().Select(p => KeyValuePair.Create(p.Key, (Literal?)p.Value)), .. properties])
             : itself;
-        if (type?.WhyNot(Written()) is { } unfit)
+        if (type?.Validate(Written()) is { } invalidReason)
         {
-            Refuse(row.Line, unfit);
+            RejectRow(row.Line, invalidReason);
             return null;
         }
         properties.RemoveAll(p => IsSame(known[p.Key], p.Value));
         if (old is not null && properties.Count == 0 && IsSame(old.Itself, itself))
         {
-            Keep();
+            CountUnchanged();
             return null;
         }
         return new(key, itself, Literal.Map.FromPairs([.. properties.Select(p => KeyValuePair.Create(p.Key, p.Value ?? ItemJson.Absent))]));
@@ -200,13 +201,13 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         {
             await Map!.ApplyAsync(new MapMessages.Put(items)).ConfigureAwait(false);
         }
-        catch (HhsException more) when (more.Why == MapMessages.TooMuch)
+        catch (HhsException tooLarge) when (tooLarge.Why == MapMessages.TooMuch)
         {
             foreach (var half in items.Chunk((items.Count + 1) / 2)) await PutAsync(half).ConfigureAwait(false);
         }
     }
 
-    private bool TryTake(ImportRow row, out string key, out List<KeyValuePair<string, Literal?>> properties, out string why)
+    private bool TryReadRow(ImportRow row, out string key, out List<KeyValuePair<string, Literal?>> properties, out string why)
     {
         (key, properties, why) = ("", [], row.Problem ?? "");
         if (row.Problem is not null) return false;
@@ -224,9 +225,9 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
             string name = column == ItselfColumn ? column : _names.Of(WithoutSlash(column));
             why = $"'{Reject.Excerpt(column)}' cannot be a property: it has no name, or one that is too long";
             if (name.Length is 0 or >= RecordPayloads.NameUnitsMax) return false;
-            if (value is not null && WhyNot(value) is { } large)
+            if (value is not null && SizeError(value) is { } sizeError)
             {
-                why = $"'{column}': {large}";
+                why = $"'{column}': {sizeError}";
                 return false;
             }
             properties.Add(new(name, value));
@@ -252,10 +253,10 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     /// <summary>Returns true for the <c>id</c> column, which holds the keys if no column is named <c>key</c>.</summary>
     public static bool IsId(string column) => PropertyNames.AreSame(column, "id");
 
-    private static bool IsSame(Literal? was, Literal? value)
+    private static bool IsSame(Literal? stored, Literal? value)
     {
-        if (value is null) return was is null || was.Equals(ItemJson.Null);
-        return value.Equals(was) || IsSameNumber(value, was) || IsSameNumber(was, value);
+        if (value is null) return stored is null || stored.Equals(ItemJson.Null);
+        return value.Equals(stored) || IsSameNumber(value, stored) || IsSameNumber(stored, value);
     }
 
     // Apps store the decimal 1.10 as a string. See ItemJson.

@@ -12,8 +12,8 @@ namespace Hhs.Files.Writing;
 internal sealed class PropertyNames
 {
     private readonly HashSet<string> _exact = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string> _plain = new(StringComparer.Ordinal), _similar = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string> _ofColumns = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _byNormalized = new(StringComparer.Ordinal), _byLetters = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _byColumn = new(StringComparer.Ordinal);
 
     /// <param name="names">The existing property names.</param>
     public PropertyNames(params IEnumerable<string> names)
@@ -25,38 +25,38 @@ internal sealed class PropertyNames
     public void Add(string name)
     {
         if (!_exact.Add(name)) return;
-        if (Plain(name) is { Length: > 0 } plain) _plain.TryAdd(plain, name);
-        if (Letters(name) is { Length: > 0 } letters) _similar.TryAdd(letters, name);
+        if (Normalize(name) is { Length: > 0 } plain) _byNormalized.TryAdd(plain, name);
+        if (Letters(name) is { Length: > 0 } letters) _byLetters.TryAdd(letters, name);
     }
 
     /// <summary>Returns true if a property has the same or a similar name.</summary>
     public bool Has(string name) => Nearest(name) is not null;
 
     /// <summary>Returns the property with the same name as a column, or else with a similar name. Returns null if there is neither.</summary>
-    public string? Nearest(string column) => Same(column) ?? _similar.GetValueOrDefault(Letters(column));
+    public string? Nearest(string column) => FindSame(column) ?? _byLetters.GetValueOrDefault(Letters(column));
 
     /// <summary>Assigns a distinct property to each column of a file.</summary>
     /// <param name="columns">The column names.</param>
-    /// <param name="isMeant">Returns true if a column should use a property whose name is only similar.</param>
+    /// <param name="shouldUseSimilar">Returns true if a column should use a property whose name is only similar.</param>
     /// <returns>A note for each column whose name is only similar to an unused property.</returns>
-    public List<string> Assign(IReadOnlyList<string> columns, Func<string, string, bool> isMeant)
+    public List<string> Assign(IReadOnlyList<string> columns, Func<string, string, bool> shouldUseSimilar)
     {
         var taken = new HashSet<string>(StringComparer.Ordinal);
         var notes = new List<string>();
-        var open = new List<string>();
+        var unmatched = new List<string>();
         foreach (string column in columns.Distinct().OrderBy(column => _exact.Contains(column) ? 0 : 1))
         {
-            if (Same(column) is { } same && taken.Add(same)) _ofColumns[column] = same;
-            else open.Add(column);
+            if (FindSame(column) is { } same && taken.Add(same)) _byColumn[column] = same;
+            else unmatched.Add(column);
         }
-        foreach (var rivals in open.GroupBy(Letters))
+        foreach (var sameLetters in unmatched.GroupBy(Letters))
         {
-            string? similar = _similar.TryGetValue(rivals.Key, out string? found) && !taken.Contains(found) ? found : null;
-            foreach (string column in rivals)
+            string? similar = _byLetters.TryGetValue(sameLetters.Key, out string? found) && !taken.Contains(found) ? found : null;
+            foreach (string column in sameLetters)
             {
-                bool isThat = similar is not null && rivals.Count() == 1 && isMeant(column, similar);
-                _ofColumns[column] = isThat ? similar! : column;
-                if (isThat) notes.Add($"'{column}' is taken for '{similar}'");
+                bool usesSimilar = similar is not null && sameLetters.Count() == 1 && shouldUseSimilar(column, similar);
+                _byColumn[column] = usesSimilar ? similar! : column;
+                if (usesSimilar) notes.Add($"'{column}' is taken for '{similar}'");
                 else if (similar is not null) notes.Add($"'{column}' is a new column beside '{similar}': to write into that one, give it that name");
             }
         }
@@ -64,7 +64,7 @@ internal sealed class PropertyNames
     }
 
     /// <summary>Returns the existing or new property for a column.</summary>
-    public string Of(string column) => _ofColumns.TryGetValue(column, out string? name) ? name : _ofColumns[column] = Same(column) ?? column;
+    public string Of(string column) => _byColumn.TryGetValue(column, out string? name) ? name : _byColumn[column] = FindSame(column) ?? column;
 
     /// <summary>Returns the column with the same or a similar name, or null.</summary>
     public static string? Find(IEnumerable<string> columns, string name) => new PropertyNames(columns).Nearest(name);
@@ -73,25 +73,25 @@ internal sealed class PropertyNames
     public static bool AreSame(string one, string other) => Letters(one) == Letters(other);
 
     /// <summary>Normalizes a name: converts it to upper case, and removes spaces and punctuation.</summary>
-    public static string Plain(string name)
+    public static string Normalize(string name)
     {
         var plain = new StringBuilder();
-        bool isApart = false;
+        bool followsSeparator = false;
         // macOS writes an accented letter as two code points.
-        foreach (var rune in Accents.Spellings(name)[^1].EnumerateRunes())
+        foreach (var rune in NameNormalizer.Spellings(name)[^1].EnumerateRunes())
         {
             bool counts = IsLetter(rune) || IsAccent(rune) || Rune.IsSymbol(rune) || rune.Value is '%' or '‰' or '٪' or '％' or '#';
             // Keep digit groups apart, because Q1.1 is not Q11.
-            if (isApart && Rune.IsDigit(rune) && plain.Length > 0 && char.IsDigit(plain[^1])) plain.Append('.');
+            if (followsSeparator && Rune.IsDigit(rune) && plain.Length > 0 && char.IsDigit(plain[^1])) plain.Append('.');
             if (counts) plain.Append(Rune.ToUpperInvariant(rune).ToString());
-            isApart = !counts;
+            followsSeparator = !counts;
         }
         return name.EndsWith('-') ? $"{plain}-" : plain.ToString();   // Keep a trailing minus, as in the blood group A-.
     }
 
-    private string? Same(string column) => _exact.Contains(column) ? column : _plain.GetValueOrDefault(Plain(column));
+    private string? FindSame(string column) => _exact.Contains(column) ? column : _byNormalized.GetValueOrDefault(Normalize(column));
 
-    private static string Letters(string name) => string.Concat(Plain(name).EnumerateRunes().Where(IsLetter));
+    private static string Letters(string name) => string.Concat(Normalize(name).EnumerateRunes().Where(IsLetter));
 
     private static bool IsLetter(Rune rune) => Rune.IsLetter(rune) || Rune.IsNumber(rune)
         || (Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark && !IsAccent(rune));

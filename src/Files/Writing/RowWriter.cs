@@ -12,20 +12,20 @@ internal abstract class RowWriter(ImportOptions options)
     protected ImportOptions Options { get; } = options;
 
     private readonly List<ImportProblem> _problems = [];
-    private readonly List<Literal> _first = [];
-    private int _added, _changed, _unchanged, _notTaken, _respelled, _respelledLine;
+    private readonly List<Literal> _preview = [];
+    private int _added, _changed, _unchanged, _rejected, _respelled, _respelledLine;
 
     /// <summary>The name of the single column in an export of this object type. Null for a map.</summary>
     public abstract string? ValueName { get; }
 
     /// <summary>The writes in progress.</summary>
-    public Writes Writes { get; } = new();
+    public PendingWrites Writes { get; } = new();
 
     /// <summary>Prepares the import before the first row is written.</summary>
     public abstract Task BeginAsync(IImportSource source, CancellationToken cancel);
 
     /// <summary>Imports a batch of rows.</summary>
-    public abstract Task TakeAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel);
+    public abstract Task ImportAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel);
 
     /// <summary>Returns the report for the rows processed so far.</summary>
     public ImportReport Report(IImportSource source) => new()
@@ -33,12 +33,12 @@ internal abstract class RowWriter(ImportOptions options)
         Added = _added,
         Changed = _changed,
         Unchanged = _unchanged,
-        NotTaken = _notTaken,
+        NotTaken = _rejected,
         Problems = _problems,
-        First = _first,
+        First = _preview,
         Line = Writes.Line,
         Columns = source.Columns,
-        Notes = [.. source.Notes, .. Notes, .. ((string?[])[Respelled, Doubt]).OfType<string>()],
+        Notes = [.. source.Notes, .. Notes, .. ((string?[])[Respelled, Warning]).OfType<string>()],
     };
 
     /// <summary>Decisions about the columns, a sentence each.</summary>
@@ -52,23 +52,23 @@ internal abstract class RowWriter(ImportOptions options)
         $"{_respelled} of the rows are stored in another spelling, and are not added again: the first is in line {_respelledLine}");
 
     /// <summary>A warning about the imported rows, or null.</summary>
-    protected virtual string? Doubt => null;
+    protected virtual string? Warning => null;
 
     /// <summary>Records that a row was rejected.</summary>
-    protected void Refuse(int line, string why)
+    protected void RejectRow(int line, string why)
     {
-        _notTaken++;
+        _rejected++;
         if (_problems.Count < ProblemsMax) _problems.Add(new(line, why));
     }
 
     /// <summary>Counts a row that is already stored.</summary>
-    protected void Keep() => _unchanged++;
+    protected void CountUnchanged() => _unchanged++;
 
     /// <summary>Counts a row that is already stored in another spelling, such as a string instead of a number.</summary>
-    protected void KeepRespelled(int line)
+    protected void CountRespelled(int line)
     {
         if (_respelled++ == 0) _respelledLine = line;
-        Keep();
+        CountUnchanged();
     }
 
     /// <summary>Starts a write of one or more rows, and counts the rows once they are stored. A dry run only counts them.</summary>
@@ -82,17 +82,17 @@ internal abstract class RowWriter(ImportOptions options)
     }
 
     /// <summary>Adds a row to the report's preview, until the preview is full.</summary>
-    protected void Show(Func<Literal> row)
+    protected void AddToPreview(Func<Literal> row)
     {
-        if (_first.Count < FirstMax) _first.Add(row());
+        if (_preview.Count < PreviewRowsMax) _preview.Add(row());
     }
 
     /// <summary>Returns the reason why a value is too large to store, or null if it fits.</summary>
-    protected static string? WhyNot(Literal value) => PayloadValue.IsSmall(value) ? null : $"it has more than {PayloadValue.BytesMax} bytes";
+    protected static string? SizeError(Literal value) => PayloadValue.IsWithinLimit(value) ? null : $"it has more than {PayloadValue.BytesMax} bytes";
 
     /// <summary>The number of operations in one request. Batching helps because a request costs more than an operation.</summary>
-    protected const int OperationsAtOnce = 128;
+    protected const int OperationsPerRequest = 128;
 
     private const int ProblemsMax = 100;
-    private const int FirstMax = 5;
+    private const int PreviewRowsMax = 5;
 }

@@ -11,7 +11,7 @@ namespace Hhs.Files.Writing;
 internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWriter(options)
 {
     private readonly HashSet<ContentHash> _seen = [];
-    private StoredRows? _before;
+    private StoredRows? _storedElements;
 
     /// <inheritdoc/>
     public override string? ValueName => "element";
@@ -20,41 +20,41 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
     public override Task BeginAsync(IImportSource source, CancellationToken cancel) => Task.CompletedTask;
 
     /// <inheritdoc/>
-    public override async Task TakeAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
+    public override async Task ImportAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
     {
         var elements = new List<(ImportRow Row, Literal Element)>();
         foreach (var row in rows)
         {
-            if ((row.Whole is null ? row.Problem ?? "it is empty" : WhyNot(row.Whole)) is { } why) Refuse(row.Line, why);
-            else if (_seen.Add(CanonicalJson.Hash(row.Whole!))) elements.Add((row, row.Whole!));
-            else Keep();
+            if ((row.AsValue is null ? row.Problem ?? "it is empty" : SizeError(row.AsValue)) is { } why) RejectRow(row.Line, why);
+            else if (_seen.Add(CanonicalJson.Hash(row.AsValue!))) elements.Add((row, row.AsValue!));
+            else CountUnchanged();
         }
-        Literal[] asked = [.. elements.Select(e => e.Element)];
+        Literal[] candidates = [.. elements.Select(e => e.Element)];
         var known = await set.AskAsync<IReadOnlyList<bool>>(
-            set.TypeId == GrowSetType.Id ? new GrowSetMessages.ContainsAll(asked) : new SetMessages.ContainsAll(asked),
+            set.TypeId == GrowSetType.Id ? new GrowSetMessages.ContainsAll(candidates) : new SetMessages.ContainsAll(candidates),
             null,
             cancel).ConfigureAwait(false);
         var missing = new List<(int Line, Literal Element)>();
-        foreach (var ((row, element), isThere) in elements.Zip(known))
+        foreach (var ((row, element), exists) in elements.Zip(known))
         {
-            Show(() => element);
-            if (!isThere && row.Texts is not null) _before ??= await ElementsAsync(cancel).ConfigureAwait(false);
-            if (isThere) Keep();
-            else if (_before?.Take(row, element) == true) KeepRespelled(row.Line);
-            else if (_before?.TakeUnsigned(row) == true) Refuse(row.Line, StoredRows.Unsigned);
+            AddToPreview(() => element);
+            if (!exists && row.Texts is not null) _storedElements ??= await ElementsAsync(cancel).ConfigureAwait(false);
+            if (exists) CountUnchanged();
+            else if (_storedElements?.TryMatch(row, element) == true) CountRespelled(row.Line);
+            else if (_storedElements?.TryMatchUnsigned(row) == true) RejectRow(row.Line, StoredRows.UnsignedReason);
             else missing.Add((row.Line, element));
         }
         if (set.TypeId != GrowSetType.Id)
         {
-            foreach (var some in missing.Chunk(OperationsAtOnce))
+            foreach (var batch in missing.Chunk(OperationsPerRequest))
             {
-                var adds = some.Select(m => new SetMessages.Add(m.Element));
-                await WriteAsync(() => set.ApplyAllAsync([.. adds]), some[^1].Line, some.Length).ConfigureAwait(false);
+                var adds = batch.Select(m => new SetMessages.Add(m.Element));
+                await WriteAsync(() => set.ApplyAllAsync([.. adds]), batch[^1].Line, batch.Length).ConfigureAwait(false);
             }
             return;
         }
         int written = 0;
-        foreach (var part in PayloadSplitter.Of([.. missing.Select(m => m.Element)], GrowSetPayloads.ElementsMax))
+        foreach (var part in PayloadSplitter.Split([.. missing.Select(m => m.Element)], GrowSetPayloads.ElementsMax))
         {
             if (part.Length == 0) continue;
             written += part.Length;

@@ -17,7 +17,7 @@ internal sealed partial class StoredRows(ImportOptions options)
 {
     private readonly Dictionary<int, List<(Literal Value, int Count)>> _byHash = [];
     private readonly Dictionary<string, string> _plainNames = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _withUnits = [.. options.Number.Select(PropertyNames.Plain)];
+    private readonly HashSet<string> _withUnits = [.. options.Number.Select(PropertyNames.Normalize)];
 
     /// <summary>Adds a stored row.</summary>
     public void Add(Literal value)
@@ -32,7 +32,7 @@ internal sealed partial class StoredRows(ImportOptions options)
     /// <summary>Returns true if a stored row matches a row of the file. Each stored row matches only once, because a file can have equal rows.</summary>
     /// <param name="row">The file's row.</param>
     /// <param name="value">The value that would be stored for that row.</param>
-    public bool Take(ImportRow row, Literal value)
+    public bool TryMatch(ImportRow row, Literal value)
     {
         if (_byHash.Count == 0) return false;
         foreach (var rows in HashesOf(row, value).Select(hash => _byHash.GetValueOrDefault(hash) ?? []))
@@ -48,17 +48,17 @@ internal sealed partial class StoredRows(ImportOptions options)
     /// <summary>
     /// Returns true if a row is stored without a minus sign that earlier releases overlooked, as in –£5 and 5 €-. Each stored row matches only once.
     /// </summary>
-    public bool TakeUnsigned(ImportRow row)
+    public bool TryMatchUnsigned(ImportRow row)
     {
         if (_withUnits.Count == 0 || _byHash.Count == 0 || row is not { Fields: { } fields, Texts: { } texts }) return false;
         KeyValuePair<string, Literal?>[] unsigned = [.. fields.Select((field, i) =>
             field.Value is Literal.Number { Value: < 0 and var value } && !PlainMinus().IsMatch(texts[i]) ? new(field.Key, -value) : field)];
         var earlier = row with { Fields = unsigned, Value = unsigned.Length == 1 ? unsigned[0].Value : null };
-        return !unsigned.SequenceEqual(fields) && Take(earlier, earlier.Whole!);
+        return !unsigned.SequenceEqual(fields) && TryMatch(earlier, earlier.AsValue!);
     }
 
     /// <summary>The reason for rejecting a row that is stored without its minus sign.</summary>
-    public const string Unsigned = "it is stored without its minus, which earlier releases overlooked: correct the stored row";
+    public const string UnsignedReason = "it is stored without its minus, which earlier releases overlooked: correct the stored row";
 
     /// <summary>Returns the hashes that a stored row can have if it matches the given row of the file.</summary>
     public IEnumerable<int> HashesOf(ImportRow row, Literal value)
@@ -85,10 +85,10 @@ internal sealed partial class StoredRows(ImportOptions options)
         if (value is Literal.String text)
         {
             string cell = CellText.Read(text.Value);
-            if (CellText.IsNothing(cell)) return 0;
+            if (CellText.IsMissingValue(cell)) return 0;
             if ((DateSpelling.Read(cell, dayFirst: true) ?? DateSpelling.Read(cell, dayFirst: false)) is { } date)
                 return HashCode.Combine(date[..4], HashCode.Combine(date[5], date[6]) + HashCode.Combine(date[8], date[9]), date[10..]);
-            string bare = hasUnits ? Amount.In(cell)?.Number ?? cell : cell;
+            string bare = hasUnits ? Amount.Parse(cell)?.Number ?? cell : cell;
             value = ValuesOf(bare).FirstOrDefault() ?? Unquoted(cell);
         }
         if (value is not Literal.Number number) return value.GetHashCode();
@@ -100,28 +100,29 @@ internal sealed partial class StoredRows(ImportOptions options)
         if (row is not { Fields: { } fields, Texts: { } texts }) return false;   // JSON values have explicit types, so they have no other reading.
         if (fields.Count == 1) return IsSame(stored, fields[0].Value, texts[0], HasUnits(fields[0].Key));
         if (stored is not Literal.Map map) return false;
-        var left = map.Entries.ToArray().ToDictionary(StringComparer.Ordinal);
+        var unmatched = map.Entries.ToArray().ToDictionary(StringComparer.Ordinal);
         foreach (var (i, (column, value)) in fields.Index().OrderBy(field => map.Has(field.Item.Key) ? 0 : 1))
         {
-            string name = map.Has(column) ? column : left.Keys.FirstOrDefault(other => PlainOf(other) == PlainOf(column)) ?? column;
-            left.Remove(name, out var old);
+            string name = map.Has(column) ? column : unmatched.Keys.FirstOrDefault(other => PlainOf(other) == PlainOf(column)) ?? column;
+            unmatched.Remove(name, out var old);
             if (!IsSame(old, value, texts[i], HasUnits(column))) return false;
         }
-        return left.Count == 0;
+        return unmatched.Count == 0;
     }
 
     private static bool IsSame(Literal? stored, Literal? value, string cell, bool hasUnits)
     {
-        if (stored is null) return value is null || CellText.IsNothing(cell);
+        if (stored is null) return value is null || CellText.IsMissingValue(cell);
         if (stored.Equals(value) || stored.Equals((Literal)cell)) return true;
         // An app's decimal 800.50 is stored as a text, and exported as a number.
         if (value is Literal.Number number)
-            return stored is Literal.String written && cell.EndsWith('0') && NumberSpelling.Decimal(written.Value) == number.Value;
+            return stored is Literal.String written && cell.EndsWith('0') && NumberSpelling.ParseStoredDecimal(written.Value) == number.Value;
         if (value is not Literal.String text) return false;
         if (stored is Literal.String old) return IsSame(old.Value, text.Value, cell);
         if (ValuesOf(cell).Contains(stored)) return true;
         // Earlier releases took 12.50 DR for 12.5.
-        return hasUnits && stored is Literal.Number was && Amount.In(cell) is { } amount && ValuesOf(amount.Number).Contains((Literal)Math.Abs(was.Value));
+        return hasUnits && stored is Literal.Number storedNumber && Amount.Parse(cell) is { } amount
+            && ValuesOf(amount.Number).Contains((Literal)Math.Abs(storedNumber.Value));
     }
 
     private static bool IsSame(string stored, string value, string cell)
@@ -135,15 +136,15 @@ internal sealed partial class StoredRows(ImportOptions options)
     {
         if (NumberSpelling.TryRead(cell, '.', out double withPoint)) yield return withPoint;
         if (NumberSpelling.TryRead(cell, ',', out double withComma)) yield return withComma;
-        if (CellText.Truth(cell) is { } truth) yield return truth;
-        if (CellText.Json(cell) is { } json) yield return json;
+        if (CellText.ParseBoolean(cell) is { } boolean) yield return boolean;
+        if (CellText.ParseJson(cell) is { } json) yield return json;
     }
 
     private static string Unquoted(string text) => text.Replace("\\", "", StringComparison.Ordinal).Replace("\"", "", StringComparison.Ordinal);
 
     private bool HasUnits(string name) => _withUnits.Contains(PlainOf(name));
 
-    private string PlainOf(string name) => _plainNames.TryGetValue(name, out string? plain) ? plain : _plainNames[name] = PropertyNames.Plain(name);
+    private string PlainOf(string name) => _plainNames.TryGetValue(name, out string? plain) ? plain : _plainNames[name] = PropertyNames.Normalize(name);
 
     [GeneratedRegex("^[^0-9]*[-−(]|[0-9][-−]")]
     private static partial Regex PlainMinus();

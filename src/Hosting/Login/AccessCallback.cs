@@ -21,10 +21,10 @@ internal sealed class AccessCallback
     }
 
     /// <summary>Calls the callback for a user and a collection. Throws the callback's exception, or a <see cref="TimeoutException"/>.</summary>
-    public async Task<Access> AskAsync(ClaimsPrincipal user, string name)
+    public async Task<Access> GetAccessAsync(ClaimsPrincipal user, string name)
     {
-        using var patience = new CancellationTokenSource(_options.CallbackTimeout);
-        var (cancel, timeout) = (patience.Token, _options.CallbackTimeout);
+        using var deadline = new CancellationTokenSource(_options.CallbackTimeout);
+        var (cancel, timeout) = (deadline.Token, _options.CallbackTimeout);
         var access = await Task.Run(() => CallAsync(user, name, cancel), cancel).WaitAsync(timeout, CancellationToken.None).ConfigureAwait(false);
         return Enum.IsDefined(access) ? access : throw new InvalidOperationException($"the callback returned {access}, which is not a valid Access value");
     }
@@ -34,7 +34,7 @@ internal sealed class AccessCallback
         await using var scope = _services.CreateAsyncScope();
         var invoke = _callback.GetType().GetMethod(nameof(Action.Invoke))!;   // DynamicInvoke would wrap the app's exception.
         object? result = invoke.Invoke(_callback, BindingFlags.DoNotWrapExceptions, null, [.. _callback.Method.GetParameters().Select(Bind)], null);
-        if (result is ValueTask<Access> later) return await later.ConfigureAwait(false);
+        if (result is ValueTask<Access> pending) return await pending.ConfigureAwait(false);
         return result as Access? ?? await ((Task<Access>)result!).ConfigureAwait(false);
 
         object Bind(ParameterInfo parameter)

@@ -17,7 +17,7 @@ public sealed class HhsUsers
     private readonly ServedObjects _served;
     private readonly ConcurrentDictionary<LoginSocket, ContentHash> _sockets = new();
     // Each user maps to one of these locks by hash.
-    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];
+    private readonly SemaphoreSlim[] _userLocks = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];
     private int _isListening;
 
     internal HhsUsers(HostedNode host, ServedObjects served, HhsLoginOptions options, TimeProvider time) =>
@@ -44,7 +44,7 @@ public sealed class HhsUsers
     /// <inheritdoc cref="RefreshAsync" path="/param"/>
     public Task RevokeAsync(string userId, CancellationToken cancel = default) => RevokeAsync(HashOf(userId)).WaitAsync(cancel);
 
-    internal static ContentHash HashOf(string userId) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/user {Given.NotNull(userId)}"));
+    internal static ContentHash HashOf(string userId) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/user {ArgumentChecks.NotNull(userId)}"));
 
     internal IReadOnlyList<LoginSocket> SocketsOf(ContentHash user) => [.. _sockets.Where(socket => socket.Value == user).Select(socket => socket.Key)];
 
@@ -58,19 +58,19 @@ public sealed class HhsUsers
     internal void Remove(LoginSocket socket) => _sockets.TryRemove(socket, out _);
 
     /// <summary>Runs work on a user's rights under that user's lock, so that only one change per user runs at a time on this node.</summary>
-    internal async Task InTurnAsync(ContentHash user, Func<UserRights, Task> work)
+    internal async Task WithUserLockAsync(ContentHash user, Func<UserRights, Task> work)
     {
         var node = await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
-        var (rights, turn) = (new UserRights(node, _served, Options, user), _turns[(uint)user.GetHashCode() % _turns.Length]);
-        await turn.WaitAsync().ConfigureAwait(false);
+        var (rights, userLock) = (new UserRights(node, _served, Options, user), _userLocks[(uint)user.GetHashCode() % _userLocks.Length]);
+        await userLock.WaitAsync().ConfigureAwait(false);
         try
         {
             await work(rights).ConfigureAwait(false);
         }
         finally
         {
-            turn.Release();
-            if (rights.HasRevoked) _ = TellSocketsAsync(user, node);
+            userLock.Release();
+            if (rights.HasRevoked) _ = NotifySocketsAsync(user, node);
         }
     }
 
@@ -79,8 +79,8 @@ public sealed class HhsUsers
     {
         var end = DateTimeOffset.FromUnixTimeSeconds(Time.GetUtcNow().ToUnixTimeSeconds() + 1);
         new LoginRecords((await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false)).Journal).Revoke(user, end);
-        var rest = end - Time.GetUtcNow();
-        var secondOver = Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(rest.TotalMilliseconds, 0, 1000) + 20));
+        var remaining = end - Time.GetUtcNow();
+        var secondOver = Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(remaining.TotalMilliseconds, 0, 1000) + 20));
         await ChangeAsync(user, rights => rights.RevokeAsync(_ => true)).ConfigureAwait(false);
         await secondOver.ConfigureAwait(false);
     }
@@ -89,18 +89,18 @@ public sealed class HhsUsers
     private async Task ChangeAsync(ContentHash user, Func<UserRights, Task> change)
     {
         if (_served.Callback is null) throw new InvalidOperationException("the app has no users yet: call app.MapHhs first");
-        await TellSocketsAsync(user, await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false)).ConfigureAwait(false);
-        await InTurnAsync(user, change).ConfigureAwait(false);
+        await NotifySocketsAsync(user, await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false)).ConfigureAwait(false);
+        await WithUserLockAsync(user, change).ConfigureAwait(false);
     }
 
     // If the message to another cluster node is lost, that node finds the change at its next periodic check.
-    private Task TellSocketsAsync(ContentHash user, HhsNode node)
+    private Task NotifySocketsAsync(ContentHash user, HhsNode node)
     {
-        node.TellOtherNodes(new UserChanged(user));
+        node.NotifyOtherNodes(new UserChanged(user));
         return CheckAsync(user);
     }
 
-    private Task CheckAsync(ContentHash user) => Task.WhenAll(SocketsOf(user).Select(socket => Task.Run(() => socket.CheckAsync(isNews: true))));
+    private Task CheckAsync(ContentHash user) => Task.WhenAll(SocketsOf(user).Select(socket => Task.Run(() => socket.CheckAsync(haveRightsChanged: true))));
 
     private sealed class NewsActor : ReceiveActor
     {

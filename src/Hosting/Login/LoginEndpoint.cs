@@ -19,7 +19,7 @@ namespace Hhs.Hosting;
 /// </summary>
 internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjects served, IHostApplicationLifetime lifetime, ILogger<HhsUsers> log)
 {
-    public async Task AnswerAsync(HttpContext http)
+    public async Task HandleAsync(HttpContext http)
     {
         http.Response.Headers.CacheControl = "no-store";
         var login = http.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties;
@@ -33,11 +33,11 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         string origin = $"{http.Request.Headers.Origin}";
         bool isOwnOrigin = origin.Length == 0 || origin.Equals($"{http.Request.Scheme}://{http.Request.Host}", StringComparison.OrdinalIgnoreCase);
         bool isSocket = http.WebSockets.IsWebSocketRequest;
-        bool mayAsk = isOwnOrigin || (isSocket ? http.WebSockets.WebSocketRequestedProtocols.Contains($"hhs.pass.{pass}") : hasToken);
+        bool isOriginAllowed = isOwnOrigin || (isSocket ? http.WebSockets.WebSocketRequestedProtocols.Contains($"hhs.pass.{pass}") : hasToken);
         bool isLoggedIn = !string.IsNullOrEmpty(id) && !(login?.ExpiresUtc <= now);
         if (!isLoggedIn) await RefuseAsync(http, 401, "nobody is logged in, or the login has no user id").ConfigureAwait(false);
-        else if (!mayAsk) await RefuseAsync(http, 403, "a page of another origin needs a token").ConfigureAwait(false);
-        else if (!isSocket) await GreetAsync(http, user, node, pass, login?.ExpiresUtc - now).ConfigureAwait(false);
+        else if (!isOriginAllowed) await RefuseAsync(http, 403, "a page of another origin needs a token").ConfigureAwait(false);
+        else if (!isSocket) await WriteLoginInfoAsync(http, user, node, pass, login?.ExpiresUtc - now).ConfigureAwait(false);
         else if (users.SocketsOf(user).Count >= 2 * users.Options.DevicesMax) await RefuseAsync(http, 429, "too many connections").ConfigureAwait(false);
         else
         {
@@ -46,27 +46,27 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         }
     }
 
-    private static async Task GreetAsync(HttpContext http, ContentHash user, HhsNode node, string pass, TimeSpan? left)
+    private static async Task WriteLoginInfoAsync(HttpContext http, ContentHash user, HhsNode node, string pass, TimeSpan? remaining)
     {
         var since = await LoginTimes.FindIssuedAsync(http).ConfigureAwait(false);
-        var answer = new Dictionary<string, string>
+        var response = new Dictionary<string, string>
         {
             ["user"] = $"{user}", ["key"] = $"{node.KeyId}", ["pass"] = pass, ["since"] = $"{since?.ToUnixTimeSeconds()}",
-            ["expiresIn"] = $"{(long?)left?.TotalSeconds}",
+            ["expiresIn"] = $"{(long?)remaining?.TotalSeconds}",
         };
-        await http.Response.WriteAsJsonAsync(answer, JsonSerializerOptions.Default).ConfigureAwait(false);
+        await http.Response.WriteAsJsonAsync(response, JsonSerializerOptions.Default).ConfigureAwait(false);
     }
 
     // The app authenticates a socket only once, so the socket's lifetime is limited even if the login lasts longer.
-    private async Task SyncAsync(HttpContext http, HhsNode node, LoginDevice login, TimeSpan? left)
+    private async Task SyncAsync(HttpContext http, HhsNode node, LoginDevice login, TimeSpan? remaining)
     {
-        using var expiry = new CancellationTokenSource(left < SocketLifeMax ? left.Value : SocketLifeMax, users.Time);
+        using var expiry = new CancellationTokenSource(remaining < SocketLifeMax ? remaining.Value : SocketLifeMax, users.Time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(expiry.Token, lifetime.ApplicationStopping);
         var accept = new WebSocketAcceptContext { SubProtocol = http.WebSockets.WebSocketRequestedProtocols.Contains("hhs") ? "hhs" : null };
         accept.KeepAliveInterval = node.Limits.KeepAlive;
         using var socket = await http.WebSockets.AcceptWebSocketAsync(accept).ConfigureAwait(false);
         // Devices are often offline, so the server downloads attachments of any size, unless the app has set its own limit.
-        if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(Pieces.FileBytesMax);
+        if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(PieceCodec.FileBytesMax);
         await new LoginSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users, served, log).RunAsync(end.Token).ConfigureAwait(false);
     }
 
@@ -79,15 +79,15 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
 /// <remarks>A browser cannot set headers on a WebSocket, and a token in the URL would be logged. So the token is sent as a subprotocol.</remarks>
 internal sealed class TokenFilter : IStartupFilter
 {
-    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use((http, rest) =>
+    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use((http, nextMiddleware) =>
     {
         var headers = http.Request.Headers;
         var protocols = headers.GetCommaSeparatedValues("Sec-WebSocket-Protocol").ToLookup(name => name.StartsWith(Prefix, StringComparison.Ordinal));
-        if (protocols[true].FirstOrDefault()?[Prefix.Length..] is not { } token || !Base64Url.IsValid(token)) return rest(http);
+        if (protocols[true].FirstOrDefault()?[Prefix.Length..] is not { } token || !Base64Url.IsValid(token)) return nextMiddleware(http);
         headers.Authorization = $"Bearer {Encoding.UTF8.GetString(Base64Url.DecodeFromChars(token))}";
         headers.SecWebSocketProtocol = string.Join(", ", protocols[false]);
         headers.Remove("Cookie");   // Ignore the cookie, because any site could make the browser send it together with an invalid token.
-        return rest(http);
+        return nextMiddleware(http);
     }));
 
     private const string Prefix = "hhs.token.";

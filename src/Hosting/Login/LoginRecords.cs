@@ -20,7 +20,7 @@ internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object
 /// <summary>Stores devices and their rights. Each record is a separate setting in the store, so cluster nodes never overwrite each other's records.</summary>
 internal sealed class LoginRecords(IJournal journal)
 {
-    public IReadOnlyList<LoginDevice> DevicesOf(ContentHash user) => [.. All($"device/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
+    public IReadOnlyList<LoginDevice> DevicesOf(ContentHash user) => [.. ReadAll($"device/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
 
     // Token claims and the identity's bootstrap context are not stored, because they can contain the bearer token itself.
     public void Put(LoginDevice device)
@@ -33,45 +33,45 @@ internal sealed class LoginRecords(IJournal journal)
         Put($"device/{device.User}/{device.Key}", $"{device.Issued?.UtcTicks} {device.Used.UtcTicks} {Convert.ToBase64String(bytes.ToArray())}");
     }
 
-    public void Forget(LoginDevice device) => Put($"device/{device.User}/{device.Key}", null);
+    public void Delete(LoginDevice device) => Put($"device/{device.User}/{device.Key}", null);
 
     public ContentHash? OwnerOf(KeyId key) => Get($"owner/{key}") is { } user ? ContentHash.Parse(user) : null;
 
     public void SetOwner(KeyId key, ContentHash? user)
     {
-        if (user is null && OwnerOf(key) is { } owner && RightsOf(owner).FirstOrDefault(right => right.Writer == key) is { } held) BeforeChange(owner, held);
+        if (user is null && OwnerOf(key) is { } owner && RightsOf(owner).FirstOrDefault(right => right.Writer == key) is { } held) SnapshotRights(owner, held);
         Put($"owner/{key}", user?.ToString());
     }
 
     /// <summary>Returns the rights of all devices of a user in one collection, or in all collections if the name is null.</summary>
     public IReadOnlyList<DeviceRight> RightsOf(ContentHash user, string? name = null) =>
-        [.. All($"right/{user}/{(name is null ? "" : $"{name}\t")}")
+        [.. ReadAll($"right/{user}/{(name is null ? "" : $"{name}\t")}")
             .Select(found => ReadRight(name is null ? found.Name : $"{name}\t{found.Name}", found.Text))];
 
     public void Put(ContentHash user, DeviceRight right)
     {
         var (key, text) = ($"right/{user}/{right.Name}\t{right.Device}", $"{right.Object} {right.Writer}");
         bool isChange = Get(key) is { } old ? old != text : RightsOf(user, right.Name).All(other => other.Object != right.Object);
-        if (isChange) BeforeChange(user, right);
+        if (isChange) SnapshotRights(user, right);
         Put(key, text);
     }
 
-    public void Forget(ContentHash user, DeviceRight right)
+    public void Delete(ContentHash user, DeviceRight right)
     {
-        BeforeChange(user, right);
+        SnapshotRights(user, right);
         Put($"right/{user}/{right.Name}\t{right.Device}", null);
     }
 
     /// <summary>Counts a collection that a user makes the server create. Returns false if the user has reached the limit.</summary>
-    public bool TryCountCreated(ContentHash user, int most)
+    public bool TryCountCreated(ContentHash user, int limit)
     {
-        int count = (int)(Number(Get($"created/{user}")) ?? 0);
-        if (count < most) Put($"created/{user}", $"{count + 1}");
-        return count < most;
+        int count = (int)(ParseNumber(Get($"created/{user}")) ?? 0);
+        if (count < limit) Put($"created/{user}", $"{count + 1}");
+        return count < limit;
     }
 
     /// <summary>Returns the time of the user's last revocation, or null if there was none. Logins that began before that time are invalid.</summary>
-    public DateTimeOffset? RevokedAt(ContentHash user) => Time(Get($"revoked/{user}"));
+    public DateTimeOffset? RevokedAt(ContentHash user) => ParseTime(Get($"revoked/{user}"));
 
     public void Revoke(ContentHash user, DateTimeOffset at) => Put($"revoked/{user}", $"{at.UtcTicks}");
 
@@ -81,16 +81,16 @@ internal sealed class LoginRecords(IJournal journal)
     public void SetCopied(ContentHash file, ContentHash to) => Put($"copied/{to}/{file}", "");
 
     // Saves the user's current rights in the history. A collection without attachments needs none, because no copied reference involves it.
-    private void BeforeChange(ContentHash user, DeviceRight right)
+    private void SnapshotRights(ContentHash user, DeviceRight right)
     {
-        if (NamingMarks.Has(journal, right.Object)) new RightsHistory(journal).Snapshot(RightsOf(user));
+        if (ReferenceMarkers.Has(journal, right.Object)) new RightsHistory(journal).Snapshot(RightsOf(user));
     }
 
     private static LoginDevice ReadDevice(ContentHash user, string key, string text)
     {
         string[] parts = text.Split(' ');
         using var claims = new BinaryReader(new MemoryStream(Convert.FromBase64String(parts[2])));
-        return new(user, KeyId.Parse(key), new(claims), Time(parts[0]), Time(parts[1])!.Value);
+        return new(user, KeyId.Parse(key), new(claims), ParseTime(parts[0]), ParseTime(parts[1])!.Value);
     }
 
     private static DeviceRight ReadRight(string key, string text)
@@ -99,13 +99,13 @@ internal sealed class LoginRecords(IJournal journal)
         return new(KeyId.Parse(names[1]), names[0], ContentHash.Parse(ids[0]), KeyId.TryParse(ids[1], out var writer) ? writer : null);
     }
 
-    private static DateTimeOffset? Time(string? text) => Number(text) is { } ticks ? new(ticks, TimeSpan.Zero) : null;
+    private static DateTimeOffset? ParseTime(string? text) => ParseNumber(text) is { } ticks ? new(ticks, TimeSpan.Zero) : null;
 
-    private static long? Number(string? text) => long.TryParse(text, out long number) ? number : null;
+    private static long? ParseNumber(string? text) => long.TryParse(text, out long number) ? number : null;
 
     private string? Get(string key) => journal.TryGetSetting(StoreKeys.Login + key, out var value) ? Encoding.UTF8.GetString(value.Span) : null;
 
-    private IEnumerable<(string Name, string Text)> All(string prefix) => journal.Settings(StoreKeys.Login + prefix)
+    private IEnumerable<(string Name, string Text)> ReadAll(string prefix) => journal.Settings(StoreKeys.Login + prefix)
         .Select(found => (found.Key[(StoreKeys.Login.Length + prefix.Length)..], Encoding.UTF8.GetString(found.Value.Span)));
 
     private void Put(string key, string? text)

@@ -25,7 +25,7 @@ namespace Hhs.Hosting;
 /// <para>
 /// To open a collection, the socket calls the app's <see cref="AccessCallback"/>, and <see cref="UserRights"/> grants or revokes
 /// the write permission. The outputs are a new <see cref="AllowList"/> for the session, and a response to the device.
-/// <see cref="LoginEndpoint"/> authenticates the request and creates the socket. <see cref="CopiedFiles"/> decides about attachments.
+/// <see cref="LoginEndpoint"/> authenticates the request and creates the socket. <see cref="AttachmentAccess"/> decides about attachments.
 /// </para>
 /// <para>
 /// The socket's reader, the session actor, the timer and the app all call this class, from different threads.
@@ -43,23 +43,23 @@ internal sealed partial class LoginSocket(
     WebSocket socket, string remote, LoginDevice login, HhsNode node, HhsUsers users, ServedObjects served, ILogger log)
     : WebSocketConnection(socket, null, remote, node.Limits), ILoginConnection
 {
-    private readonly SemaphoreSlim _sending = new(1);
+    private readonly SemaphoreSlim _sendLock = new(1);
 
     // The queue of requests and checks. It is first released when the device has been registered for its user.
-    private readonly SemaphoreSlim _turn = new(0);
-    private readonly Pace _pace = Pace.Allowing(users.Options.NamesMax, RequestEvery);
+    private readonly SemaphoreSlim _queue = new(0);
+    private readonly TokenBucket _rateLimit = TokenBucket.Allowing(users.Options.NamesMax, RequestInterval);
     private readonly long _started = Stopwatch.GetTimestamp();
-    private readonly CopiedFiles _files = new(node);
+    private readonly AttachmentAccess _attachments = new(node);
 
     // The open collections by name, each with the device's request and the last response.
     private ImmutableDictionary<string, (LoginMessage.Open Request, LoginMessage.Opened Response)> _opened =
         ImmutableDictionary.Create<string, (LoginMessage.Open, LoginMessage.Opened)>(StringComparer.Ordinal);
     private volatile ImmutableHashSet<string> _topics = [];   // The ids of the objects on the allow list.
-    private volatile bool _isOver;
+    private volatile bool _isClosed;
     private IActorRef _session = ActorRefs.Nobody;
     private PublicKey? _key;
-    private int _waiting;   // The number of requests and checks in the queue.
-    private bool _hasNews;   // True if the user's rights have changed since the last full check.
+    private int _queueLength;   // The number of requests and checks in the queue.
+    private bool _haveRightsChanged;   // True if the user's rights have changed since the last full check.
 
     /// <summary>The id of the device's key, or null until the handshake has authenticated it.</summary>
     public KeyId? Key => _key?.KeyId;
@@ -70,17 +70,17 @@ internal sealed partial class LoginSocket(
     public async Task RunAsync(CancellationToken end)
     {
         users.Add(this, login.User, node);
-        await SayAsync(new LoginMessage.Welcome($"{login.User}", node.KeyId)).ConfigureAwait(false);
+        await SendLoginMessageAsync(new LoginMessage.Welcome($"{login.User}", node.KeyId)).ConfigureAwait(false);
         node.Accept(this);
         using var checks = users.Time.CreateTimer(
-            state => _ = CheckAsync(isNews: false), null, users.Options.CheckEvery, users.Options.CheckEvery);
+            state => _ = CheckAsync(haveRightsChanged: false), null, users.Options.CheckEvery, users.Options.CheckEvery);
         await Ended.WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         End("the login has expired, or the server stops");
 
         // This wait has a timeout, because the connection never reports its end if the node has already stopped.
-        await Ended.WaitAsync(RequestEvery * 500, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Ended.WaitAsync(RequestInterval * 500, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         users.Remove(this);
-        if (_key is null) _turn.Release();   // Without a handshake, nothing else would release the queued requests.
+        if (_key is null) _queue.Release();   // Without a handshake, nothing else would release the queued requests.
     }
 
     public void Identified(PublicKey key, IActorRef session)
@@ -88,25 +88,27 @@ internal sealed partial class LoginSocket(
         (_key, _session) = (key, session);
         _ = Task.Run(async () =>
         {
-            await GuardedAsync("", () => InUsersTurnAsync(rights => rights.BindAsync(Device, ConnectedKeys()))).ConfigureAwait(false);
-            _turn.Release();
+            await RunGuardedAsync("", () => WithUserLockAsync(rights => rights.BindAsync(Device, ConnectedKeys()))).ConfigureAwait(false);
+            _queue.Release();
         });
 
         KeyId[] ConnectedKeys() => [.. users.SocketsOf(login.User).Select(other => other.Key).OfType<KeyId>()];
     }
 
     public bool Shares(ContentHash file, bool isVisited) =>
-        _files.MayHave(file, isVisited, _topics, look => _ = InTurnAsync("", look));
+        _attachments.MayDownload(file, isVisited, _topics, check => _ = EnqueueAsync("", check));
 
     /// <summary>Closes the socket if its login is revoked, and otherwise calls the access callback again for each open collection.</summary>
-    /// <param name="isNews">True if the user's rights have changed. The permissions are then checked even if the callback's result is the same.</param>
-    public async Task CheckAsync(bool isNews)
+    /// <param name="haveRightsChanged">
+    /// True if the user's rights have changed. The permissions are then checked even if the callback's result is the same.
+    /// </param>
+    public async Task CheckAsync(bool haveRightsChanged)
     {
         // This check bypasses the queue, where it could wait behind a callback that hangs.
-        await GuardedAsync("", () => HasEndedAsync(new(node, served, users.Options, login.User))).ConfigureAwait(false);
-        if (_key is null || _isOver) return;
-        if (isNews) Volatile.Write(ref _hasNews, true);
-        await InTurnAsync("", () => isNews ? Task.CompletedTask : OpenAllAsync(isNews: false)).ConfigureAwait(false);
+        await RunGuardedAsync("", () => CloseIfRevokedAsync(new(node, served, users.Options, login.User))).ConfigureAwait(false);
+        if (_key is null || _isClosed) return;
+        if (haveRightsChanged) Volatile.Write(ref _haveRightsChanged, true);
+        await EnqueueAsync("", () => haveRightsChanged ? Task.CompletedTask : RecheckAllAsync(haveRightsChanged: false)).ConfigureAwait(false);
     }
 
     protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)
@@ -116,8 +118,8 @@ internal sealed partial class LoginSocket(
             if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
             if (!LoginMessage.TryRead(bytes, out var message))
                 throw new FrameFaultException(RejectCode.Malformed, "the frame is not a valid login message");
-            if (message is LoginMessage.Open open) _ = InTurnAsync(open.Name, () => OpenAsync(open, unless: null));
-            else if (message is LoginMessage.Ended) _ = InTurnAsync("", SignOutAsync);
+            if (message is LoginMessage.Open open) _ = EnqueueAsync(open.Name, () => OpenAsync(open, previousAccess: null));
+            else if (message is LoginMessage.Ended) _ = EnqueueAsync("", SignOutAsync);
             else throw new FrameFaultException(RejectCode.UnexpectedMessage, "only a server sends this login message");
         }
         return null;
@@ -127,47 +129,47 @@ internal sealed partial class LoginSocket(
         WriteAsync([LoginMessage.FrameMark, .. frame.Span], cancel);
 
     // Repeats the request for each open collection. A periodic check stops early for a collection whose access is unchanged.
-    private async Task OpenAllAsync(bool isNews)
+    private async Task RecheckAllAsync(bool haveRightsChanged)
     {
         foreach (var (name, (request, response)) in _opened)
         {
-            Access? unless = isNews ? null : response.Access;
-            await GuardedAsync(name, () => OpenAsync(request, unless)).ConfigureAwait(false);
+            Access? previousAccess = haveRightsChanged ? null : response.Access;
+            await RunGuardedAsync(name, () => OpenAsync(request, previousAccess)).ConfigureAwait(false);
         }
     }
 
     // Applies the callback's result for one collection, and responds to the device.
     // If the second parameter is set and the callback returns that same access, nothing is changed or sent.
-    private async Task OpenAsync(LoginMessage.Open open, Access? unless)
+    private async Task OpenAsync(LoginMessage.Open open, Access? previousAccess)
     {
         string name = open.Name;
         bool isOverLimit = !_opened.ContainsKey(name) && _opened.Count >= users.Options.NamesMax;
         if (isOverLimit) throw HhsException.Invalid($"this device has reached the limit of {users.Options.NamesMax} open collections");
-        bool lacksProof = unless is null && !open.IsProvedFor(_key!.KeyId);
+        bool lacksProof = previousAccess is null && !open.IsProvedFor(_key!.KeyId);
         if (lacksProof) throw HhsException.Invalid("the writer's key is not proved");
 
-        var access = served.Find(name) is null ? Access.None : await AskAsync(name).ConfigureAwait(false);
-        if (access == unless) return;
-        if (access == Access.None) Allow(_opened.Remove(name));   // Stop syncing before the revocation is written.
+        var access = served.Find(name) is null ? Access.None : await GetAccessAsync(name).ConfigureAwait(false);
+        if (access == previousAccess) return;
+        if (access == Access.None) SetOpenCollections(_opened.Remove(name));   // Stop syncing before the revocation is written.
 
-        LoginMessage? answer = null;
-        await InUsersTurnAsync(async rights =>
+        LoginMessage? response = null;
+        await WithUserLockAsync(async rights =>
         {
-            answer = await rights.ApplyAsync(Device, name, open.Writer ?? _key!, access).ConfigureAwait(false);
+            response = await rights.ApplyAsync(Device, name, open.Writer ?? _key!, access).ConfigureAwait(false);
         }).ConfigureAwait(false);
-        if (answer is null) return;   // The socket has closed, or the login was revoked meanwhile.
+        if (response is null) return;   // The socket has closed, or the login was revoked meanwhile.
 
-        if (answer is LoginMessage.Opened opened) Allow(_opened.SetItem(name, (open, opened)));
-        else Allow(_opened.Remove(name));
-        await SayAsync(answer).ConfigureAwait(false);
+        if (response is LoginMessage.Opened opened) SetOpenCollections(_opened.SetItem(name, (open, opened)));
+        else SetOpenCollections(_opened.Remove(name));
+        await SendLoginMessageAsync(response).ConfigureAwait(false);
     }
 
     // Calls the access callback. Its exception is wrapped, so that the text of the app's exception never reaches the device.
-    private async Task<Access> AskAsync(string name)
+    private async Task<Access> GetAccessAsync(string name)
     {
         try
         {
-            return await served.Callback!.AskAsync(login.Claims, name).ConfigureAwait(false);
+            return await served.Callback!.GetAccessAsync(login.Claims, name).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -177,52 +179,52 @@ internal sealed partial class LoginSocket(
 
     private async Task SignOutAsync()
     {
-        await users.InTurnAsync(login.User, rights => rights.RetireAsync(Device)).ConfigureAwait(false);
+        await users.WithUserLockAsync(login.User, rights => rights.RetireAsync(Device)).ConfigureAwait(false);
         End("signed out");
     }
 
     // Runs work under the user's lock, unless the socket has closed or the login has been revoked.
-    private Task InUsersTurnAsync(Func<UserRights, Task> work) => users.InTurnAsync(login.User, async rights =>
+    private Task WithUserLockAsync(Func<UserRights, Task> work) => users.WithUserLockAsync(login.User, async rights =>
     {
-        if (!await HasEndedAsync(rights).ConfigureAwait(false)) await work(rights).ConfigureAwait(false);
+        if (!await CloseIfRevokedAsync(rights).ConfigureAwait(false)) await work(rights).ConfigureAwait(false);
     });
 
     // Closes the socket if its login has been revoked. Returns true if the socket is closed, for that or any other reason.
-    private async Task<bool> HasEndedAsync(UserRights rights)
+    private async Task<bool> CloseIfRevokedAsync(UserRights rights)
     {
-        if (_isOver || _key is null || !rights.HasEnded(Device)) return _isOver;
+        if (_isClosed || _key is null || !rights.IsLoginRevoked(Device)) return _isClosed;
         _session.Tell(new AllowList([]), ActorRefs.NoSender);
         if (login.Issued is null) LogNoTime(log, login.User);
-        await SayAsync(new LoginMessage.Ended()).ConfigureAwait(false);
+        await SendLoginMessageAsync(new LoginMessage.Ended()).ConfigureAwait(false);
         End("the login was revoked");
         return true;
     }
 
     // Queues work for a collection, or for the whole socket if the name is empty.
-    private async Task InTurnAsync(string name, Func<Task> work)
+    private async Task EnqueueAsync(string name, Func<Task> work)
     {
-        bool isQueueFull = Interlocked.Increment(ref _waiting) > 2 * users.Options.NamesMax + 16;
+        bool isQueueFull = Interlocked.Increment(ref _queueLength) > 2 * users.Options.NamesMax + 16;
         if (isQueueFull) End("too many requests");
-        if (_isOver) return;
-        await _turn.WaitAsync().ConfigureAwait(false);
-        _pace.Spend(RequestEvery, Stopwatch.GetElapsedTime(_started));
-        if (_pace.IsOverdrawn(Stopwatch.GetElapsedTime(_started))) await Task.Delay(RequestEvery).ConfigureAwait(false);
+        if (_isClosed) return;
+        await _queue.WaitAsync().ConfigureAwait(false);
+        _rateLimit.Spend(RequestInterval, Stopwatch.GetElapsedTime(_started));
+        if (_rateLimit.IsOverdrawn(Stopwatch.GetElapsedTime(_started))) await Task.Delay(RequestInterval).ConfigureAwait(false);
         await Task.Yield();   // The work reads the store, so it must not run on the caller's thread.
 
         // A change of rights is applied before the device's own requests.
-        if (Interlocked.Exchange(ref _hasNews, false)) await OpenAllAsync(isNews: true).ConfigureAwait(false);
-        await GuardedAsync(name, work).ConfigureAwait(false);
-        Interlocked.Decrement(ref _waiting);
-        _turn.Release();
+        if (Interlocked.Exchange(ref _haveRightsChanged, false)) await RecheckAllAsync(haveRightsChanged: true).ConfigureAwait(false);
+        await RunGuardedAsync(name, work).ConfigureAwait(false);
+        Interlocked.Decrement(ref _queueLength);
+        _queue.Release();
     }
 
     // Runs work and handles its failure, which closes the named collection, or the socket if the name is empty.
     // A failure revokes no right, and the device retries its request.
-    private async Task GuardedAsync(string name, Func<Task> work)
+    private async Task RunGuardedAsync(string name, Func<Task> work)
     {
         try
         {
-            if (!_isOver) await work().ConfigureAwait(false);
+            if (!_isClosed) await work().ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -230,48 +232,48 @@ internal sealed partial class LoginSocket(
             bool isRefusal = failure is HhsException { Why.Code: RejectCode.InvalidOperation };
             string? refusal = isRefusal ? failure.Message : null;
             LogTrouble(log, refusal is null ? failure : null, Reject.Excerpt(name), refusal ?? failure.Message);
-            if (name.Length > 0) Allow(_opened.Remove(name));
-            await SayAsync(new LoginMessage.Trouble(name, refusal ?? "the server cannot check your access now"))
+            if (name.Length > 0) SetOpenCollections(_opened.Remove(name));
+            await SendLoginMessageAsync(new LoginMessage.Trouble(name, refusal ?? "the server cannot check your access now"))
                 .ConfigureAwait(false);
             if (name.Length == 0) End("refused");
         }
     }
 
     // Replaces the open collections, and sends the session its new allow list.
-    private void Allow(ImmutableDictionary<string, (LoginMessage.Open Request, LoginMessage.Opened Response)> opened)
+    private void SetOpenCollections(ImmutableDictionary<string, (LoginMessage.Open Request, LoginMessage.Opened Response)> opened)
     {
         _opened = opened;
         _topics = [.. opened.Values.SelectMany(one => one.Response.Objects).Select(id => id.ToString())];
-        if (!_isOver) _session.Tell(new AllowList(_topics), ActorRefs.NoSender);
+        if (!_isClosed) _session.Tell(new AllowList(_topics), ActorRefs.NoSender);
     }
 
     // Empties the allow list before closing, because frames from the device can still arrive for a moment afterwards.
     private void End(string why)
     {
-        _isOver = true;
+        _isClosed = true;
         _session.Tell(new AllowList([]), ActorRefs.NoSender);
         Close(why);
     }
 
     // Sends a login message with a timeout, because a device that does not read must not delay a revocation.
-    private async Task SayAsync(LoginMessage message)
+    private async Task SendLoginMessageAsync(LoginMessage message)
     {
-        using var patience = new CancellationTokenSource(node.Limits.RequestTimeout);
-        var sent = WriteAsync(message.ToBytes(), patience.Token).AsTask();
+        using var timeout = new CancellationTokenSource(node.Limits.RequestTimeout);
+        var sent = WriteAsync(message.ToBytes(), timeout.Token).AsTask();
         await sent.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!sent.IsCompletedSuccessfully) End("the device does not read");
     }
 
     private async ValueTask WriteAsync(byte[] message, CancellationToken cancel)
     {
-        await _sending.WaitAsync(cancel).ConfigureAwait(false);
+        await _sendLock.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
             await base.WriteFrameAsync(message, cancel).ConfigureAwait(false);
         }
         finally
         {
-            _sending.Release();
+            _sendLock.Release();
         }
     }
 
@@ -282,5 +284,5 @@ internal sealed partial class LoginSocket(
     [LoggerMessage(4, LogLevel.Warning, "A device's request for '{Name}' is refused: {Why}")]
     private static partial void LogTrouble(ILogger log, Exception? failure, string name, string why);
 
-    private static readonly TimeSpan RequestEvery = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(10);
 }

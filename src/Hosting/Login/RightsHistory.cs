@@ -8,7 +8,7 @@ namespace Hhs.Hosting;
 /// <summary>The collections that a writer could read while the written collection had fewer than <c>Entries</c> entries.</summary>
 internal sealed record PastRights(long Entries, IReadOnlyList<ContentHash> Readable);
 
-/// <summary>Stores the earlier rights of writers, so that <see cref="CopiedFiles"/> can check a copied reference after the rights have changed.</summary>
+/// <summary>Stores the earlier rights of writers, so that <see cref="AttachmentAccess"/> can check a copied reference after the rights have changed.</summary>
 /// <remarks>
 /// Before a user's rights change, each collection that the user writes gets a snapshot, if it has grown since the last one.
 /// A snapshot is stored by the writer's key, so it outlasts the device. Collections without attachments are left out.
@@ -25,7 +25,7 @@ internal sealed class RightsHistory(IJournal journal)
     /// <summary>Stores a snapshot of a user's rights, which are about to change.</summary>
     public void Snapshot(IReadOnlyList<DeviceRight> rights)
     {
-        var withFiles = rights.Where(right => NamingMarks.Has(journal, right.Object)).ToList();
+        var withFiles = rights.Where(right => ReferenceMarkers.Has(journal, right.Object)).ToList();
         string readable = string.Join(' ', withFiles.Select(right => right.Object).Distinct());
         foreach (var right in withFiles)
         {

@@ -40,13 +40,13 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
 
     // Accepts only names in Unicode normal form, because another spelling would reach the same object and bypass the callback's check.
     public ServedName? Find(string name) =>
-        LocalNames.WhyNot(name) is null && Accents.Composed(name) == name ? names.FirstOrDefault(served => served.Covers(name)) : null;
+        LocalNames.WhyInvalid(name) is null && NameNormalizer.Composed(name) == name ? names.FirstOrDefault(served => served.Covers(name)) : null;
 
-    public async Task<NamedTarget> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
+    public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
         var node = await host.NodeAsync(cancel).ConfigureAwait(false);
         bool isServed = !isPrivate && names.Any(served => served.Covers(name) && (Callback is not null || served.IsFamily));
-        if (isServed && LocalNames.WhyNot(name) is null && await node.Objects.IdOfAsync(name, cancel).ConfigureAwait(false) is null)
+        if (isServed && LocalNames.WhyInvalid(name) is null && await node.Objects.IdOfAsync(name, cancel).ConfigureAwait(false) is null)
         {
             var payloads = PayloadsOf(node, name, create);
             foreach (var payload in payloads)
@@ -70,7 +70,7 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
 
     private static Literal.Map[] PayloadsOf(HhsNode node, string name, Func<string, Literal.Map> create)
     {
-        string seed = NodeActor.SeedOf(node.Identity, Accents.Composed(name));
+        string seed = NodeActor.SeedOf(node.Identity, NameNormalizer.Composed(name));
         const string write = WriterMessages.Permission;
         var permissions = CapabilityPayloads.Create(CapabilityType.Ours, seed, [node.PublicKey], new Dictionary<string, string[]> { [write] = [] });
         var rules = new AuthorityRules($"{IdOf(permissions)}", new Dictionary<string, string> { [AuthorityRules.All] = write }, [], RefAdvanceCreators: true);

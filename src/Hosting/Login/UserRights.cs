@@ -25,13 +25,13 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     /// <summary>
     /// Returns true if the app has revoked a login. A login without a time also counts as revoked, because it could be older than the revocation.
     /// </summary>
-    public bool HasEnded(LoginDevice device) => _records.RevokedAt(user) is { } revoked && (device.Issued is null || device.Issued < revoked);
+    public bool IsLoginRevoked(LoginDevice device) => _records.RevokedAt(user) is { } revoked && (device.Issued is null || device.Issued < revoked);
 
     /// <summary>Registers a device for the user. At the device limit, it retires the least recently used device that is not connected.</summary>
     /// <exception cref="HhsException">The key belongs to another user, or the limit is reached and all devices are connected.</exception>
     public async Task BindAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected)
     {
-        RequireOwn(device.Key);
+        RequireOwnKey(device.Key);
         var others = _records.DevicesOf(user).Where(other => other.Key != device.Key).ToList();
         if (others.Count >= options.DevicesMax)
         {
@@ -47,16 +47,16 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     {
         await RevokeAsync(right => right.Device == device.Key).ConfigureAwait(false);
         _records.SetOwner(device.Key, null);
-        _records.Forget(device);
+        _records.Delete(device);
     }
 
     /// <summary>Revokes the user's rights that match a condition, in one collection or in all.</summary>
-    public async Task RevokeAsync(Func<DeviceRight, bool> isMeant, string? name = null)
+    public async Task RevokeAsync(Func<DeviceRight, bool> matches, string? name = null)
     {
-        foreach (var right in _records.RightsOf(user, name).Where(isMeant))
+        foreach (var right in _records.RightsOf(user, name).Where(matches))
         {
             await RevokeWriterAsync(right).ConfigureAwait(false);
-            _records.Forget(user, right);
+            _records.Delete(user, right);
         }
     }
 
@@ -68,17 +68,17 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
         else if (old is not null && old.Writer != writer.KeyId) await RevokeWriterAsync(old).ConfigureAwait(false);
         var none = new LoginMessage.Opened(name, Access.None, "", []);
-        var known = await node.Objects.IdOfAsync(name).ConfigureAwait(false);
-        if (served.Find(name) is not { } type || (known is null && access == Access.None)) return none;
-        if (known is null && !_records.TryCountCreated(user, options.NamesMax))
+        var existingId = await node.Objects.IdOfAsync(name).ConfigureAwait(false);
+        if (served.Find(name) is not { } type || (existingId is null && access == Access.None)) return none;
+        if (existingId is null && !_records.TryCountCreated(user, options.NamesMax))
             throw HhsException.Invalid($"you have created {options.NamesMax} collections, which is the limit");
-        var id = known ?? (await served.OpenAsync(name, type.Create, false, default).ConfigureAwait(false)).Now.Object.Id;
+        var id = existingId ?? (await served.OpenAsync(name, type.Create, false, default).ConfigureAwait(false)).Current.Object.Id;
         var permissions = await PermissionsAsync(id, name).ConfigureAwait(false);
         if (permissions is not null && await IsRetiredAsync(permissions, writer.KeyId).ConfigureAwait(false))
             return new LoginMessage.Retired(name, writer.KeyId);
         if (access == Access.None) return none;
         if (permissions is null && access == Access.Read) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot have viewers");
-        RequireOwn(writer.KeyId);
+        RequireOwnKey(writer.KeyId);
         _records.Put(user, new(device.Key, name, id, access == Access.Write ? writer.KeyId : null));
         if (permissions is null) return new LoginMessage.Opened(name, access, type.Kind, [id]);
         if (access == Access.Write) await GrantAsync(permissions, id, writer).ConfigureAwait(false);
@@ -92,7 +92,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         foreach (var right in _records.RightsOf(user))
         {
             if (!devices.TryGetValue(right.Device, out var device)) continue;   // The device is missing if another node is retiring it right now.
-            var access = await served.Callback!.AskAsync(device.Claims, right.Name).ConfigureAwait(false);
+            var access = await served.Callback!.GetAccessAsync(device.Claims, right.Name).ConfigureAwait(false);
             if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
         }
     }
@@ -101,12 +101,12 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     // So a newly lowered access also applies to all older logins, whatever their claims say.
     private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old)
     {
-        bool isNews = access == Access.None ? old is not null : old is not { Writer: null };
+        bool isNewlyLowered = access == Access.None ? old is not null : old is not { Writer: null };
         foreach (var right in _records.RightsOf(user, name).Where(right => right.Writer is not null))
         {
             var other = _records.DevicesOf(user).FirstOrDefault(one => one.Key == right.Device && one.Key != device.Key);
-            bool hasOwnSay = other is not null && (!isNews || other.Issued > device.Issued);
-            if (hasOwnSay && await served.Callback!.AskAsync(other!.Claims, name).ConfigureAwait(false) == Access.Write) continue;
+            bool usesOwnClaims = other is not null && (!isNewlyLowered || other.Issued > device.Issued);
+            if (usesOwnClaims && await served.Callback!.GetAccessAsync(other!.Claims, name).ConfigureAwait(false) == Access.Write) continue;
             await RevokeWriterAsync(right).ConfigureAwait(false);
             _records.Put(user, right with { Writer = null });
         }
@@ -155,7 +155,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         node.Journal.Contains(id, id) && served.Find(name) is { } type && ServedObjects.PermissionsOf(node, id, name, type) is { } permissions
             ? new(await node.OpenAsync(permissions).ConfigureAwait(false)) : null;
 
-    private void RequireOwn(KeyId key)
+    private void RequireOwnKey(KeyId key)
     {
         if (key == node.KeyId || (_records.OwnerOf(key) is { } owner && owner != user)) throw HhsException.Invalid("this device belongs to another user");
     }

@@ -15,21 +15,22 @@ internal static class WebFiles
     public static void Map(IEndpointRouteBuilder endpoints, string pattern, string? folder)
     {
         string root = Path.GetFullPath(folder ?? Path.Combine(AppContext.BaseDirectory, "hhs-web"));
-        if (!Directory.Exists(root)) endpoints.ServiceProvider.GetService<ILoggerFactory>()?.CreateLogger("Hhs").LogWarning(Missing + " ({Folder})", root);
-        endpoints.MapMethods($"{pattern.TrimEnd('/')}/{{**file:file}}", ["GET", "HEAD"], http => Answer(http, root).ExecuteAsync(http)).AllowAnonymous()
+        if (!Directory.Exists(root))
+            endpoints.ServiceProvider.GetService<ILoggerFactory>()?.CreateLogger("Hhs").LogWarning(MissingFolderMessage + " ({Folder})", root);
+        endpoints.MapMethods($"{pattern.TrimEnd('/')}/{{**file:file}}", ["GET", "HEAD"], http => Serve(http, root).ExecuteAsync(http)).AllowAnonymous()
             .CacheOutput(policy => policy.NoCache());   // The output cache ignores Vary, and would serve Brotli to every client.
     }
 
-    private static IResult Answer(HttpContext http, string root)
+    private static IResult Serve(HttpContext http, string root)
     {
-        if (!Directory.Exists(root)) return Results.Text(Missing, statusCode: StatusCodes.Status404NotFound);
+        if (!Directory.Exists(root)) return Results.Text(MissingFolderMessage, statusCode: StatusCodes.Status404NotFound);
         using var files = new PhysicalFileProvider(root);   // The provider finds no files outside its folder.
         string name = (string)http.GetRouteValue("file")!;
         string? type = Path.GetExtension(name) switch { ".js" => "text/javascript", ".wasm" => "application/wasm", _ => null };
         if (type is null || files.GetFileInfo(name) is not { Exists: true, PhysicalPath: { } path }) return Results.NotFound();
         var (accepted, headers) = (http.Request.GetTypedHeaders().AcceptEncoding.Where(encoding => encoding.Quality != 0), http.Response.Headers);
-        var packed = Compressed.FirstOrDefault(copy => accepted.Any(encoding => encoding.Value == copy.Encoding) && File.Exists(path + copy.Ending));
-        (headers.ContentEncoding, headers.Vary, path) = (packed.Encoding, "Accept-Encoding", path + packed.Ending);
+        var compressed = Compressed.FirstOrDefault(copy => accepted.Any(encoding => encoding.Value == copy.Encoding) && File.Exists(path + copy.Ending));
+        (headers.ContentEncoding, headers.Vary, path) = (compressed.Encoding, "Accept-Encoding", path + compressed.Ending);
         // The service worker must control the app's pages, which are above this folder.
         if (name == "offline.js") headers["Service-Worker-Allowed"] = "/";
         bool hasVersion = Regex.IsMatch(name, @"^_framework/.+\.\w{10}\.\w+$");
@@ -39,5 +40,6 @@ internal static class WebFiles
     }
 
     private static readonly (string Encoding, string Ending)[] Compressed = [("br", ".br"), ("gzip", ".gz")];
-    private const string Missing = "hhs.js is not served: its folder is missing. The package Hhs.Hosting adds hhs-web to web projects; or set WebFolder";
+    private const string MissingFolderMessage =
+        "hhs.js is not served: its folder is missing. The package Hhs.Hosting adds hhs-web to web projects; or set WebFolder";
 }

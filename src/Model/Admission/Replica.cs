@@ -41,13 +41,13 @@ namespace Hhs.Model.Types;
         TypeRegistry types,
         IForeignObjects? foreign,
         IRandomSource? nonces,
-        HeldPart? held = null)
+        PartialCopyExtent? partialData = null)
     {
         (Log, _types) = (log, types);
         _scope = new(id, log, payloads, types, foreign ?? NoForeignObjects.Instance)
         {
             Nonces = nonces is null ? null : new(nonces),
-            Held = held,
+            PartialData = partialData,
         };
         _rules = new(this, _scope, types);
     }
@@ -68,20 +68,20 @@ namespace Hhs.Model.Types;
     internal RuleSet Rules => _scope.Rules;
 
     /// <summary>True if an entry or the caller has decided the rule set. False while the rule set is only assumed.</summary>
-    internal bool AreRulesFound => _scope.AreRulesFound;
+    internal bool IsRuleSetDecided => _scope.IsRuleSetDecided;
 
     /// <inheritdoc cref="RuleSetResolver.Chosen"/>
-    internal RuleSet? Chosen
+    internal RuleSet? ChosenRules
     {
         get => _rules.Chosen;
         set => _rules.Chosen = value;
     }
 
     /// <summary>The rule set's name for storing beside the object, followed by "?" if it is only assumed. Null for native types.</summary>
-    internal string? KnownRules => Object is not null && RuleSet.IsOfOriginal(Object.TypeId) ? _rules.StoredName : null;
+    internal string? StoredRuleSetName => Object is not null && RuleSet.IsTypeScriptType(Object.TypeId) ? _rules.StoredName : null;
 
     /// <summary>The form of canonical JSON that payloads must be hashed in. Null for an unknown <c>hhs/*</c> type, which accepts both forms.</summary>
-    internal Spelling? Spelling => Object is OpaqueObject && RuleSet.IsOfOriginal(Object.TypeId) ? null : Rules.Spelling;
+    internal Spelling? Spelling => Object is OpaqueObject && RuleSet.IsTypeScriptType(Object.TypeId) ? null : Rules.Spelling;
 
     /// <summary>The ascending numbers of the entries whose payload hash matches only the RFC 8785 form of canonical JSON.</summary>
     internal IReadOnlyList<int> Respelled => _respelled;
@@ -140,12 +140,12 @@ namespace Hhs.Model.Types;
         var create = payloads.PayloadOf(id);
         string typeId = create.Text("type") ?? "";
         // An object that was stored while its type was unknown stays uninterpreted, because the type's rules never validated its entries.
-        IReplicatedType? type = replica.Log.TagsOf(0).Contains(OpaqueObject.Mark) ? new OpaqueType(typeId) : null;
+        IReplicatedType? type = replica.Log.TagsOf(0).Contains(OpaqueObject.MarkerTag) ? new OpaqueType(typeId) : null;
         if (type is null && !types.TryGet(typeId, out type))
             throw new ArgumentException("the type of the object is not known", nameof(types));
-        if (RuleSet.IsOfOriginal(typeId))
+        if (RuleSet.IsTypeScriptType(typeId))
         {
-            replica._respelled.AddRange(log.EntriesWith(Respelling));
+            replica._respelled.AddRange(log.EntriesWith(RespelledTag));
             replica._rules.RestoreFromLog(isTypeKnown: type is not OpaqueType);
         }
         replica.Object = type.Open(replica._scope, create);
@@ -156,32 +156,32 @@ namespace Hhs.Model.Types;
     /// <remarks>Entries that descend from the snapshot's whole version are validated as usual. Entries that are concurrent with it keep waiting.</remarks>
     /// <param name="create">The object's create entry.</param>
     /// <param name="tips">The version of the snapshot.</param>
-    /// <param name="held">The ranges of the snapshot that are available locally.</param>
+    /// <param name="partialData">The ranges of the snapshot that are available locally.</param>
     /// <param name="payloads">The source of the entries' payloads.</param>
-    /// <param name="hold">Stores the create payload and the payloads of the synthetic entries with which the log begins.</param>
+    /// <param name="storePayload">Stores the create payload and the payloads of the synthetic entries with which the log begins.</param>
     /// <param name="types">The registered data types.</param>
     /// <param name="foreign">The other locally available objects, or null for none.</param>
     /// <param name="nonces">The random source for nonces, or null to add no nonces.</param>
-    /// <param name="rules">The object's rule set in the format of <see cref="KnownRules"/>, or null if it is unknown.</param>
+    /// <param name="rules">The object's rule set in the format of <see cref="StoredRuleSetName"/>, or null if it is unknown.</param>
     /// <exception cref="InvalidDataException">The type is not registered, or the snapshot is invalid for the type.</exception>
-    internal static Replica OpenPart(
-        Entry create, Position tips, HeldPart held, IPayloadSource payloads, Action<ContentHash, Literal.Map> hold,
+    internal static Replica OpenPartialCopy(
+        Entry create, Position tips, PartialCopyExtent partialData, IPayloadSource payloads, Action<ContentHash, Literal.Map> storePayload,
         TypeRegistry types, IForeignObjects? foreign, IRandomSource? nonces, string? rules = null)
     {
-        var replica = new Replica(create.Hash, new(), payloads, types, foreign, nonces, held);
-        replica.TakeRules(rules);
+        var replica = new Replica(create.Hash, new(), payloads, types, foreign, nonces, partialData);
+        replica.ImportRules(rules);
         if (create.Payload is not Literal.Map payload || !types.TryGet(payload.Text("type") ?? "", out var type))
             throw new InvalidDataException("the type of the object is not known here");
         if (type.CheckCreate(payload, types, null) is { } why) throw new InvalidDataException(why.Detail);
-        replica._rules.Initialize(create, isDecided: !RuleSet.IsOfOriginal(type.TypeId));
-        hold(create.Hash, payload);
+        replica._rules.Initialize(create, isDecided: !RuleSet.IsTypeScriptType(type.TypeId));
+        storePayload(create.Hash, payload);
         replica.Object = type.Open(replica._scope, payload);
-        if (replica._rules.SnapshotUsesOtherSpelling(held))
+        if (replica._rules.SnapshotUsesOtherSpelling(partialData))
         {
-            replica._scope.Rules = RuleSet.OfOriginals.Last(rules => rules.Spelling != replica.Rules.Spelling);
+            replica._scope.Rules = RuleSet.TypeScriptVersions.Last(rules => rules.Spelling != replica.Rules.Spelling);
             replica.Object = type.Open(replica._scope, payload);
         }
-        PartLog.Begin(replica.Object, tips, held, hold);
+        PartialCopyLog.Initialize(replica.Object, tips, partialData, storePayload);
         return replica;
     }
 
@@ -189,25 +189,25 @@ namespace Hhs.Model.Types;
     public Judgement Admit(Entry entry)
     {
         if (Log.Contains(entry.Hash)) return new Judgement.Known();
-        if (Rules != RuleSet.Ours) _scope.Judged = entry.ToldSpelling;   // Native types skip this, because it can cost another hash.
+        if (Rules != RuleSet.Native) _scope.ValidatingSpelling = entry.RevealedSpelling;   // Native types skip this, because it can cost another hash.
         try
         {
-            return Judge(entry);
+            return Validate(entry);
         }
         finally
         {
-            _scope.Judged = null;
+            _scope.ValidatingSpelling = null;
         }
     }
 
     /// <inheritdoc cref="RuleSetResolver.Import"/>
-    internal void TakeRules(string? known) => _rules.Import(known);
+    internal void ImportRules(string? storedName) => _rules.Import(storedName);
 
     /// <inheritdoc cref="RuleSetResolver.Assume"/>
-    internal void Assume(RuleSet rules, bool isSaid = false) => _rules.Assume(rules, isSaid);
+    internal void Assume(RuleSet rules, bool isExplicit = false) => _rules.Assume(rules, isExplicit);
 
     /// <summary>Assumes the rule set of the object's permissions object, so that the first local write is signed in the same format.</summary>
-    internal void AssumeObserved()
+    internal void AssumeRulesOfPermissions()
     {
         if (Object?.ObservedRules is { } rules) Assume(rules);
     }
@@ -219,22 +219,22 @@ namespace Hhs.Model.Types;
         if (_types.TryGet(Object!.TypeId, out var type)) Object = type.Open(_scope, _scope.PayloadOf(0));
     }
 
-    private Judgement Judge(Entry entry)
+    private Judgement Validate(Entry entry)
     {
         if (Object is null && entry.Header.PrevEntryHashes.Count == 0) return AdmitCreate(entry);
-        if (Object is not null && WhyOutOfBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
+        if (Object is not null && CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
         if (Log.MissingOf(entry.Header.PrevEntryHashes) is { Count: > 0 } missing) return WaitFor(missing);
         if (!Log.TryVersion(entry.Header.PrevEntryHashes, out var at)) return WaitFor(entry.Header.PrevEntryHashes);
-        if (_scope.Held?.CanFollow(entry.Payload) == false) return WaitFor(entry.Header.PrevEntryHashes);
+        if (_scope.PartialData?.CanApply(entry.Payload) == false) return WaitFor(entry.Header.PrevEntryHashes);
         var assumed = Rules;
         bool decidesRules = _rules.TryDecide(entry);
-        var why = WhyNot(entry, at);
-        if (decidesRules && _scope.Held is not null)
+        var why = CheckOperation(entry, at);
+        if (decidesRules && _scope.PartialData is not null)
         {
             // A partial copy must not decide the rule set from such an entry, because a full copy may already have decided otherwise.
             bool dependsOnRules = assumed != Rules
-                || entry.Difference != 0
-                || Object!.IsOfOneVersion((Literal.Map)entry.Payload);
+                || entry.SpellingDifference != 0
+                || Object!.IsVersionSpecific((Literal.Map)entry.Payload);
             if (dependsOnRules) why = WaitFor(entry.Header.PrevEntryHashes);
         }
         if (why is { } notAdmitted)
@@ -244,16 +244,16 @@ namespace Hhs.Model.Types;
         }
         var tags = Object!.Describe((Literal.Map)entry.Payload, entry.Hash);
         if (!decidesRules) return Append(entry, tags);
-        _scope.AreRulesFound = true;
+        _scope.IsRuleSetDecided = true;
         return Append(entry, tags.Append(new(RuleSetResolver.TagKey, Rules.Name)));
     }
 
-    private Judgement? WhyNot(Entry entry, DagVersion at)
+    private Judgement? CheckOperation(Entry entry, DagVersion at)
     {
         var verdict = Object!.CheckEntry(entry, at);
         // Wait before checking the spelling, because the entry may still decide the rule set.
         if (verdict is Verdict.Waiting(var on)) return new Judgement.Waiting([on]);
-        if (entry.WhyNotSpelledBy(Spelling) is { } spelled) return new Judgement.Refused(spelled);
+        if (entry.CheckSpelling(Spelling) is { } wrongSpelling) return new Judgement.Refused(wrongSpelling);
         return verdict is Verdict.Refused(var why) ? new Judgement.Refused(why) : null;
     }
 
@@ -269,25 +269,25 @@ namespace Hhs.Model.Types;
             return Refuse(RejectCode.InvalidOperation, "a create payload must have the action 'create' and a type");
         }
         // An object of an unknown type is stored and relayed without being interpreted, unless the registry forbids that.
-        IReplicatedType? type = _types.TryGet(typeId, out var known) ? known : null;
+        IReplicatedType? type = _types.TryGet(typeId, out var registeredType) ? registeredType : null;
         if (type is null && _types.RelaysUnknown) type = new OpaqueType(typeId);
         if (type is null) return Refuse(RejectCode.Unsupported, $"unknown type '{Reject.Excerpt(typeId)}'");
-        bool isOfOriginal = RuleSet.IsOfOriginal(typeId);
-        _rules.Initialize(entry, isDecided: !isOfOriginal || known is null);
-        if (!isOfOriginal && entry.WhyNotSpelledBy(Json.Spelling.Ours) is { } spelled)
-            return new Judgement.Refused(spelled);
-        if (WhyOutOfBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
+        bool isTypeScriptType = RuleSet.IsTypeScriptType(typeId);
+        _rules.Initialize(entry, isDecided: !isTypeScriptType || registeredType is null);
+        if (!isTypeScriptType && entry.CheckSpelling(Json.Spelling.Ours) is { } wrongSpelling)
+            return new Judgement.Refused(wrongSpelling);
+        if (CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
         if (type.CheckCreate(create, _types, null) is { } why) return new Judgement.Refused(why);
         Object = type.Open(_scope, create);
         // An object with a permissions object must follow that object's rule set, so the caller's choice is not final.
-        if (isOfOriginal && Object.References.Count > 0) _scope.AreRulesFound = false;
+        if (isTypeScriptType && Object.References.Count > 0) _scope.IsRuleSetDecided = false;
         var tags = Object.TagsOfCreate();
-        if (isOfOriginal && known is not null)
+        if (isTypeScriptType && registeredType is not null)
             return Append(entry, tags.Append(new(RuleSetResolver.TagKey, _rules.StoredName)));
         return Append(entry, tags);
     }
 
-    private Reject? WhyOutOfBounds(Entry entry) =>
+    private Reject? CheckBounds(Entry entry) =>
         PayloadBounds.Check(entry.Payload, Rules.DepthMax, Rules.RefusesLoneSurrogates);
 
     private static Judgement.Refused Refuse(RejectCode code, string detail) => new(new Reject(code, detail));
@@ -297,10 +297,10 @@ namespace Hhs.Model.Types;
     private Judgement.Admitted Append(Entry entry, IEnumerable<Tag> tags)
     {
         // A partial copy indexes only the data that it holds.
-        if (_scope.Held is { } held) tags = tags.Where(held.Has);
+        if (_scope.PartialData is { } partialData) tags = tags.Where(partialData.Has);
         if (Rules.Spelling != Json.Spelling.Ours && entry.IsRespelled)
         {
-            tags = tags.Append(Respelling);
+            tags = tags.Append(RespelledTag);
             _respelled.Add(Log.Count);
         }
         Tag[] all = tags as Tag[] ?? [.. tags];
@@ -308,5 +308,5 @@ namespace Hhs.Model.Types;
     }
 
     /// <summary>Marks entries whose payload is hashed in the RFC 8785 form, which earlier releases cannot verify.</summary>
-    private static readonly Tag Respelling = new("text", "rfc8785");
+    private static readonly Tag RespelledTag = new("text", "rfc8785");
 }

@@ -20,7 +20,7 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
     public RuleSet? Chosen { get; set; }
 
     /// <summary>The name of the current rule set, followed by "?" while the rule set is only assumed.</summary>
-    public string StoredName => scope.AreRulesFound ? scope.Rules.Name : scope.Rules.Name + AssumedSuffix;
+    public string StoredName => scope.IsRuleSetDecided ? scope.Rules.Name : scope.Rules.Name + AssumedSuffix;
 
     /// <summary>Returns true if this release has the rule set with the given <see cref="StoredName"/>.</summary>
     public static bool IsSupported(string storedName) => RuleSet.Find(storedName.TrimEnd(AssumedSuffix[0])) is not null;
@@ -54,14 +54,14 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
     {
         _isExplicit |= isExplicit;
         if (replica.Object is null) _assumed = rules;
-        else if (!scope.AreRulesFound && rules != scope.Rules) replica.SwitchRules(rules);
+        else if (!scope.IsRuleSetDecided && rules != scope.Rules) replica.SwitchRules(rules);
     }
 
     /// <summary>Sets the first rule set from the create entry, the caller's choice and the assumption.</summary>
     public void Initialize(Entry create, bool isDecided)
     {
-        scope.Rules = types.RulesToldBy(create, Chosen ?? _assumed);
-        scope.AreRulesFound = isDecided || Chosen is not null;
+        scope.Rules = types.RulesRevealedBy(create, Chosen ?? _assumed);
+        scope.IsRuleSetDecided = isDecided || Chosen is not null;
     }
 
     /// <summary>Restores the rule set of a stored <c>hhs/*</c> object from the tags in its log.</summary>
@@ -76,10 +76,10 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
         string first = FindInTags(scope.Log.TagsOf(0)) ?? RuleSet.D3c0937.Name;
         // Search for each rule set's tag separately, because a query by tag key would build the whole tag index.
         var decided = IsAssumed(first)
-            ? RuleSet.OfOriginals.FirstOrDefault(rules => scope.Log.EntriesWith(new(TagKey, rules.Name)).Count > 0)
+            ? RuleSet.TypeScriptVersions.FirstOrDefault(rules => scope.Log.EntriesWith(new(TagKey, rules.Name)).Count > 0)
             : null;
         string name = decided?.Name ?? first.TrimEnd(AssumedSuffix[0]);
-        scope.AreRulesFound = decided is not null || name == first;
+        scope.IsRuleSetDecided = decided is not null || name == first;
         scope.Rules = RuleSet.Find(name) ?? throw Unsupported(name);
     }
 
@@ -87,11 +87,11 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
     /// <remarks>Switching is safe, because all earlier entries of the log are valid under both rule sets.</remarks>
     public bool TryDecide(Entry entry)
     {
-        if (scope.AreRulesFound || entry.Payload is not Literal.Map payload) return false;
-        var difference = entry.Difference;
+        if (scope.IsRuleSetDecided || entry.Payload is not Literal.Map payload) return false;
+        var difference = entry.SpellingDifference;
         // Anybody can write such an unsigned operation. An attacker could use it to split the replicas, so it never overrides a named rule set.
-        bool isByAnybody = replica.Object!.IsOfOneVersion(payload);
-        var decided = isByAnybody && _isExplicit ? null : replica.Object.RulesToldBy(payload, entry.Header.PrevEntryHashes);
+        bool isByAnybody = replica.Object!.IsVersionSpecific(payload);
+        var decided = isByAnybody && _isExplicit ? null : replica.Object.RulesRevealedBy(payload, entry.Header.PrevEntryHashes);
         // Elements are indexed by the hash of their canonical JSON, so the object must follow the form that the element's writer used.
         if (difference.HasFlag(TextDifference.Escapes) && isByAnybody && !_isExplicit) decided ??= RulesByHash(entry);
         if (decided is not null && decided != scope.Rules) replica.SwitchRules(decided);
@@ -101,13 +101,13 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
 
     /// <summary>Returns true if the elements in a partial copy's snapshot show that the assumed form of canonical JSON is wrong.</summary>
     /// <remarks>The key of a set element is the hash of its canonical JSON, so the keys reveal which form the object uses.</remarks>
-    public bool SnapshotUsesOtherSpelling(HeldPart held)
+    public bool SnapshotUsesOtherSpelling(PartialCopyExtent held)
     {
-        if (scope.AreRulesFound || replica.Object is not ReplicatedSet { Create.ContentType: null } set) return false;
+        if (scope.IsRuleSetDecided || replica.Object is not ReplicatedSet { Create.ContentType: null } set) return false;
         return held.Ranges
             .Where(range => range.Collection == StateNames.Elements)
             .SelectMany(range => range.Items)
-            .Any(item => !set.NamesOf(HeldRange.ValueOf(item)).Any(name => name.ToBytes().AsSpan().SequenceEqual(item.Key.Span)));
+            .Any(item => !set.PossibleHashesOf(SnapshotRange.ValueOf(item)).Any(name => name.ToBytes().AsSpan().SequenceEqual(item.Key.Span)));
     }
 
     private static RuleSet RulesByHash(Entry entry) =>

@@ -17,45 +17,45 @@ internal readonly ref struct CoverQuery
     private readonly DagLog _log;
     private readonly Postings[] _terms;   // The search iterates over the shortest posting list, and looks up each candidate in the others.
     private readonly DagVersion _concurrentTo;
-    private readonly bool _besideATip;
+    private readonly bool _lackingAnyTip;
 
-    private CoverQuery(DagLog log, Postings[] terms, DagVersion concurrentTo, bool besideATip) =>
-        (_log, _terms, _concurrentTo, _besideATip) = (log, terms, concurrentTo, besideATip);
+    private CoverQuery(DagLog log, Postings[] terms, DagVersion concurrentTo, bool lackingAnyTip) =>
+        (_log, _terms, _concurrentTo, _lackingAnyTip) = (log, terms, concurrentTo, lackingAnyTip);
 
     public static IReadOnlyList<int> Run(
-        DagLog log, DagVersion from, DagVersion concurrentTo, TagFilter filter, Func<int, bool>? predicate, bool besideATip = false)
+        DagLog log, DagVersion from, DagVersion concurrentTo, TagFilter filter, Func<int, bool>? predicate, bool lackingAnyTip = false)
     {
-        if (!log.TryFind(filter, out var terms)) return [];
+        if (!log.TryFindPostings(filter, out var terms)) return [];
         if (terms is [{ ChainCount: 1 } only] && concurrentTo.Tips.Length == 0)
         {
             // Fast path: most tags occur in only one chain, where the last matching entry is a descendant of all other matches.
             int chain = only.Chain(0);
             for (int at = only.CountBelow(0, from.Clock.Get(chain)) - 1; at >= 0; at--)
             {
-                int entry = log.ChainsOfGraph.EntryAt(chain, only.Position(0, at));
+                int entry = log.Chains.EntryAt(chain, only.Position(0, at));
                 if (predicate?.Invoke(entry) != false) return [entry];
             }
             return [];
         }
-        var query = new CoverQuery(log, terms, concurrentTo, besideATip);
+        var query = new CoverQuery(log, terms, concurrentTo, lackingAnyTip);
         var cursors = terms.Length > 0 ? query.CursorsOfTerm(from.Clock) : query.CursorsOfAll(from.Clock);
-        return log.InHashOrder(query.Maximal(cursors, predicate));
+        return log.SortByHash(query.FindMaximal(cursors, predicate));
     }
 
-    private List<int> Maximal(List<Cursor> cursors, Func<int, bool>? predicate)
+    private List<int> FindMaximal(List<Cursor> cursors, Func<int, bool>? predicate)
     {
         var queue = new PriorityQueue<Cursor, int>(cursors.Count);
         foreach (var cursor in cursors) queue.Enqueue(cursor, -EntryAt(cursor));
         var found = new List<int>();
-        var below = HistoryClock.Empty;
+        var ancestors = HistoryClock.Empty;
         while (queue.TryDequeue(out var cursor, out int negated))
         {
             int entry = -negated;
-            if (_log.Includes(below, entry)) continue;
-            if (BearsAll(entry) && (predicate is null || predicate(entry)))
+            if (_log.Includes(ancestors, entry)) continue;
+            if (HasAllTerms(entry) && (predicate is null || predicate(entry)))
             {
                 found.Add(entry);
-                if (queue.Count > 0) below = _log.Joined(below, entry);
+                if (queue.Count > 0) ancestors = _log.UnionClock(ancestors, entry);
             }
             else if (cursor.At > cursor.Low)
             {
@@ -66,7 +66,7 @@ internal readonly ref struct CoverQuery
         return found;
     }
 
-    private bool BearsAll(int entry)
+    private bool HasAllTerms(int entry)
     {
         for (int i = 1; i < _terms.Length; i++)
         {
@@ -106,14 +106,14 @@ internal readonly ref struct CoverQuery
             while (low < end)
             {
                 int middle = (low + end) >>> 1;
-                if (_log.IsAbove(EntryAt(cursor with { At = middle }), _concurrentTo, ofAllTips: _besideATip)) end = middle; else low = middle + 1;
+                if (_log.DescendsFrom(EntryAt(cursor with { At = middle }), _concurrentTo, ofAllTips: _lackingAnyTip)) end = middle; else low = middle + 1;
             }
         }
         if (end > cursor.Low) cursors.Add(cursor with { At = end - 1 });
     }
 
     private int EntryAt(Cursor cursor) =>
-        _log.ChainsOfGraph.EntryAt(cursor.Chain, _terms.Length > 0 ? _terms[0].Position(cursor.Nth, cursor.At) : cursor.At);
+        _log.Chains.EntryAt(cursor.Chain, _terms.Length > 0 ? _terms[0].Position(cursor.Nth, cursor.At) : cursor.At);
 
     /// <summary>
     /// The search position among one chain's candidates. These are the first term's postings in its n-th chain, or the whole chain if there is no term.

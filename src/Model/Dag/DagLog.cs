@@ -32,13 +32,13 @@ namespace Hhs.Model.Dag;
 /// </remarks>
 public sealed class DagLog
 {
-    private readonly Numbering<ContentHash> _hashes;
+    private readonly InternTable<ContentHash> _hashes;
     private readonly List<ContentHash> _payloadHashes = [];
-    private readonly Clocks _clocks = new();   // A stored clock is not current for the entry's own chain, whose count is the entry's position + 1.
-    private readonly MergeMemo _merges = new();
-    private readonly Chains _chains = new();
+    private readonly EntryClocks _clocks = new();   // A stored clock is not current for the entry's own chain, whose count is the entry's position + 1.
+    private readonly ClockMergeCache _merges = new();
+    private readonly ChainDecomposition _chains = new();
     private readonly TagIndex _tags = new();
-    private RunList _chainOf, _positionOf;
+    private RunLengthList _chainOf, _positionOf;
 
     // For each entry with exactly one predecessor, that predecessor's number. Otherwise ~offset into _prevPool, which holds a count and then the numbers.
     private IntList _prev;
@@ -49,10 +49,10 @@ public sealed class DagLog
     private HistoryClock _clockOfAll = HistoryClock.Empty;
     private int _clockedCount;          // The number of entries that _clockOfAll includes.
 
-    private readonly int _restored;   // The number of entries that were loaded from a store, whose payload hashes are computed on demand.
+    private readonly int _restoredCount;   // The number of entries that were loaded from a store, whose payload hashes are computed on demand.
     private readonly Func<ContentHash, Position, ContentHash> _payloadHashOf =
         (_, _) => throw new InvalidOperationException("no entry was restored");
-    private UnreadTags? _unread = new([]);
+    private UnindexedTags? _unindexed = new([]);
 
     private SnapshotBase? _base;   // Null unless the log belongs to a partial copy.
     private int _baseEntry = -1;   // The highest entry number for which IsOfBase is true.
@@ -65,14 +65,14 @@ public sealed class DagLog
     /// <param name="payloadHashOf">Computes a payload hash from an entry's hash and predecessors. It is called rarely, but also from other threads.</param>
     /// <exception cref="ArgumentException">An entry occurs twice.</exception>
     /// <exception cref="InvalidDataException">The blocks are inconsistent.</exception>
-    internal DagLog(LogStart start, Func<ContentHash, Position, ContentHash> payloadHashOf)
+    internal DagLog(StoredLogData start, Func<ContentHash, Position, ContentHash> payloadHashOf)
     {
-        _restored = start.Count;
-        _hashes = new(start.Names, _restored);
-        if (_restored == 0) return;
+        _restoredCount = start.Count;
+        _hashes = new(start.Hashes, _restoredCount);
+        if (_restoredCount == 0) return;
         _payloadHashOf = payloadHashOf;
-        _prev.Reserve(start.Names.Length);
-        bool[] isBuiltOn = new bool[_restored];
+        _prev.Reserve(start.Hashes.Length);
+        bool[] hasSuccessor = new bool[_restoredCount];
         var prev = new List<int>();
         int entry = 0;
         foreach (var block in start.Blocks)
@@ -84,25 +84,25 @@ public sealed class DagLog
                 if (run > 0)
                 {
                     PlaceRun(entry, run);
-                    isBuiltOn.AsSpan(entry - 1, run).Fill(true);
+                    hasSuccessor.AsSpan(entry - 1, run).Fill(true);
                     numbers = numbers[(2 * run)..];
                     entry += run;
                     continue;
                 }
-                if (!TryTakePrev(ref numbers, entry, prev))
+                if (!TryReadPrev(ref numbers, entry, prev))
                     throw new InvalidDataException("the object's index is unreadable, so the store is damaged");
                 var before = CollectionsMarshal.AsSpan(prev);
                 Place(entry++, before);
-                foreach (int p in before) isBuiltOn[p] = true;
+                foreach (int p in before) hasSuccessor[p] = true;
             }
         }
-        for (entry = 0; entry < _restored; entry++)
+        for (entry = 0; entry < _restoredCount; entry++)
         {
-            int next = isBuiltOn.AsSpan(entry).IndexOf(false);
+            int next = hasSuccessor.AsSpan(entry).IndexOf(false);
             if (next < 0) break;
             _tips.Add(entry += next, []);
         }
-        _unread = new(start.Blocks);
+        _unindexed = new(start.Blocks);
     }
 
     /// <summary>The number of entries in the log.</summary>
@@ -137,24 +137,24 @@ public sealed class DagLog
     public Header HeaderOf(int entry)
     {
         var (prev, hash) = (PositionOf(PrevOf(entry)), HashOf(entry));
-        return new(entry < _restored ? _payloadHashOf(hash, prev) : _payloadHashes[entry - _restored], prev, hash);
+        return new(entry < _restoredCount ? _payloadHashOf(hash, prev) : _payloadHashes[entry - _restoredCount], prev, hash);
     }
 
     /// <summary>Returns the entry's tags.</summary>
-    public IReadOnlyList<Tag> TagsOf(int entry) => Unread?.TagsOf(entry) ?? Index.TagsOf(entry);
+    public IReadOnlyList<Tag> TagsOf(int entry) => Unindexed?.TagsOf(entry) ?? Index.TagsOf(entry);
 
     /// <summary>Returns all distinct tags with the key, in order of first appearance. For a set, these are all elements that were ever added.</summary>
-    public IEnumerable<Tag> TagValues(string key) => Unread?.MayHave(key) == false ? [] : Index.TagsUnder(key);
+    public IEnumerable<Tag> TagValues(string key) => Unindexed?.MayHave(key) == false ? [] : Index.TagsUnder(key);
 
     /// <summary>
     /// Returns the tags with the key that occur on exactly one entry, if that entry is in the version and passes the predicate.
     /// That entry is the tag's whole cover.
     /// </summary>
-    internal IEnumerable<(string Value, int Entry)> LoneTags(string key, DagVersion from, Func<int, bool>? predicate) =>
-        Index.LoneTagsUnder(key)
+    internal IEnumerable<(string Value, int Entry)> SingleEntryTags(string key, DagVersion from, Func<int, bool>? predicate) =>
+        Index.SingleEntryTagsUnder(key)
             .Where(tag => tag.Position < from.Clock.Get(tag.Chain)
-                && predicate?.Invoke(ChainsOfGraph.EntryAt(tag.Chain, tag.Position)) != false)
-            .Select(tag => (tag.Value, ChainsOfGraph.EntryAt(tag.Chain, tag.Position)));
+                && predicate?.Invoke(Chains.EntryAt(tag.Chain, tag.Position)) != false)
+            .Select(tag => (tag.Value, Chains.EntryAt(tag.Chain, tag.Position)));
 
     /// <summary>Appends an entry and returns its number.</summary>
     /// <exception cref="ArgumentException">The entry is in the log already, or a predecessor is not.</exception>
@@ -164,9 +164,9 @@ public sealed class DagLog
         Span<int> prev = hashes.Length <= 64 ? stackalloc int[hashes.Length] : new int[hashes.Length];
         if (_base is not null)
         {
-            if (!_base.TryResolve(header.PrevEntryHashes, out int[]? above))
+            if (!_base.TryResolve(header.PrevEntryHashes, out int[]? resolved))
                 throw new ArgumentException($"a predecessor of entry {header.Hash.Short} is not in the log", nameof(header));
-            prev = above;
+            prev = resolved;
         }
         else for (int i = 0; i < prev.Length; i++)
         {
@@ -179,8 +179,8 @@ public sealed class DagLog
         if (!isNew) throw new ArgumentException($"entry {header.Hash.Short} is in the log already", nameof(header));
         _payloadHashes.Add(header.PayloadHash);
         int chain = Place(entry, prev);
-        if (_unread is null) _tags.Add(tags, chain, _positionOf[entry]);
-        else _unread.Add(tags);
+        if (_unindexed is null) _tags.Add(tags, chain, _positionOf[entry]);
+        else _unindexed.Add(tags);
 
         _tips.Add(entry, prev);
         _frontier = null;
@@ -205,7 +205,7 @@ public sealed class DagLog
         version = null;
         if (_base is not null)
         {
-            if (_base.TryResolve(position, out int[]? above)) version = VersionOf(above);
+            if (_base.TryResolve(position, out int[]? resolved)) version = VersionOf(resolved);
             return version is not null;
         }
         var tips = new int[position.Count];
@@ -239,16 +239,16 @@ public sealed class DagLog
         {
             if (i > 0 && tips[i] == tips[i - 1]) continue;
             tips[distinct++] = tips[i];
-            clock = Joined(clock, tips[i]);
+            clock = UnionClock(clock, tips[i]);
         }
         return new(tips[..distinct], clock);
     }
 
     /// <summary>Returns the version that contains the given entries and their ancestors, with no head that is an ancestor of another head.</summary>
-    internal DagVersion MinimalVersionOf(IEnumerable<int> entries) => VersionOf(Maximal([.. entries.Distinct().Order()]));
+    internal DagVersion MinimalVersionOf(IEnumerable<int> entries) => VersionOf(RemoveAncestors([.. entries.Distinct().Order()]));
 
     /// <summary>Returns the hashes of the version's heads.</summary>
-    public Position PositionOf(DagVersion version) => version.Names ??= PositionOf(version.Tips);
+    public Position PositionOf(DagVersion version) => version.CachedPosition ??= PositionOf(version.Tips);
 
     /// <summary>Returns true if the entry is one of the version's heads or an ancestor of a head.</summary>
     public bool Includes(DagVersion version, int entry) => Includes(version.Clock, entry);
@@ -300,7 +300,7 @@ public sealed class DagLog
     public IReadOnlyList<int> EntriesBetween(DagVersion after, DagVersion upTo, TagFilter filter)
     {
         var entries = new List<int>();
-        if (!TryFind(filter, out var terms)) return entries;
+        if (!TryFindPostings(filter, out var terms)) return entries;
         if (terms.Length == 0) return EntriesBetween(after, upTo);
         ref readonly var term = ref terms[0];
         for (int n = 0; n < term.ChainCount; n++)
@@ -310,9 +310,9 @@ public sealed class DagLog
             for (int k = term.CountBelow(n, after.Clock.Get(chain)); k < end; k++)
             {
                 int position = term.Position(n, k);
-                bool bearsAll = true;
-                for (int other = 1; other < terms.Length && bearsAll; other++) bearsAll = terms[other].Contains(chain, position);
-                if (bearsAll) entries.Add(_chains.EntryAt(chain, position));
+                bool hasAllTerms = true;
+                for (int other = 1; other < terms.Length && hasAllTerms; other++) hasAllTerms = terms[other].Contains(chain, position);
+                if (hasAllTerms) entries.Add(_chains.EntryAt(chain, position));
             }
         }
         entries.Sort();
@@ -322,13 +322,13 @@ public sealed class DagLog
     /// <summary>Returns an equivalent version without the heads that are ancestors of other heads.</summary>
     public DagVersion MinimalCover(DagVersion version)
     {
-        int[] tips = Maximal(version.Tips);
+        int[] tips = RemoveAncestors(version.Tips);
         return tips.Length == version.Tips.Length ? version : new(tips, version.Clock);
     }
 
     /// <summary>Caches the last revision bound that was computed for two versions, because every nested object asks for the same bound.</summary>
     // An array of at most one item, so that other threads see the tuple replaced atomically.
-    internal (DagVersion Start, DagVersion End, DagVersion Answer)[] LastAnswer { get; set; } = [];
+    internal (DagVersion Start, DagVersion End, DagVersion Answer)[] LastRevisionBound { get; set; } = [];
 
     /// <summary>Finds where the histories of two versions diverge.</summary>
     public ForkPosition Fork(DagVersion a, DagVersion b) => ForkQuery.Run(this, a, b);
@@ -350,10 +350,10 @@ public sealed class DagLog
     /// <summary>
     /// Returns the part of a version's history that the entry's predecessors also contain. Returns the version itself if they contain all of it.
     /// </summary>
-    internal DagVersion HistoryWithin(DagVersion version, int entry)
+    internal DagVersion SharedHistory(DagVersion version, int entry)
     {
-        var below = VersionOf(PrevOf(entry));
-        return Includes(below, version) ? version : Meet(version, below);
+        var ancestors = VersionOf(PrevOf(entry));
+        return Includes(ancestors, version) ? version : Meet(version, ancestors);
     }
 
     /// <summary>Returns a cover: the latest entries in the version's history that match the filter and the predicate, sorted by hash.</summary>
@@ -375,25 +375,25 @@ public sealed class DagLog
 
     /// <summary>Returns the latest matching entries that are concurrent with a version, under either definition of concurrency.</summary>
     /// <remarks>
-    /// If <paramref name="besideATip"/> is true, an entry that descends from only some heads is concurrent too, and no entry is concurrent
+    /// If <paramref name="lackingAnyTip"/> is true, an entry that descends from only some heads is concurrent too, and no entry is concurrent
     /// with the empty version.
     /// </remarks>
-    internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate, bool besideATip)
+    internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate, bool lackingAnyTip)
     {
         if (ReferenceEquals(from, to)) return [];
-        if (besideATip && to.Tips.Length == 0) return [];
-        return CoverQuery.Run(this, from, to, filter, predicate, besideATip);
+        if (lackingAnyTip && to.Tips.Length == 0) return [];
+        return CoverQuery.Run(this, from, to, filter, predicate, lackingAnyTip);
     }
 
     /// <summary>
     /// Returns true if the entry is outside the version's history and descends from none of its heads.
-    /// If <paramref name="besideATip"/> is true, lacking one head is enough.
+    /// If <paramref name="lackingAnyTip"/> is true, lacking one head is enough.
     /// </summary>
-    internal bool IsConcurrent(DagVersion version, int entry, bool besideATip) =>
-        !Includes(version, entry) && !IsAbove(entry, version, ofAllTips: besideATip);
+    internal bool IsConcurrent(DagVersion version, int entry, bool lackingAnyTip) =>
+        !Includes(version, entry) && !DescendsFrom(entry, version, ofAllTips: lackingAnyTip);
 
     /// <summary>Returns true if the entry's history contains any head of the version, or all heads if <paramref name="ofAllTips"/> is true.</summary>
-    internal bool IsAbove(int entry, DagVersion version, bool ofAllTips)
+    internal bool DescendsFrom(int entry, DagVersion version, bool ofAllTips)
     {
         foreach (int tip in version.Tips)
         {
@@ -433,15 +433,15 @@ public sealed class DagLog
     internal bool IsOfBase(int entry) => entry <= _baseEntry;
 
     /// <summary>Makes all present and future entries take effect regardless of permissions. Use it for a synthetic log of already validated data.</summary>
-    internal void CountAll() => _baseEntry = int.MaxValue;
+    internal void TrustAllEntries() => _baseEntry = int.MaxValue;
 
     /// <summary>True if all entries take effect regardless of permissions.</summary>
-    internal bool CountsAll => _baseEntry == int.MaxValue;
+    internal bool TrustsAllEntries => _baseEntry == int.MaxValue;
 
     /// <summary>
     /// Finishes the synthetic start of a partial copy's log. It declares that the entries so far reproduce the snapshot at the given version.
     /// </summary>
-    internal void EndBase(Position version)
+    internal void FinishSnapshotBase(Position version)
     {
         var name = CanonicalJson.Hash(version.ToLiteral());
         int entry = Append(new Header(name, PositionOf(FrontierVersion), name), []);
@@ -449,19 +449,19 @@ public sealed class DagLog
     }
 
     /// <summary>Finds the posting list of each term in the filter, shortest first. Returns false if any term is on no entry.</summary>
-    internal bool TryFind(TagFilter filter, out Postings[] terms)
+    internal bool TryFindPostings(TagFilter filter, out Postings[] terms)
     {
         terms = [];
-        return Unread?.TryFind(filter, PlaceOf, out terms) ?? Index.TryFind(filter, out terms);
+        return Unindexed?.TryFind(filter, ChainPositionOf, out terms) ?? Index.TryFind(filter, out terms);
     }
 
-    internal Chains ChainsOfGraph => _chains;
+    internal ChainDecomposition Chains => _chains;
 
     internal TagIndex Index
     {
         get
         {
-            if (_unread is not null) ReadTags();
+            if (_unindexed is not null) BuildTagIndex();
             return _tags;
         }
     }
@@ -476,28 +476,28 @@ public sealed class DagLog
     internal HistoryClock ClockOf(int entry) => _clocks[entry].With(_chainOf[entry], _positionOf[entry] + 1);
 
     /// <summary>Returns the clock of the union of a history and the entry's history.</summary>
-    internal HistoryClock Joined(HistoryClock clock, int entry) =>
+    internal HistoryClock UnionClock(HistoryClock clock, int entry) =>
         HistoryClock.Max(clock, _clocks[entry]).With(_chainOf[entry], _positionOf[entry] + 1);
 
     /// <summary>Returns the entries that are not ancestors of another given entry. The input must be distinct and ascending, and so is the result.</summary>
-    internal int[] Maximal(ReadOnlySpan<int> entries)
+    internal int[] RemoveAncestors(ReadOnlySpan<int> entries)
     {
         if (entries.Length <= 1) return entries.ToArray();
         var maximal = new List<int>();
-        var below = HistoryClock.Empty;
+        var ancestors = HistoryClock.Empty;
         // Descendants have higher numbers, so iterating backwards visits them before their ancestors.
         for (int i = entries.Length - 1; i >= 0; i--)
         {
-            if (Includes(below, entries[i])) continue;
+            if (Includes(ancestors, entries[i])) continue;
             maximal.Add(entries[i]);
-            if (i > 0) below = Joined(below, entries[i]);
+            if (i > 0) ancestors = UnionClock(ancestors, entries[i]);
         }
         maximal.Reverse();
         return [.. maximal];
     }
 
     /// <summary>Sorts entries by the ordinal order of their hashes.</summary>
-    internal List<int> InHashOrder(List<int> entries)
+    internal List<int> SortByHash(List<int> entries)
     {
         if (entries.Count > 1) entries.Sort((x, y) => _hashes[x].CompareTo(_hashes[y]));
         return entries;
@@ -520,10 +520,10 @@ public sealed class DagLog
         int chain = -1;
         foreach (int p in prev)
         {
-            if (IsEnd(p) && (chain < 0 || _chainOf[p] < chain)) chain = _chainOf[p];
+            if (IsChainEnd(p) && (chain < 0 || _chainOf[p] < chain)) chain = _chainOf[p];
         }
 
-        HistoryClock below;
+        HistoryClock ancestors;
         bool isJunction = true;
         if (prev.Length == 1)
         {
@@ -531,27 +531,27 @@ public sealed class DagLog
             isJunction = chain < 0;
             if (!isJunction)
             {
-                _clocks.AddThatOf(prev[0]);
+                _clocks.AddShared(prev[0]);
                 return Append(chain, entry, isJunction: false);
             }
-            below = ClockOf(prev[0]);
+            ancestors = ClockOf(prev[0]);
         }
         else
         {
             _prev.Add(~_prevPool.Count);
             _prevPool.Add(prev.Length);
-            below = HistoryClock.Empty;
-            foreach (int p in prev) below = HistoryClock.Max(below, _clocks[p], _merges);
+            ancestors = HistoryClock.Empty;
+            foreach (int p in prev) ancestors = HistoryClock.Max(ancestors, _clocks[p], _merges);
             foreach (int p in prev)
             {
                 _prevPool.Add(p);
-                below = below.With(_chainOf[p], _positionOf[p] + 1);
-                if (chain >= 0 && _chainOf[p] != chain && IsEnd(p)) _chains.MarkIdle(_chainOf[p]);
+                ancestors = ancestors.With(_chainOf[p], _positionOf[p] + 1);
+                if (chain >= 0 && _chainOf[p] != chain && IsChainEnd(p)) _chains.MarkIdle(_chainOf[p]);
             }
         }
 
-        if (chain < 0) chain = _chains.Choose(below);
-        _clocks.Add(below);
+        if (chain < 0) chain = _chains.ChooseChain(ancestors);
+        _clocks.Add(ancestors);
         return Append(chain, entry, isJunction);
     }
 
@@ -567,12 +567,12 @@ public sealed class DagLog
     {
         for (; _clockedCount < Count; _clockedCount++)
         {
-            if (IsEnd(_clockedCount)) _clockOfAll = _clockOfAll.With(_chainOf[_clockedCount], _positionOf[_clockedCount] + 1);
+            if (IsChainEnd(_clockedCount)) _clockOfAll = _clockOfAll.With(_chainOf[_clockedCount], _positionOf[_clockedCount] + 1);
         }
         return _clockOfAll;
     }
 
-    private bool IsEnd(int entry) => _positionOf[entry] == _chains.LengthOf(_chainOf[entry]) - 1;
+    private bool IsChainEnd(int entry) => _positionOf[entry] == _chains.LengthOf(_chainOf[entry]) - 1;
 
     // Counts the leading entries whose only predecessor is the previous entry. Each such entry is encoded as the two bytes 1, 1.
     private static int RunLength(ReadOnlySpan<byte> numbers)
@@ -585,14 +585,14 @@ public sealed class DagLog
     private void PlaceRun(int first, int count)
     {
         int chain = _chainOf[first - 1];
-        _clocks.AddThatOf(first - 1, count);
+        _clocks.AddShared(first - 1, count);
         _prev.AddRun(first - 1, count);
         _positionOf.AddRun(_positionOf[first - 1] + 1, 1, count);
         _chainOf.AddRun(chain, 0, count);
         _chains.AppendRun(chain, first, count);
     }
 
-    private static bool TryTakePrev(ref ReadOnlySpan<byte> from, int entry, List<int> prev)
+    private static bool TryReadPrev(ref ReadOnlySpan<byte> from, int entry, List<int> prev)
     {
         prev.Clear();
         if (!Varint.TryTake(ref from, out int count)) return false;
@@ -605,20 +605,20 @@ public sealed class DagLog
     }
 
     // The tags that are not indexed yet, or null once the index exists. The getter builds the index when scanning has become too expensive.
-    private UnreadTags? Unread
+    private UnindexedTags? Unindexed
     {
         get
         {
-            if (_unread?.IsWornOut == true) ReadTags();
-            return _unread;
+            if (_unindexed?.ShouldBuildIndex == true) BuildTagIndex();
+            return _unindexed;
         }
     }
 
-    private (int Chain, int Position) PlaceOf(int entry) => (_chainOf[entry], _positionOf[entry]);
+    private (int Chain, int Position) ChainPositionOf(int entry) => (_chainOf[entry], _positionOf[entry]);
 
-    private void ReadTags()
+    private void BuildTagIndex()
     {
-        _unread!.AddTo(_tags, PlaceOf);
-        _unread = null;
+        _unindexed!.AddTo(_tags, ChainPositionOf);
+        _unindexed = null;
     }
 }

@@ -23,7 +23,7 @@ public sealed class DagVersion
     public ReadOnlySpan<int> Tips => _tips;
 
     /// <summary>The cached hashes of the tips, or null until they are first requested.</summary>
-    internal Position? Names { get; set; }
+    internal Position? CachedPosition { get; set; }
 
     /// <summary>The vector clock that says which entries are in the version's history.</summary>
     public HistoryClock Clock { get; }

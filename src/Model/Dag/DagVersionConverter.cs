@@ -10,11 +10,12 @@ namespace Hhs.Model.Json.Converters;
 {
     /// <summary>Always throws, because a version cannot be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
-    public override DagVersion Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => throw new NotSupportedException(Why);
+    public override DagVersion Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        throw new NotSupportedException(ErrorMessage);
 
     /// <summary>Always throws, because a version cannot be written to JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
-    public override void Write(Utf8JsonWriter writer, DagVersion value, JsonSerializerOptions options) => throw new NotSupportedException(Why);
+    public override void Write(Utf8JsonWriter writer, DagVersion value, JsonSerializerOptions options) => throw new NotSupportedException(ErrorMessage);
 
-    private const string Why = "a DagVersion is valid only for the log that created it: serialize its Position instead";
+    private const string ErrorMessage = "a DagVersion is valid only for the log that created it: serialize its Position instead";
 }

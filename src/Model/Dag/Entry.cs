@@ -45,8 +45,8 @@ public sealed class Entry
     /// <summary>
     /// The reasons why the payload's canonical JSON depends on the spelling. The value is cached, because validation reads it several times.
     /// </summary>
-    internal TextDifference Difference =>
-        _difference == Unknown ? _difference = TwoTexts.Of(Payload) : _difference;
+    internal TextDifference SpellingDifference =>
+        _difference == Unknown ? _difference = SpellingDifferences.Of(Payload) : _difference;
 
     /// <summary>Creates an entry with the given predecessors.</summary>
     public static Entry Make(Literal payload, Position prevEntryHashes) => Make(payload, prevEntryHashes, Spelling.Ours);
@@ -58,10 +58,10 @@ public sealed class Entry
     /// <summary>
     /// Rebuilds an entry without predecessors, using the form of canonical JSON that gives the expected hash. Returns null if neither form does.
     /// </summary>
-    internal static Entry? First(Literal payload, ContentHash name) =>
+    internal static Entry? RebuildFirst(Literal payload, ContentHash hash) =>
         new[] { Spelling.Ours, Spelling.Rfc8785 }
             .Select(spelling => Make(payload, Position.Empty, spelling))
-            .FirstOrDefault(entry => entry.Hash == name);
+            .FirstOrDefault(entry => entry.Hash == hash);
 
     /// <summary>
     /// Joins a header and a payload that arrived separately. Returns false with <see cref="RejectCode.HashMismatch"/> if they do not match.
@@ -83,7 +83,7 @@ public sealed class Entry
             return false;
         }
         var joined = new Entry(header, payload);
-        if (joined.WhyNotSpelledBy(spelling) is { } wrongSpelling)
+        if (joined.CheckSpelling(spelling) is { } wrongSpelling)
         {
             why = wrongSpelling;
             return false;
@@ -93,23 +93,23 @@ public sealed class Entry
     }
 
     /// <summary>True if the payload's hash matches only the RFC 8785 form of canonical JSON.</summary>
-    internal bool IsRespelled => Difference != TextDifference.None && CanonicalJson.Hash(Payload) != Header.PayloadHash;
+    internal bool IsRespelled => SpellingDifference != TextDifference.None && CanonicalJson.Hash(Payload) != Header.PayloadHash;
 
     /// <summary>The form of canonical JSON that a control character in the payload reveals, or null if the payload has no such character.</summary>
-    internal Spelling? ToldSpelling
+    internal Spelling? RevealedSpelling
     {
         get
         {
-            if (!Difference.HasFlag(TextDifference.Escapes)) return null;
+            if (!SpellingDifference.HasFlag(TextDifference.Escapes)) return null;
             return IsRespelled ? Spelling.Rfc8785 : Spelling.D3c0937;
         }
     }
 
     /// <summary>Returns the reason why an object that uses the given form of canonical JSON refuses the payload, or null if it accepts the payload.</summary>
     /// <remarks>In that form, the same hash can belong to a different payload, which another peer may hold. See <see cref="TextDifference.Order"/>.</remarks>
-    internal Reject? WhyNotSpelledBy(Spelling? spelling)
+    internal Reject? CheckSpelling(Spelling? spelling)
     {
-        if (spelling is null || Difference == TextDifference.None) return null;
+        if (spelling is null || SpellingDifference == TextDifference.None) return null;
         if (CanonicalJson.IsHashOf(Header.PayloadHash, Payload, spelling)) return null;
         return spelling == Spelling.Ours
             ? new(RejectCode.HashMismatch, $"the payload of entry {Hash.Short} is hashed in a form of canonical JSON that its type does not use")

@@ -16,7 +16,7 @@ internal static class ForkQuery
         var forkA = Fork(log, differences, isLeft: true, b, common);
         var frontier = Frontier(log, a, b, common);
         var forkB = Fork(log, differences, isLeft: false, a, common);
-        return new(frontier, log.InHashOrder([.. common]), log.InHashOrder(forkA), log.InHashOrder(forkB));
+        return new(frontier, log.SortByHash([.. common]), log.SortByHash(forkA), log.SortByHash(forkB));
     }
 
     public static DagVersion CommonFrontier(DagLog log, DagVersion a, DagVersion b)
@@ -35,13 +35,13 @@ internal static class ForkQuery
         {
             var (start, end) = isLeft ? (right, left) : (left, right);
             if (start >= end) continue;
-            Look(start);
-            ref readonly var junctions = ref log.ChainsOfGraph.JunctionsOf(chain);
-            for (int i = junctions.CountBelow(start + 1); i < junctions.Count && junctions[i] < end; i++) Look(junctions[i]);
+            Visit(start);
+            ref readonly var junctions = ref log.Chains.JunctionsOf(chain);
+            for (int i = junctions.CountBelow(start + 1); i < junctions.Count && junctions[i] < end; i++) Visit(junctions[i]);
 
-            void Look(int position)
+            void Visit(int position)
             {
-                int entry = log.ChainsOfGraph.EntryAt(chain, position);
+                int entry = log.Chains.EntryAt(chain, position);
                 var prev = log.PrevOf(entry);
                 bool belongs = prev.Length == 0;
                 foreach (int p in prev)
@@ -65,6 +65,6 @@ internal static class ForkQuery
         {
             if (log.Includes(b, tip)) candidates.Add(tip);
         }
-        return log.VersionOf(log.Maximal([.. candidates]));
+        return log.VersionOf(log.RemoveAncestors([.. candidates]));
     }
 }

@@ -28,8 +28,8 @@ public sealed class Header
     internal static ContentHash PayloadHashOf(Literal payload, Position prevEntryHashes, ContentHash hash)
     {
         var payloadHash = CanonicalJson.Hash(payload);
-        bool isOther = TwoTexts.Of(payload) != TextDifference.None && HashOf(payloadHash, prevEntryHashes) != hash;
-        return isOther ? CanonicalJson.Hash(payload, Spelling.Rfc8785) : payloadHash;
+        bool isRfc8785 = SpellingDifferences.Of(payload) != TextDifference.None && HashOf(payloadHash, prevEntryHashes) != hash;
+        return isRfc8785 ? CanonicalJson.Hash(payload, Spelling.Rfc8785) : payloadHash;
     }
 
     /// <summary>The hash of the payload's canonical JSON.</summary>
@@ -81,7 +81,7 @@ public sealed class Header
 
     private static int LengthOf(Position prev) =>
         Opening.Length + ContentHash.TextLength + Middle.Length + Closing.Length
-        + (prev.Count * (ContentHash.TextLength + Link.Length + 1)) + Math.Max(0, prev.Count - 1);
+        + (prev.Count * (ContentHash.TextLength + HashSuffix.Length + 1)) + Math.Max(0, prev.Count - 1);
 
     // Writes the canonical JSON directly, because hashes need no escaping and are already sorted.
     private static int Format(ContentHash payloadHash, Position prev, Span<byte> text)
@@ -97,7 +97,7 @@ public sealed class Header
             text[at++] = (byte)'"';
             prev[i].FormatTo(text[at..]);
             at += ContentHash.TextLength;
-            Put(Link, text, ref at);
+            Put(HashSuffix, text, ref at);
         }
         Put(Closing, text, ref at);
         return at;
@@ -111,6 +111,6 @@ public sealed class Header
 
     private static ReadOnlySpan<byte> Opening => "{\"payloadHash\":\""u8;
     private static ReadOnlySpan<byte> Middle => "\",\"prevEntryHashes\":{"u8;
-    private static ReadOnlySpan<byte> Link => "\":\"\""u8;
+    private static ReadOnlySpan<byte> HashSuffix => "\":\"\""u8;
     private static ReadOnlySpan<byte> Closing => "}}"u8;
 }

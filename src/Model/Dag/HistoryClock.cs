@@ -52,7 +52,7 @@ public sealed class HistoryClock
     public static HistoryClock Max(HistoryClock a, HistoryClock b) => Max(a, b, null);
 
     /// <summary>Returns the clock of the union of two histories, and reuses subtries that the memo has from earlier merges.</summary>
-    internal static HistoryClock Max(HistoryClock a, HistoryClock b, MergeMemo? memo)
+    internal static HistoryClock Max(HistoryClock a, HistoryClock b, ClockMergeCache? memo)
     {
         if (a._height < b._height) (a, b) = (b, a);
         object lower = b._root;
@@ -82,23 +82,23 @@ public sealed class HistoryClock
         int slot = (chain >> (height * SlotBits)) & SlotMask;
         if (height == 0)
         {
-            var counts = Grown((int[]?)node, slot);
+            var counts = CopyWithSlot((int[]?)node, slot);
             counts[slot] = count;
             return counts;
         }
-        var children = Grown((object?[]?)node, slot);
+        var children = CopyWithSlot((object?[]?)node, slot);
         children[slot] = Set(children[slot], height - 1, chain, count);
         return children;
     }
 
-    private static T[] Grown<T>(T[]? slots, int slot)
+    private static T[] CopyWithSlot<T>(T[]? slots, int slot)
     {
         var grown = new T[Math.Max(slots?.Length ?? 0, slot + 1)];
         slots?.CopyTo(grown, 0);
         return grown;
     }
 
-    private static object Merge(object a, object b, int height, MergeMemo? memo)
+    private static object Merge(object a, object b, int height, ClockMergeCache? memo)
     {
         if (ReferenceEquals(a, b)) return a;
         if (height == 0) return MergeCounts((int[])a, (int[])b);
@@ -124,7 +124,7 @@ public sealed class HistoryClock
         return merged;
     }
 
-    private static object?[] MergeChildren(object?[] a, object?[] b, int height, MergeMemo? memo)
+    private static object?[] MergeChildren(object?[] a, object?[] b, int height, ClockMergeCache? memo)
     {
         // Collect the children on the stack to avoid an allocation, because the result usually equals one of the inputs.
         var merged = default(SlotBuffer);

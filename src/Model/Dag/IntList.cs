@@ -17,7 +17,7 @@ internal struct IntList
     public void Add(int value)
     {
         if (_items is null) _items = new int[2];
-        else if (Count == _items.Length) Array.Resize(ref _items, Grown(Count));
+        else if (Count == _items.Length) Array.Resize(ref _items, NextCapacity(Count));
         _items[Count++] = value;
     }
 
@@ -37,7 +37,7 @@ internal struct IntList
     }
 
     /// <summary>Returns the next capacity for a full array. Short arrays double, and long arrays grow by a quarter to waste less memory.</summary>
-    public static int Grown(int length) => length < LongFrom ? length * 2 : length + (length / 4);
+    public static int NextCapacity(int length) => length < SlowGrowthThreshold ? length * 2 : length + (length / 4);
 
     public readonly void Set(int index, int value) => _items![index] = value;
 
@@ -60,5 +60,5 @@ internal struct IntList
         return low;
     }
 
-    private const int LongFrom = 1 << 18;
+    private const int SlowGrowthThreshold = 1 << 18;
 }

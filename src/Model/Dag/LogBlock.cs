@@ -1,11 +1,11 @@
 namespace Hhs.Model.Dag;
 
 /// <summary>The stored entries of a log, from the first entry on, without their payloads and payload hashes.</summary>
-/// <param name="Names">The entries' hashes. The array may have spare capacity for later entries. The restored log takes ownership of it.</param>
+/// <param name="Hashes">The entries' hashes. The array may have spare capacity for later entries. The restored log takes ownership of it.</param>
 /// <param name="Blocks">The entries' predecessors and tags, in consecutive blocks.</param>
-internal sealed record LogStart(ContentHash[] Names, IReadOnlyList<LogBlock> Blocks)
+internal sealed record StoredLogData(ContentHash[] Hashes, IReadOnlyList<LogBlock> Blocks)
 {
-    public static readonly LogStart Empty = new([], []);
+    public static readonly StoredLogData Empty = new([], []);
 
     /// <summary>The number of entries.</summary>
     public int Count { get; } = Blocks.Sum(block => block.Count);

@@ -40,7 +40,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
     /// <summary>Returns the symmetric difference: each given hash is removed if the position has it, and added otherwise.</summary>
     /// <remarks>Unchanged hashes are copied in ranges and are not sorted again.</remarks>
     /// <param name="changes">Distinct hashes, in any order.</param>
-    internal Position Change(IEnumerable<ContentHash> changes)
+    internal Position SymmetricDifference(IEnumerable<ContentHash> changes)
     {
         ContentHash[] sorted = [.. changes];
         Array.Sort(sorted);

@@ -4,7 +4,7 @@ namespace Hhs.Model.Dag;
 /// <remarks>Entries must be added in arrival order, which keeps each chain's positions sorted. Adding the same entry twice has no effect.</remarks>
 internal struct Postings
 {
-    private List? _lists;    // Null while there is at most one posting, which is then held in _chain and _position.
+    private ChainLists? _lists;    // Null while there is at most one posting, which is then held in _chain and _position.
     private int _chain, _position;
 
     /// <summary>The number of entries in the list.</summary>
@@ -53,7 +53,7 @@ internal struct Postings
         if (_lists.Add(chain, position)) Count++;
     }
 
-    private sealed class List
+    private sealed class ChainLists
     {
         public IntList Chains;
         public IntList[] Positions = new IntList[1];

@@ -12,7 +12,7 @@ namespace Hhs.Model.Dag;
 /// <param name="version">The heads of the snapshot's version.</param>
 /// <param name="baseEntry">The number of the base entry.</param>
 /// <param name="hashes">The hashes of the log's entries.</param>
-internal sealed class SnapshotBase(Position version, int baseEntry, Numbering<ContentHash> hashes)
+internal sealed class SnapshotBase(Position version, int baseEntry, InternTable<ContentHash> hashes)
 {
     /// <summary>Finds the entry numbers of a position. Returns false if an entry is missing.</summary>
     public bool TryResolve(Position position, [NotNullWhen(true)] out int[]? numbers)

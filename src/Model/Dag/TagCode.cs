@@ -21,16 +21,16 @@ namespace Hhs.Model.Dag;
         for (int i = 0; i < tags.Count; i++)
         {
             var tag = tags[i];
-            at += PutText(tag.Key, bytes.AsSpan(at), ushort.MaxValue);
+            at += WriteText(tag.Key, bytes.AsSpan(at), ushort.MaxValue);
             if (tag.ValueAsHash is { } hash)
             {
-                bytes[at++] = HashMark;
+                bytes[at++] = HashMarker;
                 hash.CopyTo(bytes.AsSpan(at));
                 at += ContentHash.SizeBytes;
             }
             else
             {
-                at += PutText(tag.Value, bytes.AsSpan(at), (HashMark << 8) - 1);
+                at += WriteText(tag.Value, bytes.AsSpan(at), (HashMarker << 8) - 1);
             }
         }
         return bytes;
@@ -41,22 +41,22 @@ namespace Hhs.Model.Dag;
 
     /// <summary>Returns true if the tag is short enough for <see cref="Encode"/>.</summary>
     internal static bool CanEncode(Tag tag) =>
-        Encoding.UTF8.GetByteCount(tag.Key) <= ushort.MaxValue && (tag.ValueAsHash is not null || Encoding.UTF8.GetByteCount(tag.Value) < HashMark << 8);
+        Encoding.UTF8.GetByteCount(tag.Key) <= ushort.MaxValue && (tag.ValueAsHash is not null || Encoding.UTF8.GetByteCount(tag.Value) < HashMarker << 8);
 
     /// <summary>Decodes one tag and advances the span. Returns false at the end, and also for corrupt data, in which case the span is not empty.</summary>
-    internal static bool TryTake(ref ReadOnlySpan<byte> bytes, KeyPool keys, out Tag tag)
+    internal static bool TryReadTag(ref ReadOnlySpan<byte> bytes, KeyPool keys, out Tag tag)
     {
         tag = default;
         var rest = bytes;
-        if (!TryTakeText(ref rest, out var keyBytes)) return false;
+        if (!TryReadText(ref rest, out var keyBytes)) return false;
         string key = keys.Get(keyBytes);
-        if (rest.Length > ContentHash.SizeBytes && rest[0] == HashMark)
+        if (rest.Length > ContentHash.SizeBytes && rest[0] == HashMarker)
         {
             tag = new Tag(key, ContentHash.FromDigest(rest.Slice(1, ContentHash.SizeBytes)));
             bytes = rest[(1 + ContentHash.SizeBytes)..];
             return true;
         }
-        if (!TryTakeText(ref rest, out var value)) return false;
+        if (!TryReadText(ref rest, out var value)) return false;
         tag = new Tag(key, Encoding.UTF8.GetString(value));
         bytes = rest;
         return true;
@@ -67,13 +67,13 @@ namespace Hhs.Model.Dag;
     {
         tags = [];
         var read = new List<Tag>(2);
-        while (TryTake(ref bytes, keys, out var tag)) read.Add(tag);
+        while (TryReadTag(ref bytes, keys, out var tag)) read.Add(tag);
         if (bytes.Length > 0) return false;
         tags = [.. read];
         return true;
     }
 
-    private static int PutText(string text, Span<byte> to, int bytesMax)
+    private static int WriteText(string text, Span<byte> to, int bytesMax)
     {
         int length = Encoding.UTF8.GetBytes(text, to[2..]);
         if (length > bytesMax) throw new ArgumentException($"a tag's key or value of {length} bytes is too long", nameof(text));
@@ -81,7 +81,7 @@ namespace Hhs.Model.Dag;
         return 2 + length;
     }
 
-    private static bool TryTakeText(ref ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> text)
+    private static bool TryReadText(ref ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> text)
     {
         text = default;
         if (bytes.Length < 2) return false;
@@ -92,7 +92,7 @@ namespace Hhs.Model.Dag;
         return true;
     }
 
-    private const byte HashMark = 0xFF;
+    private const byte HashMarker = 0xFF;
 
     /// <summary>Interns tag keys during decoding. Even a log with a million entries has only a few distinct keys.</summary>
     public sealed class KeyPool
@@ -100,14 +100,14 @@ namespace Hhs.Model.Dag;
         private readonly Dictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> _known =
             new Dictionary<string, string>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
 
-        private byte[] _lastSpelled = [];
+        private byte[] _lastUtf8 = [];
         private string _last = "";
 
         internal string Get(ReadOnlySpan<byte> utf8)
         {
-            if (utf8.SequenceEqual(_lastSpelled)) return _last;   // Most tags have the same key as the previous tag.
+            if (utf8.SequenceEqual(_lastUtf8)) return _last;   // Most tags have the same key as the previous tag.
             _last = Find(utf8);
-            _lastSpelled = utf8.ToArray();
+            _lastUtf8 = utf8.ToArray();
             return _last;
         }
 

@@ -10,8 +10,8 @@ namespace Hhs.Model.Dag;
 /// </remarks>
 internal sealed class TagIndex
 {
-    private readonly Numbering<Term> _tags = new();
-    private readonly Numbering<string> _keys = new(), _texts = new();
+    private readonly InternTable<Term> _tags = new();
+    private readonly InternTable<string> _keys = new(), _texts = new();
     private IntList[] _tagsOfKey = [];
     // For each tag, the chain and position of its only entry. A negative chain ~n means that the tag's postings are in _lists[n].
     private IntList _chainOfTag, _positionOfTag;
@@ -19,7 +19,7 @@ internal sealed class TagIndex
     private Postings[] _byKey = new Postings[4];
 
     // For each entry with exactly one tag, that tag's number. Otherwise ~offset into _pool, which holds a count and then the tag numbers.
-    private IntList _ofEntry;
+    private IntList _tagsOfEntry;
     private IntList _pool;
     private readonly List<int> _posted = [];   // A reused buffer for the tag numbers of the entry that is being added.
     private (string? Text, int Number) _lastKey;   // Caches the last key's number, because most entries repeat the previous entry's key.
@@ -29,12 +29,12 @@ internal sealed class TagIndex
     {
         if (tags.Count == 1)
         {
-            _ofEntry.Add(Post(tags[0], chain, position));
+            _tagsOfEntry.Add(AddPosting(tags[0], chain, position));
             return;
         }
-        _ofEntry.Add(~_pool.Count);
+        _tagsOfEntry.Add(~_pool.Count);
         _pool.Add(tags.Count);
-        for (int i = 0; i < tags.Count; i++) _pool.Add(Post(tags[i], chain, position));
+        for (int i = 0; i < tags.Count; i++) _pool.Add(AddPosting(tags[i], chain, position));
     }
 
     /// <summary>
@@ -46,21 +46,21 @@ internal sealed class TagIndex
         _tags.Reserve(tags);
         _chainOfTag.Reserve(tags);
         _positionOfTag.Reserve(tags);
-        _ofEntry.Reserve(all);
+        _tagsOfEntry.Reserve(all);
     }
 
     /// <summary>Indexes the next entry's tags, given in the encoding of <see cref="TagCode"/>. Returns false if the bytes are corrupt.</summary>
     public bool TryAdd(ReadOnlySpan<byte> tags, TagCode.KeyPool keys, int chain, int position)
     {
         _posted.Clear();
-        while (TagCode.TryTake(ref tags, keys, out var tag)) _posted.Add(Post(tag, chain, position));
+        while (TagCode.TryReadTag(ref tags, keys, out var tag)) _posted.Add(AddPosting(tag, chain, position));
         if (tags.Length > 0) return false;
         if (_posted.Count == 1)
         {
-            _ofEntry.Add(_posted[0]);
+            _tagsOfEntry.Add(_posted[0]);
             return true;
         }
-        _ofEntry.Add(~_pool.Count);
+        _tagsOfEntry.Add(~_pool.Count);
         _pool.Add(_posted.Count);
         foreach (int tag in _posted) _pool.Add(tag);
         return true;
@@ -69,7 +69,7 @@ internal sealed class TagIndex
     /// <summary>Returns an entry's tags in their original order.</summary>
     public Tag[] TagsOf(int entry)
     {
-        int code = _ofEntry[entry];
+        int code = _tagsOfEntry[entry];
         if (code >= 0) return [TagAt(code)];
         var tags = new Tag[_pool[~code]];
         for (int i = 0; i < tags.Length; i++) tags[i] = TagAt(_pool[~code + 1 + i]);
@@ -84,7 +84,7 @@ internal sealed class TagIndex
     }
 
     /// <summary>Returns the tags with the key that occur on exactly one entry, each with that entry's chain and position.</summary>
-    public IEnumerable<(string Value, int Chain, int Position)> LoneTagsUnder(string key)
+    public IEnumerable<(string Value, int Chain, int Position)> SingleEntryTagsUnder(string key)
     {
         if (!_keys.TryFind(key, out int number)) yield break;
         for (int i = 0; i < _tagsOfKey[number].Count; i++)
@@ -110,7 +110,7 @@ internal sealed class TagIndex
         return true;
     }
 
-    private int Post(Tag tag, int chain, int position)
+    private int AddPosting(Tag tag, int chain, int position)
     {
         if (!ReferenceEquals(tag.Key, _lastKey.Text)) _lastKey = (tag.Key, NumberOf(tag.Key));
         int key = _lastKey.Number;

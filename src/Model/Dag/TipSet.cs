@@ -17,7 +17,7 @@ internal sealed class TipSet
     {
         get
         {
-            if (_changes.Count > 0) _position = _position.Change(_changes);
+            if (_changes.Count > 0) _position = _position.SymmetricDifference(_changes);
             _changes.Clear();
             return _position;
         }
@@ -26,12 +26,12 @@ internal sealed class TipSet
     /// <summary>Makes a new entry a head, and removes its predecessors from the heads.</summary>
     /// <param name="entry">The new entry's number.</param>
     /// <param name="prev">The numbers of its predecessors.</param>
-    /// <param name="names">The log that supplies hashes, or null if <see cref="Position"/> is never read.</param>
-    public void Add(int entry, ReadOnlySpan<int> prev, DagLog? names = null)
+    /// <param name="log">The log that supplies hashes, or null if <see cref="Position"/> is never read.</param>
+    public void Add(int entry, ReadOnlySpan<int> prev, DagLog? log = null)
     {
-        if (prev.Length > Few)
+        if (prev.Length > BulkRemoveThreshold)
         {
-            RemoveAll([.. prev], names);
+            RemoveAll([.. prev], log);
         }
         else
         {
@@ -40,21 +40,21 @@ internal sealed class TipSet
                 int at = _entries.BinarySearch(tip);
                 if (at < 0) continue;
                 _entries.RemoveAt(at);
-                Change(tip, names);
+                RecordChange(tip, log);
             }
         }
         _entries.Add(entry);
-        Change(entry, names);
+        RecordChange(entry, log);
     }
 
-    private void RemoveAll(HashSet<int> joined, DagLog? names) => _entries.RemoveAll(tip => joined.Contains(tip) && Change(tip, names));
+    private void RemoveAll(HashSet<int> predecessors, DagLog? log) => _entries.RemoveAll(tip => predecessors.Contains(tip) && RecordChange(tip, log));
 
     // Records that a head was added or removed. An addition and a later removal cancel out. Always returns true, for use in RemoveAll.
-    private bool Change(int entry, DagLog? names)
+    private bool RecordChange(int entry, DagLog? log)
     {
-        if (names?.HashOf(entry) is { } name && !_changes.Add(name)) _changes.Remove(name);
+        if (log?.HashOf(entry) is { } hash && !_changes.Add(hash)) _changes.Remove(hash);
         return true;
     }
 
-    private const int Few = 8;
+    private const int BulkRemoveThreshold = 8;
 }

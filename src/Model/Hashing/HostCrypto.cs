@@ -13,12 +13,12 @@ internal abstract class HostCrypto
     /// <summary>
     /// Encrypts the message, and writes the ciphertext and its authentication tag to <paramref name="box"/>. Both spans may start at the same address.
     /// </summary>
-    public abstract void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box);
+    public abstract void Encrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box);
 
     /// <summary>
     /// Decrypts <paramref name="box"/> into <paramref name="message"/>. Returns false if authentication fails. Both spans may start at the same address.
     /// </summary>
-    public abstract bool TryOpen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message);
+    public abstract bool TryDecrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message);
 
     /// <summary>The minimum message length, in bytes, for encrypting in the host. For shorter messages, the call costs more than it saves.</summary>
     public const int BytesMin = 1024;

@@ -36,18 +36,18 @@ namespace Hhs.Model.Identity;
         if (digits % 4 == 1 || length > bytesMax) return false;
 
         var decoded = new byte[length];
-        int at = 0, bits = 0, held = 0;
+        int at = 0, bits = 0, buffer = 0;
         foreach (char c in text)
         {
             if (IsSpace(c)) continue;
             if (digits-- == 0) break;   // Only the padding remains.
             int digit = Digit(c);
             if (digit < 0) return false;
-            held = ((held << 6) | digit) & 0xFFFF;
+            buffer = ((buffer << 6) | digit) & 0xFFFF;
             bits += 6;
             if (bits < 8) continue;
             bits -= 8;
-            decoded[at++] = (byte)(held >> bits);
+            decoded[at++] = (byte)(buffer >> bits);
         }
         bytes = decoded;
         return true;

@@ -36,11 +36,12 @@ namespace Hhs.Model.Json.Converters;
 {
     /// <summary>Always throws, because a secret key must not be read from JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
-    public override SecretKey Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => throw new NotSupportedException(Why);
+    public override SecretKey Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        throw new NotSupportedException(ErrorMessage);
 
     /// <summary>Always throws, because a secret key must not be written to JSON.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
-    public override void Write(Utf8JsonWriter writer, SecretKey value, JsonSerializerOptions options) => throw new NotSupportedException(Why);
+    public override void Write(Utf8JsonWriter writer, SecretKey value, JsonSerializerOptions options) => throw new NotSupportedException(ErrorMessage);
 
-    private const string Why = "a secret key is never written to JSON, nor read from it: leave it out, or take its PublicKey";
+    private const string ErrorMessage = "a secret key is never written to JSON, nor read from it: leave it out, or take its PublicKey";
 }

@@ -53,9 +53,9 @@ public sealed class PublicKey : IEquatable<PublicKey>
         if (serialized.Length > Limits.PublicKeyBytesMax)
             return Reject.Refuse(RejectCode.OverLimit, $"public key of {serialized.Length} bytes, at most {Limits.PublicKeyBytesMax} allowed", out why);
         if (serialized.Length < 4) return Reject.Refuse(RejectCode.Malformed, "a serialized public key starts with the length of its suite name", out why);
-        uint named = BinaryPrimitives.ReadUInt32BigEndian(serialized);
+        uint nameLength = BinaryPrimitives.ReadUInt32BigEndian(serialized);
         var rest = serialized[4..];
-        int length = (int)Math.Min(named, (uint)rest.Length);
+        int length = (int)Math.Min(nameLength, (uint)rest.Length);
         key = new(BrowserUtf8.Decode(rest[..length]), rest[length..]);
         return true;
     }
@@ -79,7 +79,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
     {
         why = default;
         if (SignatureSuites.Find(Suite) is not { } suite) return Reject.Refuse(RejectCode.Unsupported, "signature suite is not known here", out why);
-        if (refusesWeak && WeakSignature.Is(Key.Span, signature))
+        if (refusesWeak && WeakSignature.IsWeak(Key.Span, signature))
             return Reject.Refuse(RejectCode.BadSignature, "signature with a key or point that the rules do not allow", out why);
         if (suite.Verify(Key.Span, message, signature)) return true;
         return Reject.Refuse(RejectCode.BadSignature, $"signature does not verify under {KeyId.Short}", out why);

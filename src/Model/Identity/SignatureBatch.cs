@@ -44,28 +44,28 @@ internal sealed class SignatureBatch
     /// <summary>Returns true if all signatures in the batch are valid.</summary>
     public bool Verify()
     {
-        var sum = new WeightedSum(_signed.Count + _keyPoints.Count + 1);
-        var ofKeys = new BigInteger[_keyPoints.Count];
-        BigInteger ofBase = 0;
+        var sum = new MultiScalarSum(_signed.Count + _keyPoints.Count + 1);
+        var keyScalars = new BigInteger[_keyPoints.Count];
+        BigInteger baseScalar = 0;
         Span<byte> seed = stackalloc byte[68], weight = stackalloc byte[64];
-        Seed(seed);
+        WriteSeed(seed);
         for (int i = 0; i < _signed.Count; i++)
         {
             var (key, r, k, s) = _signed[i];
             BinaryPrimitives.WriteInt32LittleEndian(seed[64..], i);
             SHA512.HashData(seed, weight);
             var z = new BigInteger(weight[..WeightBytes], isUnsigned: true);
-            ofBase += z * new BigInteger(s, isUnsigned: true);
-            ofKeys[key] += z * (new BigInteger(k, isUnsigned: true) % Zip215.L);
+            baseScalar += z * new BigInteger(s, isUnsigned: true);
+            keyScalars[key] += z * (new BigInteger(k, isUnsigned: true) % Zip215.L);
             sum.Add(r, z);
         }
-        for (int i = 0; i < ofKeys.Length; i++) sum.Add(_keyPoints[i], ofKeys[i] % Zip215.L);
-        sum.Add(EdwardsPoint.Base, Zip215.L - (ofBase % Zip215.L));   // Subtract the base point B, multiplied by the weighted sum of all S.
+        for (int i = 0; i < keyScalars.Length; i++) sum.Add(_keyPoints[i], keyScalars[i] % Zip215.L);
+        sum.Add(EdwardsPoint.Base, Zip215.L - (baseScalar % Zip215.L));   // Subtract the base point B, multiplied by the weighted sum of all S.
         return sum.Total().Double().Double().Double().IsIdentity;
     }
 
     // Derives the seed of the weights. Each k is a hash of R, A and the message, so hashing k and S covers every input of the equation.
-    private void Seed(Span<byte> seed)
+    private void WriteSeed(Span<byte> seed)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA512);
         foreach (var (_, _, k, s) in _signed)

@@ -8,7 +8,7 @@ namespace Hhs.Model.Identity;
 internal static class WeakSignature
 {
     /// <summary>Returns true if the stricter rules refuse this key or signature for every message.</summary>
-    public static bool Is(ReadOnlySpan<byte> key, ReadOnlySpan<byte> signature)
+    public static bool IsWeak(ReadOnlySpan<byte> key, ReadOnlySpan<byte> signature)
     {
         if (key.Length != 32 || signature.Length != 64) return false;
         return !IsCanonical(key) || HasSmallOrder(key) || !IsCanonical(signature[..32]);

@@ -52,21 +52,21 @@ internal static class Zip215
     // Computes [s]B - [k]A with Straus's method. Both products share the doublings, and each scalar is in windowed non-adjacent form (NAF).
     private static EdwardsPoint SubtractProducts(BigInteger s, BigInteger k, in EdwardsPoint a)
     {
-        Span<sbyte> ofS = stackalloc sbyte[NafLength], ofK = stackalloc sbyte[NafLength];
-        WriteNaf(s, BaseWindow, ofS);
-        WriteNaf(k, KeyWindow, ofK);
-        var ofA = OddMultiples(a, 1 << (KeyWindow - 2));
+        Span<sbyte> digitsOfS = stackalloc sbyte[NafLength], digitsOfK = stackalloc sbyte[NafLength];
+        WriteNaf(s, BaseWindow, digitsOfS);
+        WriteNaf(k, KeyWindow, digitsOfK);
+        var keyMultiples = OddMultiples(a, 1 << (KeyWindow - 2));
 
         int i = NafLength - 1;
-        while (i > 0 && ofS[i] == 0 && ofK[i] == 0) i--;
+        while (i > 0 && digitsOfS[i] == 0 && digitsOfK[i] == 0) i--;
         var sum = EdwardsPoint.Identity;
         for (; i >= 0; i--)
         {
             sum = sum.Double();
-            if (ofS[i] > 0) sum = sum.Add(OfBase[ofS[i] >> 1]);
-            else if (ofS[i] < 0) sum = sum.Subtract(OfBase[-ofS[i] >> 1]);
-            if (ofK[i] > 0) sum = sum.Subtract(ofA[ofK[i] >> 1]);
-            else if (ofK[i] < 0) sum = sum.Add(ofA[-ofK[i] >> 1]);
+            if (digitsOfS[i] > 0) sum = sum.Add(BaseMultiples[digitsOfS[i] >> 1]);
+            else if (digitsOfS[i] < 0) sum = sum.Subtract(BaseMultiples[-digitsOfS[i] >> 1]);
+            if (digitsOfK[i] > 0) sum = sum.Subtract(keyMultiples[digitsOfK[i] >> 1]);
+            else if (digitsOfK[i] < 0) sum = sum.Add(keyMultiples[-digitsOfK[i] >> 1]);
         }
         return sum;
     }
@@ -106,9 +106,9 @@ internal static class Zip215
     /// <summary>Returns up to 16 bits of a little-endian number, starting at bit <paramref name="at"/>. Bits past the end are 0.</summary>
     public static int Bits(ReadOnlySpan<byte> bytes, int at, int count)
     {
-        int held = 0;
-        for (int i = at >> 3, shift = 0; shift < 24 && i < bytes.Length; i++, shift += 8) held |= bytes[i] << shift;
-        return (held >> (at & 7)) & ((1 << count) - 1);
+        int buffer = 0;
+        for (int i = at >> 3, shift = 0; shift < 24 && i < bytes.Length; i++, shift += 8) buffer |= bytes[i] << shift;
+        return (buffer >> (at & 7)) & ((1 << count) - 1);
     }
 
     // A scalar below L has 253 bits. The extra bits hold the last carry, and round the length up to whole bytes.
@@ -126,5 +126,5 @@ internal static class Zip215
     /// <summary>The order of the base point B.</summary>
     public static readonly BigInteger L = new(OrderBytes, isUnsigned: true);
 
-    private static readonly EdwardsPoint.Addend[] OfBase = OddMultiples(EdwardsPoint.Base, 1 << (BaseWindow - 2));
+    private static readonly EdwardsPoint.Addend[] BaseMultiples = OddMultiples(EdwardsPoint.Base, 1 << (BaseWindow - 2));
 }

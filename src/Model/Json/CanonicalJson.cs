@@ -14,7 +14,7 @@ public static class CanonicalJson
     public static byte[] Write(Literal literal) => Write(literal, Spelling.Ours);
 
     /// <summary>Returns the given form of canonical JSON as UTF-8 in a new array.</summary>
-    internal static byte[] Write(Literal literal, Spelling spelling) => InScratch(literal, FormOf(spelling)).ToArray();
+    internal static byte[] Write(Literal literal, Spelling spelling) => WriteToScratch(literal, FormOf(spelling)).ToArray();
 
     /// <summary>Appends the canonical JSON to a buffer.</summary>
     public static void Write(Literal literal, JsonBuffer to) => Write(literal, to, Form.Former);
@@ -23,7 +23,7 @@ public static class CanonicalJson
     public static ContentHash Hash(Literal literal) => Hash(literal, Spelling.Ours);
 
     /// <summary>Returns the SHA-256 hash of the given form of canonical JSON.</summary>
-    internal static ContentHash Hash(Literal literal, Spelling spelling) => ContentHash.Of(InScratch(literal, FormOf(spelling)));
+    internal static ContentHash Hash(Literal literal, Spelling spelling) => ContentHash.Of(WriteToScratch(literal, FormOf(spelling)));
 
     /// <summary>Returns true if the hash matches the literal in the given form of canonical JSON.</summary>
     /// <remarks>
@@ -33,13 +33,13 @@ public static class CanonicalJson
     internal static bool IsHashOf(ContentHash hash, Literal literal, Spelling? spelling = null)
     {
         if (Hash(literal, spelling ?? Spelling.Ours) == hash) return true;
-        if (spelling == Spelling.Ours || TwoTexts.Of(literal) is not (not TextDifference.None and var difference)) return false;
+        if (spelling == Spelling.Ours || SpellingDifferences.Of(literal) is not (not TextDifference.None and var difference)) return false;
         if (spelling is not null && difference == TextDifference.Order) return false;
         return Hash(literal, spelling == Spelling.Rfc8785 ? Spelling.D3c0937 : Spelling.Rfc8785) == hash;
     }
 
     /// <summary>Writes the text into a per-thread buffer. The result is valid only until the thread's next call.</summary>
-    internal static ReadOnlySpan<byte> InScratch(Literal literal, Form form)
+    internal static ReadOnlySpan<byte> WriteToScratch(Literal literal, Form form)
     {
         var buffer = _scratch ??= new JsonBuffer();
         buffer.Clear();
@@ -120,7 +120,7 @@ public static class CanonicalJson
     }
 
     /// <summary>Restores the natural order of array items that were read in canonical order (0, 1, 10, 11, 2, ...).</summary>
-    internal static Literal[] InOwnOrder(IReadOnlyList<Literal> written)
+    internal static Literal[] ToNaturalOrder(IReadOnlyList<Literal> written)
     {
         var items = new Literal[written.Count];
         items[0] = written[0];

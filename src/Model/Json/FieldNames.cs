@@ -12,11 +12,11 @@ namespace Hhs.Model.Json.Converters;
     /// <summary>Returns the value of the field for a C# property name, or null if the field is missing.</summary>
     public Literal? Find(Literal.Map map, string name)
     {
-        string called = this[name];
-        if (map.TryGet(called, out var value) || !options.PropertyNameCaseInsensitive) return value;
+        string jsonName = this[name];
+        if (map.TryGet(jsonName, out var value) || !options.PropertyNameCaseInsensitive) return value;
         foreach (var (key, other) in map.Entries)
         {
-            if (key.Equals(called, StringComparison.OrdinalIgnoreCase)) return other;
+            if (key.Equals(jsonName, StringComparison.OrdinalIgnoreCase)) return other;
         }
         return null;
     }
@@ -54,5 +54,5 @@ namespace Hhs.Model.Json.Converters;
     internal static IEnumerable<Literal.Map> ObjectsIn(Literal list) =>
         As<Literal.Array>(list, "a list").Items.ToArray().Select(item => As<Literal.Map>(item, "an object"));
 
-    internal static T As<T>(Literal literal, string what) where T : Literal => literal as T ?? throw new JsonException($"{what} was expected");
+    internal static T As<T>(Literal literal, string expected) where T : Literal => literal as T ?? throw new JsonException($"{expected} was expected");
 }

@@ -17,11 +17,11 @@ namespace Hhs.Model.Json.Converters;
 
     /// <inheritdoc/>
     public sealed override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        FromLiteral(LiteralText.Read(ref reader, isInput: false), new(options));
+        FromLiteral(LiteralJsonAdapter.Read(ref reader, isInput: false), new(options));
 
     /// <inheritdoc/>
     public sealed override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
-        LiteralText.Write(writer, ToLiteral(value, new(options)));
+        LiteralJsonAdapter.Write(writer, ToLiteral(value, new(options)));
 }
 
 /// <summary>Converts a list of tuples to and from an array of JSON objects. By default, the serializer would write each tuple as an empty object.</summary>

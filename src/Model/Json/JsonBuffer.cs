@@ -21,7 +21,7 @@ public sealed class JsonBuffer
     public void Clear()
     {
         Length = 0;
-        if (_bytes.Length > KeptBytesMax) _bytes = new byte[512];
+        if (_bytes.Length > RetainedBytesMax) _bytes = new byte[512];
     }
 
     /// <summary>Returns a span with space for at least <paramref name="bytes"/> more bytes. Call <see cref="Advance"/> after writing to it.</summary>
@@ -65,5 +65,5 @@ public sealed class JsonBuffer
 
     private const int SpareAfterBase64 = 64;   // Extra capacity, so that a few bytes after long Base64 data do not double the buffer.
     private const int SpareBytes = 1_024;   // Extra capacity, so that a few bytes after a long text do not double the buffer.
-    private const int KeptBytesMax = 1 << 20;
+    private const int RetainedBytesMax = 1 << 20;
 }

@@ -5,7 +5,7 @@ namespace Hhs.Model.Json;
 [EditorBrowsable(Never)] public static class JsonText
 {
     /// <summary>Returns the JSON as UTF-8 in a new array.</summary>
-    public static byte[] Write(Literal literal) => CanonicalJson.InScratch(literal, CanonicalJson.Form.Stored).ToArray();
+    public static byte[] Write(Literal literal) => CanonicalJson.WriteToScratch(literal, CanonicalJson.Form.Stored).ToArray();
 
     /// <summary>Appends the JSON to a buffer.</summary>
     public static void Write(Literal literal, JsonBuffer to) => CanonicalJson.Write(literal, to, CanonicalJson.Form.Stored);

@@ -67,7 +67,7 @@ public abstract class Literal : IEquatable<Literal>
 
         /// <summary>Wraps a text, replacing lone surrogates by U+FFFD.</summary>
         /// <exception cref="ArgumentNullException">The text is null.</exception>
-        public String(string value) => _value = Surrogates.Replace(value ?? throw Null(nameof(value)));
+        public String(string value) => _value = Surrogates.Replace(value ?? throw NullError(nameof(value)));
 
         /// <summary>
         /// Creates the Base64 string of the bytes without encoding them yet, and takes ownership of the array.
@@ -98,9 +98,9 @@ public abstract class Literal : IEquatable<Literal>
         /// <exception cref="ArgumentNullException">An item is null.</exception>
         public Array(params Literal[] items)
         {
-            foreach (var item in items ?? throw Null(nameof(items)))
+            foreach (var item in items ?? throw NullError(nameof(items)))
             {
-                if (item is null) throw Null(nameof(items));
+                if (item is null) throw NullError(nameof(items));
             }
             _items = items;
         }
@@ -114,7 +114,7 @@ public abstract class Literal : IEquatable<Literal>
         internal JsonBuffer? Text { get; }
 
         /// <summary>The items of the array.</summary>
-        public ReadOnlySpan<Literal> Items => _items ??= ((Array)LiteralReader.ReadOwn(Text!.Written))._items;
+        public ReadOnlySpan<Literal> Items => _items ??= ((Array)LiteralReader.ReadTrusted(Text!.Written))._items;
 
         /// <inheritdoc/>
         public override bool Equals(Literal? other) => other is Array a && a.Items.SequenceEqual(Items);
@@ -155,9 +155,9 @@ public abstract class Literal : IEquatable<Literal>
         /// <exception cref="ArgumentNullException">A key or a value is null.</exception>
         public static Map FromPairs(KeyValuePair<string, Literal>[] pairs)
         {
-            foreach (var (key, value) in pairs ?? throw Null(nameof(pairs)))
+            foreach (var (key, value) in pairs ?? throw NullError(nameof(pairs)))
             {
-                if (key is null || value is null) throw Null(key ?? nameof(key));
+                if (key is null || value is null) throw NullError(key ?? nameof(key));
             }
             if (pairs.Length == 0) return Empty;
             for (int i = 1; i < pairs.Length; i++)
@@ -262,24 +262,25 @@ public abstract class Literal : IEquatable<Literal>
 
     /// <summary>Converts an integer to a literal.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A double cannot hold the number, as with many 64-bit ids. Pass it as a string instead.</exception>
-    public static implicit operator Literal(long value) => NumberText.Keeps(value) ? new Number(value) : throw Changed(value, value);
+    public static implicit operator Literal(long value) => NumberText.FitsDouble(value) ? new Number(value) : throw PrecisionError(value, value);
 
     /// <summary>Converts an integer to a literal.</summary>
     public static implicit operator Literal(uint value) => new Number(value);
 
     /// <summary>Converts an integer to a literal.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A double cannot hold the number, as with many 64-bit ids. Pass it as a string instead.</exception>
-    public static implicit operator Literal(ulong value) => NumberText.Keeps(value) ? new Number(value) : throw Changed(value, value);
+    public static implicit operator Literal(ulong value) => NumberText.FitsDouble(value) ? new Number(value) : throw PrecisionError(value, value);
 
     /// <summary>Converts a decimal to a literal.</summary>
     /// <exception cref="ArgumentOutOfRangeException">
     /// A double cannot hold the number, as with most numbers of over 15 digits. Pass it as a string instead.
     /// </exception>
-    public static implicit operator Literal(decimal value) => NumberText.Keeps(value, out double same) ? new Number(same) : throw Changed(value, same);
+    public static implicit operator Literal(decimal value) =>
+        NumberText.FitsDouble(value, out double same) ? new Number(same) : throw PrecisionError(value, same);
 
-    private static ArgumentNullException Null(string name) => new(name, "an object cannot hold null: leave the value out, or give an empty text");
+    private static ArgumentNullException NullError(string name) => new(name, "an object cannot hold null: leave the value out, or give an empty text");
 
-    private static ArgumentOutOfRangeException Changed(IFormattable value, double to) =>
+    private static ArgumentOutOfRangeException PrecisionError(IFormattable value, double to) =>
         new(nameof(value), $"the number {value.ToString(null, CultureInfo.InvariantCulture)} would become {new Number(to)}: give it as text");
 
     /// <inheritdoc/>

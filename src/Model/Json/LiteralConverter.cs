@@ -14,8 +14,8 @@ namespace Hhs.Model.Json.Converters;
 {
     /// <inheritdoc/>
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        LiteralText.Read(ref reader, isInput: true) as T ?? throw new JsonException($"a literal {typeof(T).Name} was expected");
+        LiteralJsonAdapter.Read(ref reader, isInput: true) as T ?? throw new JsonException($"a literal {typeof(T).Name} was expected");
 
     /// <inheritdoc/>
-    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => LiteralText.Write(writer, value);
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => LiteralJsonAdapter.Write(writer, value);
 }

@@ -16,8 +16,8 @@ namespace Hhs.Model.Json;
 {
     private readonly ReadOnlySpan<byte> _text;
     private readonly Source _source;
-    private int _at;
-    private Reject _why;
+    private int _offset;
+    private Reject _error;
 
     private LiteralReader(ReadOnlySpan<byte> text, Source source)
     {
@@ -38,7 +38,7 @@ namespace Hhs.Model.Json;
         TryRead(utf8, Limits.PayloadBytesMax, out literal, out why);
 
     /// <summary>Parses trusted JSON that <see cref="JsonText"/> has written in this process.</summary>
-    internal static Literal ReadOwn(ReadOnlySpan<byte> utf8) =>
+    internal static Literal ReadTrusted(ReadOnlySpan<byte> utf8) =>
         TryRead(utf8, int.MaxValue, out var literal, out var why) ? literal : throw new UnreachableException(why.Detail);
 
     /// <summary>Parses JSON from a user or another program. It also refuses numbers that would lose digits as a double, such as 64-bit ids.</summary>
@@ -61,134 +61,134 @@ namespace Hhs.Model.Json;
         if (utf8.Length > bytesMax) return Reject.Refuse(RejectCode.OverLimit, $"JSON text of {utf8.Length} bytes, at most {bytesMax} allowed", out why);
         if (!Utf8.IsValid(utf8)) return Reject.Refuse(RejectCode.Malformed, "ill-formed UTF-8 in JSON text", out why);
         var reader = new LiteralReader(utf8, source);
-        if (reader.Value(0) is not { } value) { why = reader._why; return false; }
+        if (reader.ReadValue(0) is not { } value) { why = reader._error; return false; }
         reader.SkipSpace();
-        if (reader._at != utf8.Length) return Reject.Refuse(RejectCode.Malformed, $"bytes after the JSON value, from offset {reader._at}", out why);
+        if (reader._offset != utf8.Length) return Reject.Refuse(RejectCode.Malformed, $"bytes after the JSON value, from offset {reader._offset}", out why);
         literal = value;
         return true;
     }
 
-    private Literal? Value(int depth)
+    private Literal? ReadValue(int depth)
     {
         SkipSpace();
-        if (_at >= _text.Length) return Fail("the JSON text ends in the middle of a value");
-        switch (_text[_at])
+        if (_offset >= _text.Length) return Fail("the JSON text ends in the middle of a value");
+        switch (_text[_offset])
         {
-            case (byte)'{': return Map(depth + 1);
-            case (byte)'[': return Array(depth + 1);
-            case (byte)'"': return TryString(out var text) ? new Literal.String(text) : null;
-            case (byte)'t': return Word("true"u8) ? Literal.Boolean.True : null;
-            case (byte)'f': return Word("false"u8) ? Literal.Boolean.False : null;
-            case (byte)'n': return Word("null"u8) ? Fail("null is not a literal") : null;
-            default: return Number();
+            case (byte)'{': return ReadMap(depth + 1);
+            case (byte)'[': return ReadArray(depth + 1);
+            case (byte)'"': return TryReadString(out var text) ? new Literal.String(text) : null;
+            case (byte)'t': return TryReadKeyword("true"u8) ? Literal.Boolean.True : null;
+            case (byte)'f': return TryReadKeyword("false"u8) ? Literal.Boolean.False : null;
+            case (byte)'n': return TryReadKeyword("null"u8) ? Fail("null is not a literal") : null;
+            default: return ReadNumber();
         }
     }
 
-    private Literal.Map? Map(int depth)
+    private Literal.Map? ReadMap(int depth)
     {
-        if (depth > Limits.JsonTextDepthMax) { TooDeep(); return null; }
-        _at++;
+        if (depth > Limits.JsonTextDepthMax) { FailTooDeep(); return null; }
+        _offset++;
         SkipSpace();
-        if (Take((byte)'}')) return Literal.Map.Empty;
+        if (TryConsume((byte)'}')) return Literal.Map.Empty;
         var pairs = new KeyValuePair<string, Literal>[2];   // Most maps have two fields.
         int count = 0;
         while (true)
         {
             SkipSpace();
-            if (_at >= _text.Length || _text[_at] != (byte)'"') { Fail("a key was expected"); return null; }
-            if (!TryString(out var key)) return null;
+            if (_offset >= _text.Length || _text[_offset] != (byte)'"') { Fail("a key was expected"); return null; }
+            if (!TryReadString(out var key)) return null;
             SkipSpace();
-            if (!Take((byte)':')) { Fail("a colon was expected"); return null; }
-            if (Value(depth) is not { } value) return null;
+            if (!TryConsume((byte)':')) { Fail("a colon was expected"); return null; }
+            if (ReadValue(depth) is not { } value) return null;
             if (count == pairs.Length) System.Array.Resize(ref pairs, count * 2);
             pairs[count++] = new(key, value);
             SkipSpace();
-            if (Take((byte)',')) continue;
-            if (Take((byte)'}')) return Literal.Map.FromPairs(count == pairs.Length ? pairs : pairs[..count]);
+            if (TryConsume((byte)',')) continue;
+            if (TryConsume((byte)'}')) return Literal.Map.FromPairs(count == pairs.Length ? pairs : pairs[..count]);
             Fail("a comma or a closing brace was expected");
             return null;
         }
     }
 
-    private Literal.Array? Array(int depth)
+    private Literal.Array? ReadArray(int depth)
     {
-        if (depth > Limits.JsonTextDepthMax) { TooDeep(); return null; }
-        _at++;
+        if (depth > Limits.JsonTextDepthMax) { FailTooDeep(); return null; }
+        _offset++;
         SkipSpace();
-        if (Take((byte)']')) return new Literal.Array();
+        if (TryConsume((byte)']')) return new Literal.Array();
         var items = new List<Literal>(4);
         while (true)
         {
-            if (Value(depth) is not { } value) return null;
+            if (ReadValue(depth) is not { } value) return null;
             items.Add(value);
             SkipSpace();
-            if (Take((byte)',')) continue;
-            if (Take((byte)']')) return new Literal.Array(_source == Source.Canonical ? CanonicalJson.InOwnOrder(items) : [.. items]);
+            if (TryConsume((byte)',')) continue;
+            if (TryConsume((byte)']')) return new Literal.Array(_source == Source.Canonical ? CanonicalJson.ToNaturalOrder(items) : [.. items]);
             Fail("a comma or a closing bracket was expected");
             return null;
         }
     }
 
     // RFC 8259 section 6: an optional minus, no leading zeros, an optional fraction and exponent.
-    private Literal.Number? Number()
+    private Literal.Number? ReadNumber()
     {
-        int start = _at;
-        Take((byte)'-');
-        int whole = Digits();
-        if (whole == 0 || (whole > 1 && _text[_at - whole] == (byte)'0')) { Fail("a value was expected"); return null; }
-        if (Take((byte)'.') && Digits() == 0) { Fail("a digit was expected after the point"); return null; }
-        if (_at < _text.Length && (_text[_at] | 0x20) == 'e')
+        int start = _offset;
+        TryConsume((byte)'-');
+        int whole = SkipDigits();
+        if (whole == 0 || (whole > 1 && _text[_offset - whole] == (byte)'0')) { Fail("a value was expected"); return null; }
+        if (TryConsume((byte)'.') && SkipDigits() == 0) { Fail("a digit was expected after the point"); return null; }
+        if (_offset < _text.Length && (_text[_offset] | 0x20) == 'e')
         {
-            _at++;
-            if (!Take((byte)'+')) Take((byte)'-');
-            if (Digits() == 0) { Fail("a digit was expected in the exponent"); return null; }
+            _offset++;
+            if (!TryConsume((byte)'+')) TryConsume((byte)'-');
+            if (SkipDigits() == 0) { Fail("a digit was expected in the exponent"); return null; }
         }
-        var digits = _text[start.._at];
+        var digits = _text[start.._offset];
         if (!double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out double value) || !double.IsFinite(value))
         {
             Fail("a number that is not finite");
             return null;
         }
-        if (_source == Source.Person && !NumberText.Keeps(digits, value))
+        if (_source == Source.Person && !NumberText.FitsDouble(digits, value))
         {
             string written = Reject.Excerpt(Encoding.ASCII.GetString(digits));
-            _why = new(RejectCode.OverLimit, $"the number {written} would become {new Literal.Number(value)}: write it as text, in quotes");
+            _error = new(RejectCode.OverLimit, $"the number {written} would become {new Literal.Number(value)}: write it as text, in quotes");
             return null;
         }
         return new Literal.Number(value);
     }
 
-    private int Digits()
+    private int SkipDigits()
     {
-        int start = _at;
-        while (_at < _text.Length && _text[_at] is >= (byte)'0' and <= (byte)'9') _at++;
-        return _at - start;
+        int start = _offset;
+        while (_offset < _text.Length && _text[_offset] is >= (byte)'0' and <= (byte)'9') _offset++;
+        return _offset - start;
     }
 
-    private bool TryString(out string value)
+    private bool TryReadString(out string value)
     {
         value = "";
-        int start = ++_at;
-        int end = StopFrom(start);
+        int start = ++_offset;
+        int end = FindSpecialByte(start);
         if (end == _text.Length) { Fail("a string that does not end"); return false; }
-        _at = end;
-        if (_text[_at] == (byte)'"')
+        _offset = end;
+        if (_text[_offset] == (byte)'"')
         {
-            value = Encoding.UTF8.GetString(_text[start.._at++]);
+            value = Encoding.UTF8.GetString(_text[start.._offset++]);
             return true;
         }
-        return TryEscapedString(start, out value);
+        return TryReadEscapedString(start, out value);
     }
 
     // Returns the offset of the next quote, backslash or control character. Short strings use a plain loop, to avoid JIT-compiling the vectorized search.
-    private readonly int StopFrom(int at)
+    private readonly int FindSpecialByte(int at)
     {
         int end = at + Math.Min(_text.Length - at, JsonText.LongString);
         while (at < end && _text[at] is >= 0x20 and not (byte)'"' and not (byte)'\\') at++;
-        return at < end || at == _text.Length ? at : at + StopIn(_text[at..]);
+        return at < end || at == _text.Length ? at : at + FindSpecialByteVectorized(_text[at..]);
     }
 
-    private static int StopIn(ReadOnlySpan<byte> rest)
+    private static int FindSpecialByteVectorized(ReadOnlySpan<byte> rest)
     {
         // Search in chunks. Canonical JSON can have many control characters, and each of them would otherwise cause a scan to the next quote.
         for (int at = 0; at < rest.Length; at += JsonText.LongString)
@@ -202,13 +202,13 @@ namespace Hhs.Model.Json;
         return rest.Length;
     }
 
-    private bool TryEscapedString(int start, out string value)
+    private bool TryReadEscapedString(int start, out string value)
     {
         value = "";
         int close = start;
         while (true)
         {
-            close = StopFrom(close);
+            close = FindSpecialByte(close);
             if (close == _text.Length) { Fail("a string that does not end"); return false; }
             if (_text[close] == (byte)'"') break;
             if (_text[close] < 0x20)
@@ -226,21 +226,21 @@ namespace Hhs.Model.Json;
         try
         {
             int length = 0;
-            _at = start;
-            while (_at < close)
+            _offset = start;
+            while (_offset < close)
             {
-                if (_text[_at] != (byte)'\\')
+                if (_text[_offset] != (byte)'\\')
                 {
-                    int run = _text[_at..close].IndexOf((byte)'\\');
-                    if (run < 0) run = close - _at;
-                    length += Encoding.UTF8.GetChars(_text.Slice(_at, run), units.AsSpan(length));
-                    _at += run;
+                    int run = _text[_offset..close].IndexOf((byte)'\\');
+                    if (run < 0) run = close - _offset;
+                    length += Encoding.UTF8.GetChars(_text.Slice(_offset, run), units.AsSpan(length));
+                    _offset += run;
                     continue;
                 }
-                if (!TryEscape(close, out char unit)) return false;
+                if (!TryReadEscape(close, out char unit)) return false;
                 units[length++] = unit;
             }
-            _at = close + 1;
+            _offset = close + 1;
             value = new string(units, 0, length);
             return true;
         }
@@ -250,10 +250,10 @@ namespace Hhs.Model.Json;
         }
     }
 
-    private bool TryEscape(int close, out char unit)
+    private bool TryReadEscape(int close, out char unit)
     {
-        byte escape = _text[_at + 1];
-        _at += 2;
+        byte escape = _text[_offset + 1];
+        _offset += 2;
         if (_source == Source.Canonical && escape is not ((byte)'"' or (byte)'\\'))
         {
             unit = default;
@@ -270,12 +270,12 @@ namespace Hhs.Model.Json;
             case (byte)'n': unit = '\n'; return true;
             case (byte)'r': unit = '\r'; return true;
             case (byte)'t': unit = '\t'; return true;
-            case (byte)'u' when _at + 4 <= close && TryHex(_text.Slice(_at, 4), out unit): _at += 4; return true;
+            case (byte)'u' when _offset + 4 <= close && TryParseHex(_text.Slice(_offset, 4), out unit): _offset += 4; return true;
             default: unit = default; Fail("an unknown escape in a string"); return false;
         }
     }
 
-    private static bool TryHex(ReadOnlySpan<byte> four, out char unit)
+    private static bool TryParseHex(ReadOnlySpan<byte> four, out char unit)
     {
         int value = 0;
         unit = default;
@@ -295,32 +295,32 @@ namespace Hhs.Model.Json;
         return true;
     }
 
-    private bool Word(ReadOnlySpan<byte> word)
+    private bool TryReadKeyword(ReadOnlySpan<byte> word)
     {
-        if (_text[_at..].StartsWith(word)) { _at += word.Length; return true; }
+        if (_text[_offset..].StartsWith(word)) { _offset += word.Length; return true; }
         Fail("a value was expected");
         return false;
     }
 
-    private bool Take(byte expected)
+    private bool TryConsume(byte expected)
     {
-        if (_at >= _text.Length || _text[_at] != expected) return false;
-        _at++;
+        if (_offset >= _text.Length || _text[_offset] != expected) return false;
+        _offset++;
         return true;
     }
 
     private void SkipSpace()
     {
-        while (_at < _text.Length && (_text[_at] is (byte)' ' or (byte)'\n' or (byte)'\r' or (byte)'\t')) _at++;
+        while (_offset < _text.Length && (_text[_offset] is (byte)' ' or (byte)'\n' or (byte)'\r' or (byte)'\t')) _offset++;
     }
 
     private Literal? Fail(string detail)
     {
-        _why = new(RejectCode.Malformed, $"{detail}, at offset {_at} of the JSON text");
+        _error = new(RejectCode.Malformed, $"{detail}, at offset {_offset} of the JSON text");
         return null;
     }
 
-    private void TooDeep() => _why = new(RejectCode.OverLimit, $"JSON nested deeper than {Limits.JsonTextDepthMax}");
+    private void FailTooDeep() => _error = new(RejectCode.OverLimit, $"JSON nested deeper than {Limits.JsonTextDepthMax}");
 
     // The origin of the text, which selects the parsing rules.
     private enum Source { Peer, Person, Canonical }

@@ -21,8 +21,8 @@ internal static class NumberText
             return written;
         }
         Span<byte> digits = stackalloc byte[BytesMax];
-        bool negative = Shortest(value, digits, out int count, out int pointAfter);
-        return Lay(negative, digits[..count], pointAfter, text);
+        bool negative = GetShortestDigits(value, digits, out int count, out int pointAfter);
+        return LayOutDigits(negative, digits[..count], pointAfter, text);
     }
 
     /// <summary>Returns true if a JSON number loses no information when it is parsed as a double.</summary>
@@ -32,7 +32,7 @@ internal static class NumberText
     /// </remarks>
     /// <param name="text">The number as it was written.</param>
     /// <param name="value">The double that was parsed from the text.</param>
-    public static bool Keeps(ReadOnlySpan<byte> text, double value)
+    public static bool FitsDouble(ReadOnlySpan<byte> text, double value)
     {
         int exponent = text.IndexOfAny((byte)'e', (byte)'E');
         var written = exponent < 0 ? text : text[..exponent];
@@ -44,59 +44,60 @@ internal static class NumberText
         if (value == 0 || count > DigitsMax) return false;
         if (exponent >= 0 || (point >= 0 && last > point)) return true;
         Span<byte> digits = stackalloc byte[BytesMax];
-        Shortest(value, digits, out int kept, out _);
-        return written[first..(last + 1)].SequenceEqual(digits[..kept]);
+        GetShortestDigits(value, digits, out int roundTripped, out _);
+        return written[first..(last + 1)].SequenceEqual(digits[..roundTripped]);
     }
 
     /// <summary>Returns true if the integer keeps all its digits when it is converted to a double and formatted.</summary>
-    public static bool Keeps(long value) => value is > -(1L << 53) and < (1L << 53) || KeepsWhole(value, value);
+    public static bool FitsDouble(long value) => value is > -(1L << 53) and < (1L << 53) || IntegerFitsDouble(value, value);
 
     /// <summary>Returns true if the integer keeps all its digits when it is converted to a double and formatted.</summary>
-    public static bool Keeps(ulong value) => value < 1UL << 53 || KeepsWhole(value, value);
+    public static bool FitsDouble(ulong value) => value < 1UL << 53 || IntegerFitsDouble(value, value);
 
     /// <summary>Converts a decimal to the nearest double. Returns true if that double is formatted as the same decimal value.</summary>
-    public static bool Keeps(decimal value, out double same)
+    public static bool FitsDouble(decimal value, out double asDouble)
     {
         // Convert through text, because a cast would round twice.
-        same = double.Parse(value.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
+        asDouble = double.Parse(value.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
         Span<byte> text = stackalloc byte[BytesMax];
-        return decimal.TryParse(text[..Format(same, text)], NumberStyles.Float, CultureInfo.InvariantCulture, out decimal kept) && kept == value;
+        return decimal.TryParse(text[..Format(asDouble, text)], NumberStyles.Float, CultureInfo.InvariantCulture, out decimal roundTripped)
+            && roundTripped == value;
     }
 
-    private static bool KeepsWhole(IUtf8SpanFormattable value, double same)
+    private static bool IntegerFitsDouble(IUtf8SpanFormattable value, double asDouble)
     {
         Span<byte> text = stackalloc byte[BytesMax];
         value.TryFormat(text, out int written, default, CultureInfo.InvariantCulture);
-        return Keeps(text[..written], same);
+        return FitsDouble(text[..written], asDouble);
     }
 
-    private static bool Shortest(double value, Span<byte> digits, out int count, out int pointAfter)
+    private static bool GetShortestDigits(double value, Span<byte> digits, out int count, out int pointAfter)
     {
         // .NET's default format gives the shortest digits, in either decimal or exponent notation.
-        Span<byte> net = stackalloc byte[BytesMax];
-        value.TryFormat(net, out int written, default, CultureInfo.InvariantCulture);
+        Span<byte> formatted = stackalloc byte[BytesMax];
+        value.TryFormat(formatted, out int written, default, CultureInfo.InvariantCulture);
         // For 2^-25 and 2^-958, .NET omits the last digit, so the text parses to a neighbouring double. These values need all 17 digits.
-        if (double.Parse(net[..written], NumberStyles.Float, CultureInfo.InvariantCulture) != value)
-            value.TryFormat(net, out written, "E16", CultureInfo.InvariantCulture);
-        return Dissect(net[..written], digits, out count, out pointAfter);
+        if (double.Parse(formatted[..written], NumberStyles.Float, CultureInfo.InvariantCulture) != value)
+            value.TryFormat(formatted, out written, "E16", CultureInfo.InvariantCulture);
+        return SplitDigits(formatted[..written], digits, out count, out pointAfter);
     }
 
     // Splits .NET's text so that the value is 0.d1d2d3... * 10^pointAfter, where d1 is not zero. Returns true if the value is negative.
-    private static bool Dissect(ReadOnlySpan<byte> net, Span<byte> digits, out int count, out int pointAfter)
+    private static bool SplitDigits(ReadOnlySpan<byte> formatted, Span<byte> digits, out int count, out int pointAfter)
     {
-        bool negative = net[0] == (byte)'-';
-        if (negative) net = net[1..];
-        int exponent = 0, e = net.IndexOf((byte)'E');
+        bool negative = formatted[0] == (byte)'-';
+        if (negative) formatted = formatted[1..];
+        int exponent = 0, e = formatted.IndexOf((byte)'E');
         if (e >= 0)
         {
-            exponent = int.Parse(net[(e + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
-            net = net[..e];
+            exponent = int.Parse(formatted[(e + 1)..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+            formatted = formatted[..e];
         }
-        int point = net.IndexOf((byte)'.');
-        pointAfter = (point < 0 ? net.Length : point) + exponent;
+        int point = formatted.IndexOf((byte)'.');
+        pointAfter = (point < 0 ? formatted.Length : point) + exponent;
         count = 0;
         bool leading = true;
-        foreach (byte b in net)
+        foreach (byte b in formatted)
         {
             if (b == (byte)'.') continue;
             if (leading && b == (byte)'0') { pointAfter--; continue; }
@@ -107,7 +108,7 @@ internal static class NumberText
         return negative;
     }
 
-    private static int Lay(bool negative, ReadOnlySpan<byte> digits, int pointAfter, Span<byte> text)
+    private static int LayOutDigits(bool negative, ReadOnlySpan<byte> digits, int pointAfter, Span<byte> text)
     {
         int at = 0, k = digits.Length;
         if (negative) text[at++] = (byte)'-';

@@ -41,12 +41,12 @@ internal static class PayloadBounds
                 bytes += 2;
                 foreach (var (key, value) in map.Entries)
                 {
-                    bytes += MostBytesOf(key) + 2;
+                    bytes += MaxBytesOf(key) + 2;
                     if (!TryMeasure(value, depthLeft - 1, ref bytes)) return false;
                 }
                 return true;
             case Literal.String { Bytes: { } raw }: bytes += 6 + (2L * raw.Length); return true;
-            case Literal.String text: bytes += MostBytesOf(text.Value); return true;
+            case Literal.String text: bytes += MaxBytesOf(text.Value); return true;
             default: bytes += NumberText.BytesMax; return true;
         }
     }
@@ -66,5 +66,5 @@ internal static class PayloadBounds
     }
 
     // In the worst case, each code unit is escaped like \u0000 and takes six bytes.
-    private static long MostBytesOf(string text) => 2 + (6L * text.Length);
+    private static long MaxBytesOf(string text) => 2 + (6L * text.Length);
 }

@@ -10,14 +10,16 @@ internal static class BinaryFields
     }
 
     /// <summary>Appends the length as a varint, followed by the bytes.</summary>
-    public static void AddCounted(this JsonBuffer to, ReadOnlySpan<byte> bytes)
+    public static void AddLengthPrefixed(this JsonBuffer to, ReadOnlySpan<byte> bytes)
     {
         Varint.Write(bytes.Length, to);
         to.Add(bytes);
     }
 
-    /// <summary>Reads a field that <see cref="AddCounted"/> wrote, and advances the input. Returns false if the field is truncated or too long.</summary>
-    public static bool TryTake(ref ReadOnlyMemory<byte> from, out ReadOnlyMemory<byte> bytes, int lengthMax = int.MaxValue)
+    /// <summary>
+    /// Reads a field that <see cref="AddLengthPrefixed"/> wrote, and advances the input. Returns false if the field is truncated or too long.
+    /// </summary>
+    public static bool TryReadLengthPrefixed(ref ReadOnlyMemory<byte> from, out ReadOnlyMemory<byte> bytes, int lengthMax = int.MaxValue)
     {
         bytes = default;
         var rest = from.Span;

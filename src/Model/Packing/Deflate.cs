@@ -13,7 +13,7 @@ internal static class Deflate
     }
 
     /// <summary>Decompresses untrusted bytes. Returns false if they are corrupt, or if the result does not have exactly the given length.</summary>
-    public static bool TryExpand(ReadOnlyMemory<byte> compressed, int length, out byte[] bytes)
+    public static bool TryDecompress(ReadOnlyMemory<byte> compressed, int length, out byte[] bytes)
     {
         // Grow the buffer as data arrives, so that a tiny input cannot force a huge allocation by claiming a large length.
         bytes = new byte[Math.Min(length, Math.Max(compressed.Length, 1024) * 4)];

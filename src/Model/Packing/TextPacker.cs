@@ -10,20 +10,20 @@ namespace Hhs.Model.Packing;
 /// The output starts with three varints: the number of texts, the marked text's length, and its compressed length (0 if it is not compressed).
 /// The marked text and the raw section follow. In the marked text, a byte below 8 is a <see cref="TextMark"/>, because JSON has no such bytes.
 /// </remarks>
-/// <param name="names">The expected number of hashes, as an initial capacity.</param>
-internal sealed class TextPacker(int names = 0)
+/// <param name="expectedHashes">The expected number of hashes, as an initial capacity.</param>
+internal sealed class TextPacker(int expectedHashes = 0)
 {
     private readonly JsonBuffer _text = new(), _raw = new();
-    private readonly Dictionary<ContentHash, int> _mentioned = new(names);   // Maps each hash to the sequence number of its latest occurrence.
+    private readonly Dictionary<ContentHash, int> _lastOccurrence = new(expectedHashes);   // Maps each hash to the sequence number of its latest occurrence.
     // The latest attachment piece, which follows _raw in the output. Most pieces are packed alone, so this saves copying them into _raw.
     private byte[] _lastPiece = [];
-    private int _mentions;
+    private int _occurrences;
 
     /// <summary>
     /// An optional lookup for hashes from before the first text, which the unpacker can find elsewhere.
     /// It returns how far back the hash is, or a negative number if the hash is unknown.
     /// </summary>
-    public Func<ContentHash, int>? Earlier { get; init; }
+    public Func<ContentHash, int>? FindEarlier { get; init; }
 
     /// <summary>The number of texts added.</summary>
     public int Count { get; private set; }
@@ -34,7 +34,7 @@ internal sealed class TextPacker(int names = 0)
     /// <summary>
     /// Registers a hash, so that later texts can refer to it in one or two bytes. The unpacker must register the same hash at the same point.
     /// </summary>
-    public void Know(ContentHash name) => _mentioned[name] = _mentions++;
+    public void RegisterHash(ContentHash hash) => _lastOccurrence[hash] = _occurrences++;
 
     /// <summary>Reserves capacity for <paramref name="textBytes"/> more bytes of text.</summary>
     public void Reserve(int textBytes) => _text.Room(textBytes);
@@ -46,7 +46,7 @@ internal sealed class TextPacker(int names = 0)
         TextBytes += text.Length;
         _raw.Add(_lastPiece);
         _lastPiece = [];
-        if (PieceJson.BoxOf(text) is { } box && TryAddPiece(box)) return;
+        if (PieceJson.CiphertextOf(text) is { } ciphertext && TryAddPiece(ciphertext)) return;
         var json = text.Span;
         while (json.IndexOf((byte)'"') is >= 0 and var quote)
         {
@@ -63,7 +63,7 @@ internal sealed class TextPacker(int names = 0)
     public byte[] ToArray()
     {
         // Short input is not deflated, because that saves little and would dominate the cost of handling the message on both sides.
-        byte[] deflated = _text.Length < WorthDeflating ? [] : Deflate.Compress(_text.Written);
+        byte[] deflated = _text.Length < DeflateBytesMin ? [] : Deflate.Compress(_text.Written);
         bool isSmaller = deflated.Length > 0 && deflated.Length < _text.Length;
         var packed = new JsonBuffer();
         Varint.Write(Count, packed);
@@ -74,15 +74,15 @@ internal sealed class TextPacker(int names = 0)
     }
 
     // A shortcut for attachment pieces. It must give the same output as packing the piece's text, so it tests the same leading digits as TryMark.
-    private bool TryAddPiece(byte[] box)
+    private bool TryAddPiece(byte[] ciphertext)
     {
-        Span<byte> first = stackalloc byte[LookedAtMax];
-        Base64.EncodeToUtf8(box.AsSpan(0, Math.Min(box.Length, LookedAtMax / 4 * 3)), first, out _, out int digits);
-        if (digits < LookedAtMax || !LooksRandom(first)) return false;
+        Span<byte> first = stackalloc byte[InspectedDigitsMax];
+        Base64.EncodeToUtf8(ciphertext.AsSpan(0, Math.Min(ciphertext.Length, InspectedDigitsMax / 4 * 3)), first, out _, out int digits);
+        if (digits < InspectedDigitsMax || !LooksRandom(first)) return false;
         _text.Add(PieceOpening);
-        Varint.Write(box.Length, _text);
+        Varint.Write(ciphertext.Length, _text);
         _text.Add(PieceClosing);
-        _lastPiece = box;
+        _lastPiece = ciphertext;
         return true;
     }
 
@@ -100,30 +100,30 @@ internal sealed class TextPacker(int names = 0)
 
     private bool TryMark(ReadOnlySpan<byte> digits)
     {
-        var first = digits[..Math.Min(digits.Length, LookedAtMax)];
+        var first = digits[..Math.Min(digits.Length, InspectedDigitsMax)];
         if (first.ContainsAnyExcept(Digits)) return false;
         if (ContentHash.TryParse(digits, out var hash))
         {
-            int ago = -1;
-            if (_mentioned.TryGetValue(hash, out int last)) ago = _mentions - 1 - last;
-            else if (Earlier?.Invoke(hash) is >= 0 and var before) ago = _mentions + before;
-            if (ago >= 0)
+            int distance = -1;
+            if (_lastOccurrence.TryGetValue(hash, out int last)) distance = _occurrences - 1 - last;
+            else if (FindEarlier?.Invoke(hash) is >= 0 and var before) distance = _occurrences + before;
+            if (distance >= 0)
             {
                 _text.Add((byte)TextMark.Known);
-                Varint.Write(ago, _text);
+                Varint.Write(distance, _text);
             }
             else
             {
                 _text.Add((byte)TextMark.Hash);
                 _raw.AddHash(hash);
             }
-            Know(hash);   // Register the hash again, so that an author who appears in every text always has the same distance, which compresses well.
+            RegisterHash(hash);   // Register the hash again, so that an author who appears in every text always has the same distance, which compresses well.
             return true;
         }
         if (!LooksRandom(first)) return false;
         var bytes = _raw.Room(digits.Length / 4 * 3);
         if (Base64.DecodeFromUtf8(digits, bytes, out _, out int length) != OperationStatus.Done) return false;
-        if (!Base64Spelling.IsCanonical(digits, bytes[..length])) return false;   // Only canonical Base64 can be restored exactly.
+        if (!CanonicalBase64.IsCanonical(digits, bytes[..length])) return false;   // Only canonical Base64 can be restored exactly.
         _raw.Advance(length);
         _text.Add((byte)TextMark.Bytes);
         Varint.Write(length, _text);
@@ -137,9 +137,9 @@ internal sealed class TextPacker(int names = 0)
     /// <summary>The marked text of an attachment piece, before and after the piece's length.</summary>
     public static readonly byte[] PieceOpening = [.. PieceJson.Opening, (byte)TextMark.Bytes], PieceClosing = [.. PieceJson.Closing, (byte)TextMark.End];
 
-    private const int LookedAtMax = 64;   // Only this many leading digits are inspected. The Base64 decoder validates the rest.
+    private const int InspectedDigitsMax = 64;   // Only this many leading digits are inspected. The Base64 decoder validates the rest.
     private const int MarkedDigitsMin = 16;   // Shorter strings stay in the text. This is the length of a nonce.
-    private const int WorthDeflating = 256;   // The minimum length, in bytes, of a marked text that is deflated.
+    private const int DeflateBytesMin = 256;   // The minimum length, in bytes, of a marked text that is deflated.
 
     private static readonly SearchValues<byte> Digits = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="u8);
 }

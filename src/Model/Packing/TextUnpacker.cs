@@ -6,20 +6,22 @@ namespace Hhs.Model.Packing;
 /// <remarks>The texts are read one at a time, because a text can refer to the hash of an earlier entry, which the caller registers in between.</remarks>
 internal sealed class TextUnpacker
 {
-    private readonly List<ContentHash> _mentioned;
+    private readonly List<ContentHash> _hashes;
     private readonly JsonBuffer _json = new();
     private readonly ReadOnlyMemory<byte> _text;
     private readonly int _textBytesMax;
     private ReadOnlyMemory<byte> _raw;
     private int _at;
-    private int _taken;
+    private int _readCount;
     private long _textBytes;
 
     private TextUnpacker(int count, ReadOnlyMemory<byte> text, ReadOnlyMemory<byte> raw, int textBytesMax) =>
-        (Count, _text, _raw, _textBytesMax, _mentioned) = (count, text, raw, textBytesMax, new(Math.Min(count, BelievedNames)));
+        (Count, _text, _raw, _textBytesMax, _hashes) = (count, text, raw, textBytesMax, new(Math.Min(count, InitialCapacityMax)));
 
-    /// <summary>The inverse of <see cref="TextPacker.Earlier"/>. It returns the hash at a distance before the first text, or null if there is none.</summary>
-    public Func<int, ContentHash?>? Earlier { get; set; }
+    /// <summary>
+    /// The inverse of <see cref="TextPacker.FindEarlier"/>. It returns the hash at a distance before the first text, or null if there is none.
+    /// </summary>
+    public Func<int, ContentHash?>? FindEarlier { get; set; }
 
     /// <summary>The number of packed texts.</summary>
     public int Count { get; }
@@ -32,12 +34,12 @@ internal sealed class TextUnpacker
     public static bool TryOpen(ReadOnlyMemory<byte> packed, int textBytesMax, [NotNullWhen(true)] out TextUnpacker? texts, out Reject why)
     {
         texts = null;
-        why = Broken;
+        why = MalformedError;
         var rest = packed.Span;
         if (!Varint.TryTake(ref rest, out int count) || !Varint.TryTake(ref rest, out int length) || !Varint.TryTake(ref rest, out int deflated)) return false;
         if (length > (textBytesMax * 2L) + count || count > length)   // Escaping can double each byte, and each text adds one end marker.
         {
-            why = count > length ? Broken : TooLong(textBytesMax);
+            why = count > length ? MalformedError : TooLong(textBytesMax);
             return false;
         }
         int stored = deflated == 0 ? length : deflated;
@@ -45,7 +47,7 @@ internal sealed class TextUnpacker
         var text = packed.Slice(packed.Length - rest.Length, stored);
         if (deflated > 0)
         {
-            if (!Deflate.TryExpand(text, length, out byte[] expanded)) return false;
+            if (!Deflate.TryDecompress(text, length, out byte[] expanded)) return false;
             text = expanded;
         }
         texts = new(count, text, packed[(packed.Length - rest.Length + stored)..], textBytesMax);
@@ -54,26 +56,26 @@ internal sealed class TextUnpacker
     }
 
     /// <summary>Registers a hash. Call it at the same point at which the packer registered that hash.</summary>
-    public void Know(ContentHash name) => _mentioned.Add(name);
+    public void RegisterHash(ContentHash hash) => _hashes.Add(hash);
 
     /// <summary>Reads the next text. Returns false if the data is corrupt or over the limit, or if all <see cref="Count"/> texts have been read.</summary>
-    public bool TryNext(out ReadOnlyMemory<byte> json, out Reject why)
+    public bool TryReadNext(out ReadOnlyMemory<byte> json, out Reject why)
     {
         json = default;
-        why = Broken;
-        if (_taken == Count) return false;
+        why = MalformedError;
+        if (_readCount == Count) return false;
         _json.Clear();
         var text = _text.Span[_at..];
-        var piece = TakePiece(ref text);
+        var piece = ReadPiece(ref text);
         while (piece.IsEmpty)
         {
             int mark = text.IndexOfAnyInRange((byte)0, (byte)(TextMark.Count - 1));
             if (mark < 0) return false;
             _json.Add(text[..mark]);
-            var what = (TextMark)text[mark];
+            var marker = (TextMark)text[mark];
             text = text[(mark + 1)..];
-            if (what == TextMark.End) break;
-            if (!TryTake(what, ref text)) return false;
+            if (marker == TextMark.End) break;
+            if (!TryExpandMarker(marker, ref text)) return false;
             if (_textBytes + _json.Length > _textBytesMax)
             {
                 why = TooLong(_textBytesMax);
@@ -87,17 +89,17 @@ internal sealed class TextUnpacker
             return false;
         }
         _at = _text.Length - text.Length;
-        _taken++;
+        _readCount++;
         if (!piece.IsEmpty) json = piece;
         // The last text needs no copy, because the buffer is not reused.
-        else json = _taken == Count ? _json.WrittenMemory : _json.Written.ToArray();
+        else json = _readCount == Count ? _json.WrittenMemory : _json.Written.ToArray();
         why = default;
         return true;
     }
 
     // Returns the next text if it is an attachment piece, and otherwise empty memory.
     // The bytes are copied, so that a short piece cannot keep a large message alive.
-    private ReadOnlyMemory<byte> TakePiece(ref ReadOnlySpan<byte> text)
+    private ReadOnlyMemory<byte> ReadPiece(ref ReadOnlySpan<byte> text)
     {
         if (!text.StartsWith(TextPacker.PieceOpening)) return default;
         var rest = text[TextPacker.PieceOpening.Length..];
@@ -109,19 +111,19 @@ internal sealed class TextUnpacker
         return piece;
     }
 
-    private bool TryTake(TextMark what, ref ReadOnlySpan<byte> text)
+    private bool TryExpandMarker(TextMark marker, ref ReadOnlySpan<byte> text)
     {
-        switch (what)
+        switch (marker)
         {
             case TextMark.Byte when text.Length > 0:
                 _json.Add(text[0]);
                 text = text[1..];
                 return true;
-            case TextMark.Known when Varint.TryTake(ref text, out int ago) && Mentioned(ago) is { } known: return Mention(known);
+            case TextMark.Known when Varint.TryTake(ref text, out int distance) && HashAtDistance(distance) is { } known: return WriteHash(known);
             case TextMark.Hash when _raw.Length >= ContentHash.SizeBytes:
                 var hash = ContentHash.FromDigest(_raw.Span[..ContentHash.SizeBytes]);
                 _raw = _raw[ContentHash.SizeBytes..];
-                return Mention(hash);
+                return WriteHash(hash);
             case TextMark.Bytes when Varint.TryTake(ref text, out int length) && length <= _raw.Length:
                 _json.AddBase64(_raw.Span[..length]);
                 _raw = _raw[length..];
@@ -130,21 +132,21 @@ internal sealed class TextUnpacker
         }
     }
 
-    private ContentHash? Mentioned(int ago) => ago < _mentioned.Count ? _mentioned[^(ago + 1)] : Earlier?.Invoke(ago - _mentioned.Count);
+    private ContentHash? HashAtDistance(int distance) => distance < _hashes.Count ? _hashes[^(distance + 1)] : FindEarlier?.Invoke(distance - _hashes.Count);
 
-    private bool Mention(ContentHash hash)
+    private bool WriteHash(ContentHash hash)
     {
         hash.FormatTo(_json.Room(ContentHash.TextLength));
         _json.Advance(ContentHash.TextLength);
-        _mentioned.Add(hash);
+        _hashes.Add(hash);
         return true;
     }
 
     // The JSON of a piece of this size is always within the payload limit, so it need not be measured.
     private const int PieceBytesMax = Limits.PayloadBytesMax / 2;
-    private const int BelievedNames = 1_024;   // Caps the initial capacity, because the declared number of texts is untrusted.
+    private const int InitialCapacityMax = 1_024;   // Caps the initial capacity, because the declared number of texts is untrusted.
 
     private static Reject TooLong(int max) => new(RejectCode.OverLimit, $"packed texts of more than {max} bytes");
 
-    private static readonly Reject Broken = new(RejectCode.Malformed, "packed texts that are not well formed");
+    private static readonly Reject MalformedError = new(RejectCode.Malformed, "packed texts that are not well formed");
 }

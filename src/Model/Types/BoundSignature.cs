@@ -24,7 +24,7 @@ namespace Hhs.Model.Types.Authority;
     {
         Span<byte> signature = stackalloc byte[SignatureBytes];
         why = default;
-        if (scope.Proven.Holds(payload, key, new(scope, typeId, prevEntryHashes))) return true;
+        if (scope.VerifiedSignatures.Contains(payload, key, new(scope, typeId, prevEntryHashes))) return true;
         if (!TryReadSignature(payload, signature)) return Reject.Refuse(RejectCode.Malformed, "the signature is not 64 bytes in canonical Base64", out why);
         return key.TryVerify(MessageOf(payload, scope, typeId, prevEntryHashes), signature, out why);
     }

@@ -28,11 +28,11 @@ public sealed record Conflict(string Subject, IReadOnlyList<ConflictCandidate> C
     }
 
     /// <summary>Returns a nested object's conflicts, with its id prepended to each path. Returns none if its type cannot have conflicts.</summary>
-    internal static IEnumerable<Conflict> Within(ReplicatedObject child, DagVersion at, DagVersion from) => child is not IConflictView view ? []
+    internal static IEnumerable<Conflict> OfNested(ReplicatedObject child, DagVersion at, DagVersion from) => child is not IConflictView view ? []
         : view.Conflicts(at, from).Select(conflict => conflict with { Path = [child.Id, .. conflict.Path] });
 
     /// <summary>Returns the operation that resolves this conflict, for the nested object that is first in <see cref="Path"/>.</summary>
-    internal Literal.Map ResolveWithin(ReplicatedObject child, int choice) => child is IConflictView view
+    internal Literal.Map ResolveNested(ReplicatedObject child, int choice) => child is IConflictView view
         ? view.Resolve(this with { Path = [.. Path.Skip(1)] }, choice) : throw new ArgumentException("the nested object has no conflicts", nameof(child));
 }
 

@@ -39,7 +39,7 @@ public abstract class NativeType : IReplicatedType
     public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent)
     {
         if (!_format.Accepts(create))
-            return new(RejectCode.InvalidOperation, _format.Refusal(create, "the create payload has a field missing, unknown or out of bounds"));
+            return new(RejectCode.InvalidOperation, _format.ErrorMessage(create, "the create payload has a field missing, unknown or out of bounds"));
         var map = (Literal.Map)create;
         return AuthorityRules.Check(map, _operations) ?? CheckFields(map, types);
     }

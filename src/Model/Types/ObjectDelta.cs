@@ -31,9 +31,9 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     /// </remarks>
     public static DagVersion BoundOf(DagLog log, DagVersion start, DagVersion end)
     {
-        if (log.LastAnswer is [var last] && last.Start == start && last.End == end) return last.Answer;
+        if (log.LastRevisionBound is [var last] && last.Start == start && last.End == end) return last.Answer;
         var bound = FindBound(log, start, end);
-        log.LastAnswer = [(start, end, bound)];
+        log.LastRevisionBound = [(start, end, bound)];
         return bound;
     }
 
@@ -57,14 +57,14 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     /// A new entry can cancel an old entry on a side branch, which can in turn restore a still older entry. Such effects stop at a version
     /// with which no entry is concurrent. If branches stay interleaved for a long time, only the empty version may qualify.
     /// </remarks>
-    internal static DagVersion SealedBoundOf(DagLog log, DagVersion start, DagVersion end)
+    internal static DagVersion StableBoundOf(DagLog log, DagVersion start, DagVersion end)
     {
         var all = log.VersionOf([.. start.Tips, .. end.Tips]);
         var bound = log.Fork(start, end).CommonFrontier;
         for (int round = 0; round < LoweringRounds && bound.Tips.Length > 0; round++)
         {
             var below = bound;
-            foreach (int entry in log.Fork(bound, all).ForkB) below = log.HistoryWithin(below, entry);
+            foreach (int entry in log.Fork(bound, all).ForkB) below = log.SharedHistory(below, entry);
             if (log.Includes(below, bound)) return bound;
             bound = below;
         }

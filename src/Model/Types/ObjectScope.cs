@@ -15,8 +15,8 @@ public sealed class ObjectScope
     private readonly string _prefix;
     private readonly IPayloadSource _payloads;
     private RuleSet? _rules;
-    private Spelling? _judged;
-    private bool _areRulesFound = true;
+    private Spelling? _validatingSpelling;
+    private bool _isRuleSetDecided = true;
 
     /// <summary>Creates the scope of a root object.</summary>
     public ObjectScope(ContentHash id, DagLog log, IPayloadSource payloads, TypeRegistry types, IForeignObjects foreign)
@@ -27,7 +27,7 @@ public sealed class ObjectScope
     private ObjectScope(ContentHash id, DagLog log, IPayloadSource payloads, TypeRegistry types, IForeignObjects foreign, string prefix, ObjectScope? parent)
     {
         (Id, Log, _payloads, Types, Foreign, _prefix, Parent) = (id, log, payloads, types, foreign, prefix, parent);
-        (Proven, Authors) = (parent?.Proven ?? new(), parent?.Authors);
+        (VerifiedSignatures, Authors) = (parent?.VerifiedSignatures ?? new(), parent?.Authors);
     }
 
     /// <summary>The object's id. It is the hash of the create entry, or for a nested object the hash of the entry that added it.</summary>
@@ -57,39 +57,39 @@ public sealed class ObjectScope
     public Func<int, bool>? IsLive { get; private init; }
 
     /// <summary>Decides which entries take effect if the object's permissions are in another log. Normally null.</summary>
-    internal IOutsideJudge? Outside { get; init; }
+    internal IExternalPermissions? ExternalPermissions { get; init; }
 
     /// <summary>The rule set that the object follows. A nested object inherits it, except that a native object always uses the native rules.</summary>
     internal RuleSet Rules
     {
-        get => _rules ?? Parent?.Rules ?? RuleSet.Ours;
+        get => _rules ?? Parent?.Rules ?? RuleSet.Native;
         set => _rules = value;
     }
 
     /// <summary>
     /// The form of canonical JSON that the entry being validated reveals. Null if the entry reveals no form, or if no entry is being validated.
     /// </summary>
-    internal Spelling? Judged
+    internal Spelling? ValidatingSpelling
     {
-        get => Parent is null ? _judged : Parent.Judged;
-        set => _judged = value;
+        get => Parent is null ? _validatingSpelling : Parent.ValidatingSpelling;
+        set => _validatingSpelling = value;
     }
 
     /// <summary>True if an entry or the caller has decided the rule set. False while the rule set is only assumed.</summary>
-    internal bool AreRulesFound
+    internal bool IsRuleSetDecided
     {
-        get => _rules is null && Parent is not null ? Parent.AreRulesFound : _areRulesFound;
-        set => _areRulesFound = value;
+        get => _rules is null && Parent is not null ? Parent.IsRuleSetDecided : _isRuleSetDecided;
+        set => _isRuleSetDecided = value;
     }
 
     /// <summary>Describes which data a partial copy holds. Null for a full copy.</summary>
-    internal IHeldPart? Held { get; init; }
+    internal IPartialCopyExtent? PartialData { get; init; }
 
     /// <summary>The current partial copy, if this scope belongs to the synthetic log that compares two of its snapshots. Otherwise null.</summary>
-    internal ReplicatedObject? Compared { get; init; }
+    internal ReplicatedObject? ComparedCopy { get; init; }
 
     /// <summary>The signatures that were verified in advance, before their entries are validated.</summary>
-    internal ProvenSignatures Proven { get; private init; }
+    internal VerifiedSignatureCache VerifiedSignatures { get; private init; }
 
     /// <summary>
     /// Returns an entry's author by entry number, if the payloads do not name authors. For an object in a space, the space supplies the author.
@@ -97,7 +97,7 @@ public sealed class ObjectScope
     internal Func<int, string?>? Authors { get; init; }
 
     /// <summary>Generates nonces for new operations. Null if the replica is read-only, or if the writer supplies the nonces.</summary>
-    internal Stamper? Nonces { get; init; }
+    internal NonceGenerator? Nonces { get; init; }
 
     /// <summary>Returns a root scope that ignores some entries. An object opened on it shows the result of the remaining entries.</summary>
     /// <remarks>
@@ -108,18 +108,19 @@ public sealed class ObjectScope
     /// <exception cref="InvalidOperationException">This is a nested object's scope. Apply the filter to the root object instead.</exception>
     public ObjectScope SeenThrough(Func<int, bool> isLive) =>
         Parent is null
-            ? new(Id, Log, _payloads, Types, Foreign) { IsLive = isLive, Nonces = Nonces, Held = Held, Rules = Rules, AreRulesFound = AreRulesFound }
+            ? new(Id, Log, _payloads, Types, Foreign) { IsLive = isLive, Nonces = Nonces, PartialData = PartialData,
+                Rules = Rules, IsRuleSetDecided = IsRuleSetDecided }
             : throw new InvalidOperationException("a nested object's entries cannot be filtered: call SeenThrough on the root object's scope");
 
     /// <summary>
     /// Returns a predicate for the entries that take effect as judged from a version, combining the object's and its containers'
     /// permissions. Null means all entries.
     /// </summary>
-    internal Func<int, bool>? Counting(ObjectAuthority? authority, DagVersion from)
+    internal Func<int, bool>? EffectiveEntries(ObjectAuthority? authority, DagVersion from)
     {
         Func<int, bool>? outer;
         if (Container is not null) outer = Container.Counts(from);
-        else outer = Outside is not null ? Outside.Counts(from) : IsLive;
+        else outer = ExternalPermissions is not null ? ExternalPermissions.Counts(from) : IsLive;
         var own = authority?.Counts(from);
         if (own is null || outer is null) return own ?? outer;
         return entry => outer(entry) && own(entry);
@@ -128,7 +129,7 @@ public sealed class ObjectScope
     /// <summary>Returns the revision bound between two versions, lowered for changes in the permissions of the object and its containers.</summary>
     internal DagVersion RevisionBoundOf(ObjectAuthority? authority, DagVersion start, DagVersion end)
     {
-        var bound = Outside?.BoundOf(start, end) ?? ObjectDelta.BoundOf(Log, start, end);
+        var bound = ExternalPermissions?.BoundOf(start, end) ?? ObjectDelta.BoundOf(Log, start, end);
         if (authority is not null) bound = authority.BoundOf(bound, start, end);
         for (var each = Container; each is not null; each = each.Scope.Container)
         {
@@ -156,13 +157,13 @@ public sealed class ObjectScope
     /// <param name="container">This object if it has a native type, and otherwise null.</param>
     public ObjectScope Child(ContentHash id, GuardedObject? container = null) =>
         new(id, Log, _payloads, Types, Foreign, _prefix + ChildPrefix(id.ToString()), this) { Container = container, IsLive = IsLive, Nonces = Nonces,
-            Held = Held, Outside = Outside };
+            PartialData = PartialData, ExternalPermissions = ExternalPermissions };
 
     /// <summary>Returns the scope of a nested object of the given type. A native type gets the native rule set instead of inheriting the parent's.</summary>
     internal ObjectScope Child(ContentHash id, GuardedObject? container, IReplicatedType type)
     {
         var child = Child(id, container);
-        if (!RuleSet.IsOfOriginal(type.TypeId)) child.Rules = RuleSet.Ours;
+        if (!RuleSet.IsTypeScriptType(type.TypeId)) child.Rules = RuleSet.Native;
         return child;
     }
 
@@ -172,7 +173,8 @@ public sealed class ObjectScope
     internal ObjectScope GovernedBy(GuardedObject owner) =>
         new(Id, Log, _payloads, Types, Foreign, _prefix, Parent)
         {
-            Container = owner, IsLive = IsLive, Nonces = Nonces, Proven = Proven, Held = Held, Rules = Rules, Outside = Outside,
+            Container = owner, IsLive = IsLive, Nonces = Nonces, VerifiedSignatures = VerifiedSignatures,
+            PartialData = PartialData, Rules = Rules, ExternalPermissions = ExternalPermissions,
         };
 
     /// <summary>Returns a tag with this object's nesting prefix added to the key, as the log stores it.</summary>
@@ -228,7 +230,8 @@ public sealed class ObjectScope
     /// Removing Ann's addition would also remove Bob's equal concurrent addition.
     /// One nonce per entry is enough, so only the outermost native operation gets it. An operation with <see cref="Stamp.Shared"/> is meant to be equal.
     /// </remarks>
-    internal Literal.Map Once(Literal.Map operation) => Nonces is null || IsInOurs || operation.Has(GuardedObject.Nonce) || Stamp.In(operation) == Stamp.Shared
+    internal Literal.Map WithNonce(Literal.Map operation) =>
+        Nonces is null || IsInNativeObject || operation.Has(GuardedObject.Nonce) || Stamp.In(operation) == Stamp.Shared
         ? operation : operation.With(GuardedObject.Nonce, Nonces.Next());
 
     /// <summary>Returns an entry's stamp (its time and author name), regardless of which nested object the entry changes. Null if it has no stamp.</summary>
@@ -237,14 +240,14 @@ public sealed class ObjectScope
     /// <summary>Returns the prefix that a nested object's tag keys get in its parent.</summary>
     public static string ChildPrefix(string childId) => $"inner-{childId}-";
 
-    /// <summary>The tag key of entries that can change which operations take effect according to <see cref="Outside"/>.</summary>
-    internal const string OutsideKey = "outside";
+    /// <summary>The tag key of entries that can change which operations take effect according to <see cref="ExternalPermissions"/>.</summary>
+    internal const string ExternalPermissionsKey = "outside";
 
-    private bool IsInOurs => Container is not null || Parent is { IsInOurs: true };
+    private bool IsInNativeObject => Container is not null || Parent is { IsInNativeObject: true };
 }
 
 /// <summary>Decides which entries take effect in an object whose permissions are stored in another log.</summary>
-internal interface IOutsideJudge
+internal interface IExternalPermissions
 {
     /// <summary>Returns a predicate for the entries that take effect as judged from a version. Null means all entries.</summary>
     Func<int, bool>? Counts(DagVersion from);

@@ -55,46 +55,46 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <summary>
     /// Returns true if the operation can cancel other users' concurrent writes, as a revocation can. Such an operation must be based on all known heads.
     /// </summary>
-    internal virtual bool DecidesAboutOthers(Literal.Map payload)
+    internal virtual bool AffectsConcurrentWrites(Literal.Map payload)
     {
         if (payload.Text("action") == ObjectAuthority.RefAdvance) return true;
-        return Within(payload, out var operation) is { } child && child.DecidesAboutOthers(operation);
+        return UnwrapUpdate(payload, out var operation) is { } child && child.AffectsConcurrentWrites(operation);
     }
 
     /// <summary>
     /// Checks an otherwise valid operation against the permissions at another version. Returns the reason if its author lacks permission, or else null.
     /// </summary>
     /// <exception cref="MissingDependencyException">An object that this object depends on is not available.</exception>
-    internal virtual Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) =>
-        Within(payload, out var operation)?.WhyNotAllowed(operation, at);
+    internal virtual Reject? CheckPermission(Literal.Map payload, DagVersion at) =>
+        UnwrapUpdate(payload, out var operation)?.CheckPermission(operation, at);
 
     /// <summary>Returns the entries that must be in an operation's history, in addition to the entries that its payload refers to.</summary>
     /// <remarks>
     /// These are the entries that the operation overwrites, and the entries that give its author permission.
     /// They matter if a version has more heads than an entry may list, because the operation is then concurrent with the omitted heads.
     /// </remarks>
-    internal virtual IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) =>
-        Within(payload, out var operation)?.StandsOn(operation, at) ?? [];
+    internal virtual IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at) =>
+        UnwrapUpdate(payload, out var operation)?.RequiredAncestors(operation, at) ?? [];
 
     /// <summary>Returns an operation that can be written before the given operation without changing the outcome, or null if there is none.</summary>
     /// <remarks>A writer uses such operations to merge heads when a version has more heads than one entry may list.</remarks>
-    internal virtual Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) =>
-        Within(payload, out var operation)?.Before(operation, at, author) is { } first
+    internal virtual Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) =>
+        UnwrapUpdate(payload, out var operation)?.PreparatoryOperation(operation, at, author) is { } first
             ? payload.With("updatePayload", first)
             : null;
 
     /// <summary>Signs an operation again for a different version, including any nested operation inside it.</summary>
-    internal virtual Literal.Map SignedAt(Literal.Map payload, DagVersion at, SecretKey author) =>
-        Within(payload, out var operation) is { } child
-            ? payload.With("updatePayload", child.SignedAt(operation, at, author))
+    internal virtual Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) =>
+        UnwrapUpdate(payload, out var operation) is { } child
+            ? payload.With("updatePayload", child.SignAgainAt(operation, at, author))
             : payload;
 
     // If the payload updates a nested object, returns that object and the inner operation. Otherwise returns null.
-    private ReplicatedObject? Within(Literal.Map payload, out Literal.Map operation)
+    private ReplicatedObject? UnwrapUpdate(Literal.Map payload, out Literal.Map operation)
     {
         operation = payload["updatePayload"] as Literal.Map ?? Literal.Map.Empty;
         if (payload.Text("action") != "update") return null;
-        return ContentHash.TryParse(payload.Text("elementHash"), out var id) ? Nested(id) : null;
+        return ContentHash.TryParse(payload.Text("elementHash"), out var id) ? FindNested(id) : null;
     }
 
     /// <summary>Returns the signature that <see cref="Check"/> will verify, or null if there is none or the author's key is not known yet.</summary>
@@ -107,15 +107,15 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <remarks>
     /// It is called for <c>hhs/*</c> objects whose rule set is only assumed. Only an author who may decide for the object can cause a non-null result.
     /// </remarks>
-    internal virtual RuleSet? RulesToldBy(Literal.Map payload, Position prevEntryHashes) =>
-        Within(payload, out var operation)?.RulesToldBy(operation, prevEntryHashes);
+    internal virtual RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes) =>
+        UnwrapUpdate(payload, out var operation)?.RulesRevealedBy(operation, prevEntryHashes);
 
     /// <summary>
     /// Returns true if the operation targets an object that only one TypeScript release can share, such as an unsigned set with barrier
     /// deletes. Its form of canonical JSON then reveals the release.
     /// </summary>
-    internal virtual bool IsOfOneVersion(Literal.Map payload) =>
-        Within(payload, out var operation)?.IsOfOneVersion(operation) ?? false;
+    internal virtual bool IsVersionSpecific(Literal.Map payload) =>
+        UnwrapUpdate(payload, out var operation)?.IsVersionSpecific(operation) ?? false;
 
     /// <summary>
     /// The decided or assumed rule set of this object's permissions object. Null if there is no such object, or if it is not available locally.
@@ -149,7 +149,7 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// Source: docs/protocol/states.md.
     /// </remarks>
     /// <exception cref="MissingDependencyException">An object that this object depends on is not available.</exception>
-    internal virtual IEnumerable<StateCollection> StateAt(DagVersion at) => [StateCollection.Untold];
+    internal virtual IEnumerable<StateCollection> StateAt(DagVersion at) => [StateCollection.Undescribed];
 
     /// <summary>Returns the snapshot collections that may have changed since an earlier version, or null if the type does not track that.</summary>
     /// <remarks>
@@ -159,7 +159,7 @@ public abstract class ReplicatedObject(ObjectScope scope)
     internal virtual IEnumerable<StateCollection>? StateSince(DagVersion before, DagVersion at) => null;
 
     /// <summary>Returns the directly nested object with the given id, or null if there is none.</summary>
-    internal virtual ReplicatedObject? Nested(ContentHash id) => null;
+    internal virtual ReplicatedObject? FindNested(ContentHash id) => null;
 
     /// <summary>Returns the collection of <see cref="StateAt"/> with the given name, or null if there is none.</summary>
     internal StateCollection? CollectionAt(DagVersion at, string name)
@@ -167,9 +167,9 @@ public abstract class ReplicatedObject(ObjectScope scope)
         // A nested collection's name is "id/name". Split it by length, because a Base64 id can contain a slash.
         if (name.Length > ContentHash.TextLength
             && ContentHash.TryParse(name.AsSpan(0, ContentHash.TextLength), out var id)
-            && Nested(id) is { } nested)
+            && FindNested(id) is { } nested)
         {
-            return nested.CollectionAt(at, name[(ContentHash.TextLength + 1)..])?.Under(id.ToString());
+            return nested.CollectionAt(at, name[(ContentHash.TextLength + 1)..])?.NestedIn(id.ToString());
         }
         return StateAt(at).FirstOrDefault(each => each.Name == name);
     }
@@ -177,17 +177,17 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <summary>
     /// Serializes state computed from the log, to speed up the next load. Returns null if recomputing is as fast, or if the state was already saved.
     /// </summary>
-    /// <param name="worthFrom">The minimum number of newly applied entries that makes saving worthwhile.</param>
-    internal virtual byte[]? KeepIndex(int worthFrom) => null;
+    /// <param name="newEntriesMin">The minimum number of newly applied entries that makes saving worthwhile.</param>
+    internal virtual byte[]? SaveIndex(int newEntriesMin) => null;
 
-    /// <summary>Restores the state that <see cref="KeepIndex"/> returned, if it belongs to this log.</summary>
-    internal virtual void TakeIndex(ReadOnlySpan<byte> kept)
+    /// <summary>Restores the state that <see cref="SaveIndex"/> returned, if it belongs to this log.</summary>
+    internal virtual void RestoreIndex(ReadOnlySpan<byte> saved)
     {
     }
 
     /// <summary>True if the type supports snapshots, so that <see cref="StateAt"/> describes the object's data.</summary>
     /// <remarks>False for unknown types and for an app's own types. A snapshot of such an object would wrongly state that the object is empty.</remarks>
-    internal virtual bool TellsState => GetType().Assembly == typeof(ReplicatedObject).Assembly;
+    internal virtual bool SupportsSnapshots => GetType().Assembly == typeof(ReplicatedObject).Assembly;
 
     /// <summary>
     /// Parses a transaction condition on this object, written on top of a version. Returns null and the reason if the condition is invalid.
@@ -195,7 +195,7 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <remarks>The result depends only on the condition and the history of <paramref name="at"/>. Source: docs/protocol/types.md.</remarks>
     public Condition? ReadCondition(Literal condition, DagVersion at, out Reject why)
     {
-        why = ConditionReader<Condition>.WhyTooLong(condition) ?? default;
+        why = ConditionReader<Condition>.CheckSize(condition) ?? default;
         if (why.Detail is not null) return null;
         return ConditionReader<Condition>.Read(condition, one => ReadOneCondition(one, at), Condition.Compose, out why);
     }
@@ -205,7 +205,7 @@ public abstract class ReplicatedObject(ObjectScope scope)
     {
         if (condition.Count != 1) return null;
         var (kind, argument) = condition.Entries[0];
-        return ConditionOf(kind, argument, at)?.Under(CheckReadable, IsAdvance);
+        return ConditionOf(kind, argument, at)?.WithAuthority(CheckReadable, IsAdvance);
 
         bool IsAdvance(Literal.Map operation) => References.Count > 0 && operation.Text("action") == ObjectAuthority.RefAdvance;
     }
@@ -232,7 +232,7 @@ public abstract class ReplicatedObject(ObjectScope scope)
         bool isCreatedBefore = Scope.Log.TryIndex(id, out int entry) && Scope.Log.Includes(at, entry);
         if (!isCreatedBefore || find(id) is not { } child) return null;
         // The condition sees only the nested object's operations, because operations on the container do not change the nested object.
-        return child.ReadOneCondition(map.Without("object"), at)?.Within(id);
+        return child.ReadOneCondition(map.Without("object"), at)?.ForContainer(id);
     }
 
     private protected static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);

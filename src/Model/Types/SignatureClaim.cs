@@ -33,7 +33,7 @@ internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, Signat
         if (Binding.TypeId is null)
         {
             if (!SignedPayload.TryReadSignature(Payload, Key, out byte[]? found, out _)) return null;
-            return Binding.Rules.RefusesWeakSignatures && WeakSignature.Is(Key.Key.Span, found) ? null : found;
+            return Binding.Rules.RefusesWeakSignatures && WeakSignature.IsWeak(Key.Key.Span, found) ? null : found;
         }
         var signature = new byte[BoundSignature.SignatureBytes];
         return BoundSignature.TryReadSignature(Payload, signature) ? signature : null;
@@ -42,16 +42,16 @@ internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, Signat
 
 /// <summary>The context of a signed operation: its object and its predecessors. In most rule sets, the signature covers this context.</summary>
 /// <param name="Scope">The object's scope.</param>
-/// <param name="TypeId">The type id for the format of <see cref="BoundSignature"/>, or null for the format of <see cref="OriginalSignature"/>.</param>
+/// <param name="TypeId">The type id for the format of <see cref="BoundSignature"/>, or null for the format of <see cref="TypeScriptSignature"/>.</param>
 /// <param name="PrevEntryHashes">The entry's predecessors.</param>
 internal sealed record SignatureBinding(ObjectScope Scope, string? TypeId, Position PrevEntryHashes)
 {
     /// <summary>The rule set that defines the signature format. It is captured because the object's rule set can change while other threads verify.</summary>
-    public RuleSet Rules { get; init; } = RuleSet.Ours;
+    public RuleSet Rules { get; init; } = RuleSet.Native;
 
     /// <summary>Returns the signed bytes for a payload in this context.</summary>
     public byte[] MessageOf(Literal.Map payload) => TypeId is null
-        ? OriginalSignature.MessageOf(payload, Rules, Scope, PrevEntryHashes) : BoundSignature.MessageOf(payload, Scope, TypeId, PrevEntryHashes);
+        ? TypeScriptSignature.MessageOf(payload, Rules, Scope, PrevEntryHashes) : BoundSignature.MessageOf(payload, Scope, TypeId, PrevEntryHashes);
 
     /// <summary>Returns true if both bindings produce the same signed bytes for any payload.</summary>
     public bool IsSameAs(SignatureBinding other) =>

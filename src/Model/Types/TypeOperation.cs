@@ -10,7 +10,7 @@ namespace Hhs.Model.Types;
 public sealed class TypeOperation
 {
     private readonly Func<Literal[], ReplicatedObject?, DagVersion?, IEnumerable<Literal.Map>> _make;
-    private readonly string[] _kinds;
+    private readonly string[] _argumentKinds;
     private readonly bool _takesSeveral;
 
     /// <summary>Creates an operation whose payload depends only on its arguments.</summary>
@@ -21,7 +21,7 @@ public sealed class TypeOperation
     private TypeOperation(string words, Func<Literal[], ReplicatedObject?, DagVersion?, IEnumerable<Literal.Map>> make)
     {
         (_make, _takesSeveral, Words) = (make, words.EndsWith("...", StringComparison.Ordinal), words.TrimEnd('.'));
-        _kinds = Takes.Split(["=", ".."], StringSplitOptions.RemoveEmptyEntries);
+        _argumentKinds = Takes.Split(["=", ".."], StringSplitOptions.RemoveEmptyEntries);
     }
 
     /// <summary>Creates an operation whose payload depends on the object's rule set. If no object is given, the native rules apply.</summary>
@@ -30,7 +30,7 @@ public sealed class TypeOperation
 
     /// <summary>Creates an operation that takes indexes into the object's value at a version. It can produce several payloads.</summary>
     internal static TypeOperation At<T>(string words, Func<Literal[], T, DagVersion, IEnumerable<Literal.Map>> make) where T : ReplicatedObject =>
-        new(words, (given, on, at) => make(given, (T)on!, at!)) { IsOnPlaces = true };
+        new(words, (given, on, at) => make(given, (T)on!, at!)) { TakesIndexes = true };
 
     /// <summary>The operation's name and argument syntax, such as <c>set FIELD=VALUE</c>.</summary>
     public string Words { get; }
@@ -42,19 +42,19 @@ public sealed class TypeOperation
     public string Takes => Words[Word.Length..].TrimStart();
 
     /// <summary>True if the operation takes indexes, so that building its payloads requires the object.</summary>
-    internal bool IsOnPlaces { get; private init; }
+    internal bool TakesIndexes { get; private init; }
 
     /// <summary>Returns true if the number and kinds of the arguments match the syntax.</summary>
     public bool Fits(Literal[] arguments)
     {
-        bool isCountRight = arguments.Length == _kinds.Length || (_takesSeveral && arguments.Length > _kinds.Length);
-        return isCountRight && _kinds.Zip(arguments, IsOfKind).All(fits => fits);
+        bool isCountRight = arguments.Length == _argumentKinds.Length || (_takesSeveral && arguments.Length > _argumentKinds.Length);
+        return isCountRight && _argumentKinds.Zip(arguments, IsOfKind).All(fits => fits);
 
         static bool IsOfKind(string kind, Literal given) => kind switch
         {
             "VALUE" => true,
             "FIELD" or "TEXT" => given is Literal.String,
-            _ => TryWhole(given, out _),
+            _ => TryReadInteger(given, out _),
         };
     }
 
@@ -68,10 +68,10 @@ public sealed class TypeOperation
     /// <summary>Converts an argument, given as a number or as a string, to an integer.</summary>
     /// <exception cref="ArgumentException">The argument is not an integer.</exception>
     public static long Whole(Literal argument) =>
-        TryWhole(argument, out long number) ? number : throw new ArgumentException($"{argument} is not a whole number");
+        TryReadInteger(argument, out long number) ? number : throw new ArgumentException($"{argument} is not a whole number");
 
     // Converts an argument to an index. The argument -1 means the end.
-    internal static int Place(Literal argument, int end) => Whole(argument) switch
+    internal static int ToIndex(Literal argument, int end) => Whole(argument) switch
     {
         -1 => end,
         >= 0 and <= int.MaxValue and var index => (int)index,
@@ -79,7 +79,7 @@ public sealed class TypeOperation
     };
 
     // Integers beyond 2^53 must be passed as strings, because JSON numbers are doubles.
-    private static bool TryWhole(Literal literal, out long number)
+    private static bool TryReadInteger(Literal literal, out long number)
     {
         if (literal is Literal.String text) return long.TryParse(text.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
         number = literal is Literal.Number { Value: var value } && Math.Abs(value) <= 1L << 53 ? (long)value : 0;

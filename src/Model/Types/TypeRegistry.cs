@@ -17,33 +17,34 @@ public sealed partial class TypeRegistry
     /// <summary>Returns a new registry with this registry's types and the given types.</summary>
     /// <exception cref="ArgumentException">Two types have the same id.</exception>
     public TypeRegistry With(params ReadOnlySpan<IReplicatedType> types) =>
-        new([.. _types.Values, .. types]) { RelaysUnknown = RelaysUnknown, OriginalRules = OriginalRules };
+        new([.. _types.Values, .. types]) { RelaysUnknown = RelaysUnknown, AssumedRules = AssumedRules };
 
-    /// <summary>Returns a copy of this registry with a different <see cref="OriginalRules"/>.</summary>
-    internal TypeRegistry Assuming(RuleSet rules) => new([.. _types.Values]) { RelaysUnknown = RelaysUnknown, OriginalRules = rules };
+    /// <summary>Returns a copy of this registry with a different <see cref="AssumedRules"/>.</summary>
+    internal TypeRegistry WithAssumedRules(RuleSet rules) => new([.. _types.Values]) { RelaysUnknown = RelaysUnknown, AssumedRules = rules };
 
     /// <summary>True (the default) if objects of unknown types are stored and relayed without being interpreted. False if they are refused.</summary>
     /// <remarks>Source: docs/protocol/types.md.</remarks>
     public bool RelaysUnknown { get; init; } = true;
 
     /// <summary>The rule set to assume for an <c>hhs/*</c> object until one of its entries decides the rule set.</summary>
-    internal RuleSet OriginalRules { get; init; } = RuleSet.Newest;
+    internal RuleSet AssumedRules { get; init; } = RuleSet.Newest;
 
     /// <summary>Returns the rule set for a new object.</summary>
     /// <param name="create">The object's create payload.</param>
-    /// <param name="chosen">The rule set to use for an <c>hhs/*</c> type, or null for <see cref="OriginalRules"/>.</param>
+    /// <param name="chosen">The rule set to use for an <c>hhs/*</c> type, or null for <see cref="AssumedRules"/>.</param>
     internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen = null) =>
-        RuleSet.IsOfOriginal(create.Text("type") ?? "") ? chosen ?? OriginalRules : RuleSet.Ours;
+        RuleSet.IsTypeScriptType(create.Text("type") ?? "") ? chosen ?? AssumedRules : RuleSet.Native;
 
     /// <summary>Returns the rule set for a new object, preferring a rule set under which the object already exists locally.</summary>
     /// <remarks>
     /// An app finds its object again by passing equal options. That must also work if an earlier release hashed the create payload differently.
     /// </remarks>
-    internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen, Func<ContentHash, bool> isHere)
+    internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen, Func<ContentHash, bool> existsLocally)
     {
         var rules = RulesOf(create, chosen);
-        if (chosen is not null || rules == RuleSet.Ours || TwoTexts.Of(create) == TextDifference.None || isHere(CreateEntry(create, rules).Hash)) return rules;
-        return RuleSet.OfOriginals.FirstOrDefault(other => isHere(CreateEntry(create, other).Hash)) ?? rules;
+        if (chosen is not null || rules == RuleSet.Native || SpellingDifferences.Of(create) == TextDifference.None
+            || existsLocally(CreateEntry(create, rules).Hash)) return rules;
+        return RuleSet.TypeScriptVersions.FirstOrDefault(other => existsLocally(CreateEntry(create, other).Hash)) ?? rules;
     }
 
     /// <summary>Returns a new object's create entry. Its hash is the object's id, and can depend on the rule set.</summary>
@@ -54,15 +55,15 @@ public sealed partial class TypeRegistry
     /// A control character reveals the rule set, because its text is valid in only one form of canonical JSON. A long array does not, because
     /// one text could stand for two payloads. Both payloads are accepted, since the order of an array has no meaning in a create payload.
     /// </remarks>
-    internal RuleSet RulesToldBy(Entry create, RuleSet? chosen = null)
+    internal RuleSet RulesRevealedBy(Entry create, RuleSet? chosen = null)
     {
         string typeId = (create.Payload as Literal.Map)?.Text("type") ?? "";
-        if (!RuleSet.IsOfOriginal(typeId)) return RuleSet.Ours;
+        if (!RuleSet.IsTypeScriptType(typeId)) return RuleSet.Native;
         if (!TryGet(typeId, out _)) return RuleSet.Newest;   // An object of an unknown type is only relayed.
-        var assumed = chosen ?? OriginalRules;
-        if (!TwoTexts.Of(create.Payload).HasFlag(TextDifference.Escapes)) return assumed;
+        var assumed = chosen ?? AssumedRules;
+        if (!SpellingDifferences.Of(create.Payload).HasFlag(TextDifference.Escapes)) return assumed;
         return CanonicalJson.Hash(create.Payload, assumed.Spelling) == create.Header.PayloadHash
-            ? assumed : RuleSet.OfOriginals.Last(rules => rules.Spelling != assumed.Spelling);
+            ? assumed : RuleSet.TypeScriptVersions.Last(rules => rules.Spelling != assumed.Spelling);
     }
 
     /// <summary>Finds the type with the given id. Returns false if the type is not registered.</summary>

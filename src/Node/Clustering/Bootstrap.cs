@@ -23,9 +23,9 @@ internal static class Bootstrap
             _ = ClusterBootstrap.Get(system).Routes(ManagementRouteProviderSettings.Create(self.Uri, readOnly: true));
             await ClusterBootstrap.Get(system).Start();
         }
-        catch (ArgumentException wrong)
+        catch (ArgumentException error)
         {
-            throw CommandException.BadInput($"akka.discovery.method cannot be used: {wrong.Message}");
+            throw CommandException.BadInput($"akka.discovery.method cannot be used: {error.Message}");
         }
     }
 

@@ -22,14 +22,14 @@ internal static class Membership
         // The identity file must exist, because all nodes share one identity and a new identity would differ from theirs.
         if (settings.Identity is null && IdentityFile.PathOf(settings) is { } file)
             settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw NoIdentity(file) };
-        SpareThreads();
+        RaiseMinThreads();
         return ClusterNode.StartAsync(settings, Bootstrap.IsNeeded(config) ? config.WithFallback(Bootstrap.Defaults) : config);
     }
 
     // Objects and commands block pool threads while they read the database, hundreds at once after another node has died.
     // The pool adds only about one thread a second. Meanwhile Akka's timers wait, heartbeats are late, and the nodes down one another.
     // Npgsql would wait too, because it sends all but the first statement of a batch from a pool thread.
-    private static void SpareThreads()
+    private static void RaiseMinThreads()
     {
         ThreadPool.GetMinThreads(out int workers, out int ports);
         ThreadPool.SetMinThreads(Math.Max(workers, ThreadsMin), ports);
@@ -39,7 +39,7 @@ internal static class Membership
     /// <exception cref="CommandException">The node is not part of a cluster.</exception>
     public static async Task<(JsonObject Json, IReadOnlyList<IReadOnlyList<string>> Rows)> DescribeAsync(HhsNode node)
     {
-        if (!IsOne(node)) throw NotOne();
+        if (!IsClustered(node)) throw NotClustered();
         var status = await ClusterStatus.OfAsync(node.System);
         return (Json(status), [.. status.Members.Select(member => (string[])
         [
@@ -52,7 +52,7 @@ internal static class Membership
     /// <exception cref="CommandException">The node is not part of a cluster, or did not respond in time.</exception>
     public static async Task<IReadOnlyList<ContentHash>> ObjectsAsync(HhsNode node)
     {
-        if (!IsOne(node)) throw NotOne();
+        if (!IsClustered(node)) throw NotClustered();
         try
         {
             return await ClusterStatus.ObjectsHereAsync(node.System);
@@ -67,7 +67,7 @@ internal static class Membership
     /// <summary>Marks a member that is known to be dead as down, so that the cluster continues without it.</summary>
     public static void Down(HhsNode node, string address)
     {
-        if (!IsOne(node)) throw NotOne();
+        if (!IsClustered(node)) throw NotClustered();
         var cluster = Akka.Cluster.Cluster.Get(node.System);
         var members = cluster.State.Members;
         string[] known = [.. members.Select(AddressOf)];
@@ -81,31 +81,31 @@ internal static class Membership
     /// <summary>Returns a task that completes when the node is removed from its cluster, or when its actor system has terminated.</summary>
     public static Task RemovedAsync(HhsNode node)
     {
-        if (!IsOne(node)) return node.System.WhenTerminated;
+        if (!IsClustered(node)) return node.System.WhenTerminated;
         var removed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Akka.Cluster.Cluster.Get(node.System).RegisterOnMemberRemoved(removed.SetResult);
         return Task.WhenAny(removed.Task, node.System.WhenTerminated);
     }
 
     /// <summary>Returns the reason if the node shut itself down because it is incompatible with the other members; otherwise null.</summary>
-    public static string? WhyItStopped(HhsNode node) => (CoordinatedShutdown.Get(node.System).ShutdownReason as UnlikeMemberReason)?.Text;
+    public static string? IncompatibilityReason(HhsNode node) => (CoordinatedShutdown.Get(node.System).ShutdownReason as UnlikeMemberReason)?.Text;
 
     /// <summary>
     /// Returns the JSON response of /cluster/members, or null if the node is not part of a cluster. Akka.Management has this route only on the JVM.
     /// </summary>
-    public static async Task<string?> MembersAsync(HhsNode node) => IsOne(node) ? JsonLine.Of(Json(await ClusterStatus.OfAsync(node.System))) : null;
+    public static async Task<string?> MembersAsync(HhsNode node) => IsClustered(node) ? JsonLine.Of(Json(await ClusterStatus.OfAsync(node.System))) : null;
 
     /// <summary>Returns the JSON response of /bootstrap/seed-nodes, or null if the node has no cluster or no discovery method.</summary>
     /// <remarks>A node with seed nodes responds too, so that a running cluster can migrate to discovery.</remarks>
     public static string? SeedNodes(HhsNode node) =>
-        IsOne(node) && node.System.Settings.Config.HasPath("akka.discovery.method") ? Bootstrap.SeedNodesOf(node.System) : null;
+        IsClustered(node) && node.System.Settings.Config.HasPath("akka.discovery.method") ? Bootstrap.SeedNodesOf(node.System) : null;
 
-    private static bool IsOne(HhsNode node) => node.System.Settings.ProviderClass.Contains("ClusterActorRefProvider", StringComparison.Ordinal);
+    private static bool IsClustered(HhsNode node) => node.System.Settings.ProviderClass.Contains("ClusterActorRefProvider", StringComparison.Ordinal);
 
     private static CommandException NoIdentity(string file) => CommandException.NotFound(
         $"{file} is not there. All nodes of a cluster share one identity. Make it once with 'hhs id'. Then copy it to each node, or set hhs.identity-file");
 
-    private static CommandException NotOne() =>
+    private static CommandException NotClustered() =>
         CommandException.NotFound("the running node is not in a cluster: set hhs.cluster.listen and hhs.cluster.seeds");
 
     private static JsonObject Json(ClusterStatus status) => new()

@@ -31,7 +31,7 @@ internal sealed class CommandContext
         _config = CommandIo.Current is null && parsed.GetValue(GlobalOptions.Config) is { } file ? new(ReadHocon(file, 0)) : null;
         Settings = CommandIo.Current?.Settings ?? (_config is null ? new() : ReadSettings(_config));
         DataDirectory = CommandIo.Current?.Settings.DataDirectory ?? DataDirectoryOf(parsed, Settings);
-        Settings = Settings with { DataDirectory = DataDirectory, Types = Kinds.Types, IsCommandLine = true };
+        Settings = Settings with { DataDirectory = DataDirectory, Types = TypeNames.Types, IsCommandLine = true };
         if (StoreCopy.Original is { } original && Settings.IdentityPath is null) Settings = WithIdentityOf(Path.Combine(original, IdentityFile.Name));
     }
 
@@ -40,10 +40,10 @@ internal sealed class CommandContext
     private HhsSettings WithIdentityOf(string file)
     {
         if (!File.Exists(file)) return Settings;
-        var own = Settings with { IdentityPath = file };
-        if (!IdentityFile.HasPassphrase(file)) return own;
-        if (Passphrase.Given() is { } given) return own with { Identity = IdentityFile.TryLoad(file, () => given, Report.Warn) };
-        if (!Console.IsInputRedirected) return own;   // The user is prompted for the passphrase later.
+        var withIdentity = Settings with { IdentityPath = file };
+        if (!IdentityFile.HasPassphrase(file)) return withIdentity;
+        if (Passphrase.ReadSupplied() is { } passphrase) return withIdentity with { Identity = IdentityFile.TryLoad(file, () => passphrase, Report.Warn) };
+        if (!Console.IsInputRedirected) return withIdentity;   // The user is prompted for the passphrase later.
         Report.Warn($"private objects are not read: {file} has a passphrase, and none was given");
         return Settings;
     }
@@ -58,13 +58,13 @@ internal sealed class CommandContext
 
     private static string FolderOf(ParseResult parsed, HhsSettings settings)
     {
-        if (parsed.GetValue(GlobalOptions.Data) is { Length: > 0 } asked) return InHome(asked);
-        if (Environment.GetEnvironmentVariable("HHS_DATA") is { Length: > 0 } variable) return InHome(variable);
-        return settings.DataDirectory ?? InHome("~/.hhs");
+        if (parsed.GetValue(GlobalOptions.Data) is { Length: > 0 } option) return ExpandHome(option);
+        if (Environment.GetEnvironmentVariable("HHS_DATA") is { Length: > 0 } variable) return ExpandHome(variable);
+        return settings.DataDirectory ?? ExpandHome("~/.hhs");
     }
 
     // Expands a leading ~ to the home folder. Never falls back to the current directory, because each directory would then get its own identity.
-    private static string InHome(string folder) => HomeFolder.Resolve(folder)
+    private static string ExpandHome(string folder) => HomeFolder.Resolve(folder)
         ?? throw CommandException.BadInput($"the data would be in {folder}, but this user has no home folder: give --data DIR, or set $HHS_DATA");
 
     public Report Report { get; }
@@ -86,10 +86,11 @@ internal sealed class CommandContext
     /// </summary>
     public Task<HhsNode> StartAsync(HhsSettings settings) => CommandIo.Current is { } io
         ? Task.FromResult(io.Node.Borrow())
-        : InTurnAsync(() => HhsNode.StartAsync(Unlocked(settings), SystemConfig), isShared: settings is { IsOffline: true, Journal.IsShared: true });
+        : StartWithLockAsync(() =>
+            HhsNode.StartAsync(WithUnlockedIdentity(settings), SystemConfig), isShared: settings is { IsOffline: true, Journal.IsShared: true });
 
     /// <summary>Overrides one key of the HOCON configuration. Use it for keys that <see cref="Settings"/> does not cover.</summary>
-    public void Put(string key, string value) => _config = ConfigurationFactory.ParseString($"{key} = {value}").WithFallback(_config ?? Config.Empty);
+    public void SetConfig(string key, string value) => _config = ConfigurationFactory.ParseString($"{key} = {value}").WithFallback(_config ?? Config.Empty);
 
     /// <summary>Gets whether the configuration makes this process's node a member of a cluster.</summary>
     public bool IsInCluster => _config is not null && Membership.IsConfigured(_config);
@@ -97,25 +98,25 @@ internal sealed class CommandContext
     /// <summary>Starts a node that syncs with peers until it is stopped, either standalone or as a member of a cluster.</summary>
     public Task<HhsNode> ServeAsync(HhsSettings settings)
     {
-        OpenFiles.Require(OpenFiles.ForNodes);
-        return IsInCluster ? InTurnAsync(() => Membership.StartAsync(Unlocked(settings), SystemConfig)) : StartAsync(settings);
+        FileDescriptorLimit.Require(FileDescriptorLimit.MinForNodes);
+        return IsInCluster ? StartWithLockAsync(() => Membership.StartAsync(WithUnlockedIdentity(settings), SystemConfig)) : StartAsync(settings);
     }
 
     // Loads a passphrase-protected identity before the node starts. The start times out after a minute, and the user may need longer to type.
-    private HhsSettings Unlocked(HhsSettings settings) =>
+    private HhsSettings WithUnlockedIdentity(HhsSettings settings) =>
         IdentityFile.PathOf(settings) is { } file && IdentityFile.HasPassphrase(file) ? settings with { Identity = Identity } : settings;
 
-    private async Task<HhsNode> InTurnAsync(Func<Task<HhsNode>> start, bool isShared = false)
+    private async Task<HhsNode> StartWithLockAsync(Func<Task<HhsNode>> start, bool isShared = false)
     {
         DataFolder.Prepare(DataDirectory);
-        using var turn = await (isShared ? StoreTurn.TakeSharedAsync(DataDirectory) : StoreTurn.TakeAsync(DataDirectory));
+        using var storeLock = await (isShared ? StoreAccess.ReserveSharedAsync(DataDirectory) : StoreAccess.ReserveAsync(DataDirectory));
         return await start();
     }
 
     /// <summary>Returns the error for a command that needs a running node and has found none.</summary>
     /// <remarks>It first waits for the process that holds the store, because that process may be a node that is still starting.</remarks>
-    /// <exception cref="ServedException">A node has started in the meantime, and the command can now be forwarded to it.</exception>
-    public async Task<CommandException> NoNodeAsync()
+    /// <exception cref="StoreServedException">A node has started in the meantime, and the command can now be forwarded to it.</exception>
+    public async Task<CommandException> NoNodeErrorAsync()
     {
         if (!HasStore && File.Exists(Path.Combine(DataDirectory, StoreFolder.RecordsName)))
         {
@@ -123,7 +124,7 @@ internal sealed class CommandContext
                 $"{DataDirectory} is the folder of an app's HhsPeer, which takes no commands: in the app, HhsPeer.Connections lists its peers");
         }
         // Wait only if the lock file exists, because locking would leave that file behind in a folder that never had one.
-        using var turn = File.Exists(StorePath + StoreLock.Suffix) ? await StoreTurn.TakeWithoutAppAsync(DataDirectory) : null;
+        using var storeLock = File.Exists(StorePath + StoreLock.Suffix) ? await StoreAccess.ReserveWithoutAppAsync(DataDirectory) : null;
         return CommandException.NotFound($"no node runs on the store in {DataDirectory}: start one with 'hhs serve'");
     }
 
@@ -163,7 +164,7 @@ internal sealed class CommandContext
         if (CommandIo.Current is { } io) return new(io.Node.Borrow(), Identity);
         if (Settings.Journal.Provider != JournalProvider.Sqlite || Settings.Store is not null) return new(await StartOfflineAsync(), Identity);
         DataFolder.Prepare(DataDirectory);
-        using var turn = await StoreTurn.TakeAsync(DataDirectory);
+        using var storeLock = await StoreAccess.ReserveAsync(DataDirectory);
         var journal = OpenStore();
         try
         {
@@ -190,23 +191,23 @@ internal sealed class CommandContext
     public IJournal OpenJournal()
     {
         RequireStore();
-        using var turn = Settings.Journal.Provider == JournalProvider.Sqlite ? StoreTurn.TakeAsync(DataDirectory).GetAwaiter().GetResult() : null;
+        using var storeLock = Settings.Journal.Provider == JournalProvider.Sqlite ? StoreAccess.ReserveAsync(DataDirectory).GetAwaiter().GetResult() : null;
         return OpenStore();
     }
 
     private IJournal OpenStore()
     {
         var journal = JournalStore.Open(Settings.Journal, DataDirectory, Report.Warn);
-        if (journal.Opening.LogSetAside is { } log) Report.Warn(string.Format(CultureInfo.InvariantCulture, SqliteLog.SetAsideMessage, log));
+        if (journal.Opening.LogSetAside is { } log) Report.Warn(string.Format(CultureInfo.InvariantCulture, SqliteWal.SetAsideMessage, log));
         return journal;
     }
 
     /// <summary>Runs a function that reads the store without loading its objects. Inside a running node, the function gets that node's store.</summary>
-    public T Read<T>(Func<IJournal, T> reading)
+    public T Read<T>(Func<IJournal, T> read)
     {
-        if (CommandIo.Current is { } io) return reading(io.Node.Journal);
+        if (CommandIo.Current is { } io) return read(io.Node.Journal);
         using var journal = OpenJournal();
-        return reading(journal);
+        return read(journal);
     }
 
     /// <summary>Gets whether the store exists. Always true for a database server, because its tables are created when the store is opened.</summary>
@@ -215,7 +216,7 @@ internal sealed class CommandContext
     private string StorePath => Path.Combine(DataDirectory, NodeActor.StoreName);
 
     /// <summary>Gets a phrase that names the process holding the store, to append to a message. It is empty if that process is unknown.</summary>
-    public string StoreHolder => StoreLock.HolderOf(StorePath);
+    public string StoreHolder => StoreLock.DescribeHolder(StorePath);
 
     // Throws if there is no store. Without this check, a mistyped --data would leave an empty store behind.
     private void RequireStore()
@@ -240,7 +241,7 @@ internal sealed class CommandContext
         {
             throw CommandException.BadInput($"the configuration cannot be read: {failure.Message}");
         }
-        if (HoconText.WhyNot(text) is { } why) throw CommandException.BadInput($"{file} is not HOCON: {why}");
+        if (HoconPrecheck.FindError(text) is { } error) throw CommandException.BadInput($"{file} is not HOCON: {error}");
         try
         {
             return Parser.Parse(text, included => ReadHocon(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(file))!, included), depth + 1));
@@ -258,13 +259,13 @@ internal sealed class CommandContext
         {
             return HhsSettings.FromConfig(config);
         }
-        catch (Exception failure) when (IsWrongKind(failure))
+        catch (Exception failure) when (IsConversionError(failure))
         {
             throw CommandException.BadInput($"the configuration has a value of the wrong kind: {failure.Message}");
         }
     }
 
-    private static bool IsWrongKind(Exception failure) =>
+    private static bool IsConversionError(Exception failure) =>
         failure is FormatException or OverflowException or InvalidCastException or InvalidOperationException or ArgumentException;
 
     private const int IncludesMax = 16;

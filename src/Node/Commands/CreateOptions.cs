@@ -42,22 +42,22 @@ internal sealed class CreateOptions
         Description = "Start with the current contents of another object of this type, without its history and its users", HelpName = "OBJECT",
     };
 
-    private readonly Option<bool> _acceptLoss = Damage.AcceptOption();
+    private readonly Option<bool> _acceptLoss = DamageCheck.AcceptOption();
 
     public Argument<string> Name { get; } = new("NAME") { Description = "Name of the object on this device. Peers know it by its id" };
 
     /// <summary>Adds the name argument and the shared options to a command.</summary>
     /// <param name="command">The subcommand of <c>hhs create</c>.</param>
-    /// <param name="governed">True to add the options for permissions, encryption and copying too.</param>
-    public void AddTo(Command command, bool governed = true)
+    /// <param name="supportsPermissions">True to add the options for permissions, encryption and copying too.</param>
+    public void AddTo(Command command, bool supportsPermissions = true)
     {
         command.Arguments.Add(Name);
         command.Options.Add(_seed);
-        if (!governed) return;
+        if (!supportsPermissions) return;
         foreach (var option in (Option[])[_caps, _require, _advance, _private, _from, _acceptLoss]) command.Options.Add(option);
     }
 
-    public string Seed(ParseResult parsed) =>
+    public string ReadSeed(ParseResult parsed) =>
         parsed.GetValue(_seed) ?? $"{parsed.GetValue(Name)} {Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16))}";
 
     private bool IsPrivate(ParseResult parsed)
@@ -71,7 +71,7 @@ internal sealed class CreateOptions
     }
 
     /// <summary>Returns the permission rules from <c>--caps</c>, <c>--require</c> and <c>--ref-advance</c>, or null if anybody may write.</summary>
-    public AuthorityRules? Authority(ParseResult parsed, IJournal journal, ObjectNames names)
+    public AuthorityRules? ReadAuthority(ParseResult parsed, IJournal journal, ObjectNames names)
     {
         string[] require = parsed.GetValue(_require)!, advance = parsed.GetValue(_advance)!;
         if (parsed.GetValue(_caps) is not { } caps)
@@ -83,39 +83,39 @@ internal sealed class CreateOptions
         if (require.Length == 0) throw CommandException.BadInput("--caps needs at least one --require, such as --require all=write");
         var id = names.Resolve(caps);
         // With any other type of object, no entry of the new object could ever be validated.
-        if (Kinds.Of(ObjectNames.CreatePayload(journal, id).Text("type") ?? "") != Kinds.Caps)
+        if (TypeNames.Of(ObjectNames.ReadCreatePayload(journal, id).Text("type") ?? "") != TypeNames.Caps)
             throw CommandException.BadInput($"--caps '{caps}' is not a permissions object: create one with 'hhs create caps NAME --cap write'");
-        return new(id.ToString(), Requirements(require, "--require", "operation"), advance, RefAdvanceCreators: true);
+        return new(id.ToString(), ParseRequirements(require, "--require", "operation"), advance, RefAdvanceCreators: true);
     }
 
     /// <summary>Parses <c>ACTION=PERMISSION</c> pairs into a dictionary. Each action may be named only once.</summary>
-    public static Dictionary<string, string> Requirements(string[] texts, string option, string action)
+    public static Dictionary<string, string> ParseRequirements(string[] texts, string option, string action)
     {
         var all = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (string text in texts)
         {
-            var (name, capability) = Pair(text, option, $"{action.ToUpperInvariant()}=PERMISSION");
+            var (name, capability) = SplitPair(text, option, $"{action.ToUpperInvariant()}=PERMISSION");
             if (!all.TryAdd(name, capability)) throw CommandException.BadInput($"{option} names the {action} '{name}' twice: give one permission for each");
         }
         return all;
     }
 
     /// <summary>Parses <c>NAME[=MANAGER,...]</c> texts into permissions and their managers. By default, the creators manage a permission.</summary>
-    public static Dictionary<string, string[]> Capabilities(string[] texts, string option)
+    public static Dictionary<string, string[]> ParseCapabilities(string[] texts, string option)
     {
         var all = new Dictionary<string, string[]>(StringComparer.Ordinal);
         foreach (string text in texts)
         {
             bool hasManagers = text.Contains('=', StringComparison.Ordinal);
-            var (name, managers) = hasManagers ? Pair(text, option, "NAME[=MANAGER,...]") : (text, CapabilityType.CreatorManager);
-            CreateOptions.RequireCapability(name);
+            var (name, managers) = hasManagers ? SplitPair(text, option, "NAME[=MANAGER,...]") : (text, CapabilityType.CreatorManager);
+            CreateOptions.ValidateCapabilityName(name);
             all[name] = managers.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         }
         return all;
     }
 
     /// <summary>Splits a text at its first '='. Throws a usage error if there is no '=' or the left side is empty.</summary>
-    public static (string Left, string Right) Pair(string text, string option, string shape)
+    public static (string Left, string Right) SplitPair(string text, string option, string shape)
     {
         int at = text.IndexOf('=', StringComparison.Ordinal);
         if (at <= 0) throw CommandException.BadInput($"{option} '{text}': expected {shape}");
@@ -123,7 +123,7 @@ internal sealed class CreateOptions
     }
 
     /// <summary>Throws if a permission's name is the one reserved for the creators.</summary>
-    public static void RequireCapability(string name)
+    public static void ValidateCapabilityName(string name)
     {
         if (name == CapabilityType.CreatorManager)
             throw CommandException.BadInput($"'{name}' is reserved for the creators, who hold every permission: choose another name");
@@ -132,58 +132,58 @@ internal sealed class CreateOptions
     /// <summary>Turns a command into a subcommand of <c>hhs create</c>, by adding the shared options and the action.</summary>
     /// <param name="command">The command, with the options of its own type.</param>
     /// <param name="read">Parses those options before the store is opened, and returns a function that builds the create payload.</param>
-    /// <param name="governed">True to add the options for permissions, encryption and copying too.</param>
+    /// <param name="supportsPermissions">True to add the options for permissions, encryption and copying too.</param>
     /// <param name="original">Returns the release of the TypeScript version that the object is shared with. Null if the type offers no such choice.</param>
-    public static Command Of(
-        Command command, Func<ParseResult, Func<NewObject, Literal.Map>> read, bool governed = true, Func<ParseResult, RuleSet?>? original = null)
+    public static Command BuildCommand(
+        Command command, Func<ParseResult, Func<NewObject, Literal.Map>> read, bool supportsPermissions = true, Func<ParseResult, RuleSet?>? original = null)
     {
         var options = new CreateOptions();
-        options.AddTo(command, governed);
+        options.AddTo(command, supportsPermissions);
         command.SetAction((parsed, _) => RunAsync(
             parsed,
             parsed.GetValue(options.Name)!,
             read(parsed),
             original?.Invoke(parsed),
-            isPrivate: governed && options.IsPrivate(parsed),
-            from: governed ? parsed.GetValue(options._from) : null,
-            acceptsLoss: governed && parsed.GetValue(options._acceptLoss),
+            isPrivate: supportsPermissions && options.IsPrivate(parsed),
+            from: supportsPermissions ? parsed.GetValue(options._from) : null,
+            acceptsLoss: supportsPermissions && parsed.GetValue(options._acceptLoss),
             (store, names) => new(
-                options.Seed(parsed),
+                options.ReadSeed(parsed),
                 Creator: store.PublicKey,
-                Authority: governed ? options.Authority(parsed, store.Journal, names) : null)));
+                Authority: supportsPermissions ? options.ReadAuthority(parsed, store.Journal, names) : null)));
         return command;
     }
 
     // Creates the object, copies the contents of the --from object into it if there is one, and stores its name.
     private static async Task<int> RunAsync(
         ParseResult parsed, string name, Func<NewObject, Literal.Map> payload, RuleSet? original, bool isPrivate, string? from, bool acceptsLoss,
-        Func<StoredObjects, ObjectNames, NewObject> ask)
+        Func<StoredObjects, ObjectNames, NewObject> describe)
     {
         var context = new CommandContext(parsed);
         // A copy needs a node, because only a node reloads an object in which a read has found damage.
         await using var store = from is null ? await context.StartStoredAsync(isSerial: true) : new(await context.StartOfflineAsync(), context.Identity);
         var names = new ObjectNames(store.Journal);
-        var create = payload(ask(store, names));
+        var create = payload(describe(store, names));
         var source = from is null ? null : await ObjectCommand.OpenAsync(store, from, null);
         var copy = source is null ? null
-            : await Damage.RepeatOnNewDamageAsync(store.Journal, () => source.AskAsync<ObjectCopy>(new ObjectCopy.Get(create)));
+            : await DamageCheck.RetryOnNewDamageAsync(store.Journal, () => source.AskAsync<ObjectCopy>(new ObjectCopy.Get(create)));
         if (source is not null) await MissingData.WarnAsync(context.Report, store.Home, await source.StatusAsync(), from!, "copied");
-        if (source is not null) Damage.Check(context.Report, store.Journal, [source.Id], acceptsLoss);
+        if (source is not null) DamageCheck.Check(context.Report, store.Journal, [source.Id], acceptsLoss);
         if (source is not null) await WarnOfOldSpellingsAsync(context.Report, source);
         create = copy?.Create ?? create;
         var types = context.Settings.TypesWithRules;
         if (isPrivate && AuthorityRules.Read(create) is not null)
             throw CommandException.BadInput("--private and --caps exclude each other: in a private object, 'hhs members' sets the roles");
-        ContentHash? known = isPrivate ? null : types.CreateEntry(create, types.RulesOf(create, original, id => store.Journal.Contains(id, id))).Hash;
-        names.RequireFree(name, known);
-        if (source is not null && known is { } same && await IsCopiedAsync(store, source, same)) copy = null;
-        var made = await store.CreateAsync(new ObjectsProtocol.Create(create) { Rules = original, IsPrivate = isPrivate });
-        foreach (var some in copy?.Operations.Chunk(WrittenAtOnce) ?? []) await made.ApplyAllAsync(some);
-        names.Give(name, made.Id);
+        ContentHash? expectedId = isPrivate ? null : types.CreateEntry(create, types.RulesOf(create, original, id => store.Journal.Contains(id, id))).Hash;
+        names.RequireFree(name, expectedId);
+        if (source is not null && expectedId is { } existingId && await IsAlreadyCopiedAsync(store, source, existingId)) copy = null;
+        var created = await store.CreateAsync(new ObjectsProtocol.Create(create) { Rules = original, IsPrivate = isPrivate });
+        foreach (var batch in copy?.Operations.Chunk(WriteBatchSize) ?? []) await created.ApplyAllAsync(batch);
+        names.Assign(name, created.Id);
         context.Report.Write(
-            () => new JsonObject { ["id"] = made.Id.ToString(), ["name"] = name, ["seed"] = create.Text("seed"), ["type"] = made.TypeId,
+            () => new JsonObject { ["id"] = created.Id.ToString(), ["name"] = name, ["seed"] = create.Text("seed"), ["type"] = created.TypeId,
                 ["private"] = isPrivate },
-            () => $"{made.Id}  {name}{(isPrivate ? "  (private)" : "")}");
+            () => $"{created.Id}  {name}{(isPrivate ? "  (private)" : "")}");
         if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) context.Report.Warn(warning);
         return ExitCode.Ok;
     }
@@ -197,7 +197,7 @@ internal sealed class CreateOptions
             + "If your app treats both names as different properties, write them into the copy again");
     }
 
-    private static string? RecoveryWarning(OwnPerson own)
+    private static string? RecoveryWarning(DeviceUser own)
     {
         if (own.Secret is not null) return "only this device can read it, so it is lost with the device. Write down your recovery phrase: 'hhs id --words'";
         // The list of the user's private objects (home) is missing if the phrase was written down with an older release that had no such list.
@@ -206,16 +206,16 @@ internal sealed class CreateOptions
 
     // Returns true if the seed leads to an existing object that already has the source's contents, and throws if it has other contents.
     // Writing the contents again would double a counter, a list or a log.
-    private static async Task<bool> IsCopiedAsync(StoredObjects store, ObjectHandle source, ContentHash id)
+    private static async Task<bool> IsAlreadyCopiedAsync(StoredObjects store, ObjectHandle source, ContentHash id)
     {
         if (id == source.Id) throw CommandException.BadInput("this seed gives the id of the source, so it makes no copy: give another --seed, or none");
         if (!store.Journal.Contains(id, id)) return false;
-        var there = await store.OpenAsync(id);
-        if ((await there.StatusAsync()).Entries == 1) return false;
+        var existing = await store.OpenAsync(id);
+        if ((await existing.StatusAsync()).Entries == 1) return false;
         var value = new ObjectCopy.GetValue();
-        if (await there.AskAsync<PlainValue>(value) == await source.AskAsync<PlainValue>(value)) return true;
+        if (await existing.AskAsync<PlainValue>(value) == await source.AskAsync<PlainValue>(value)) return true;
         throw new CommandException(ExitCode.Refused, $"this seed makes object {id}, which exists with other contents: give another --seed, or none");
     }
 
-    private const int WrittenAtOnce = 1_000;
+    private const int WriteBatchSize = 1_000;
 }

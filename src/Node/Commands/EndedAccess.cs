@@ -20,7 +20,7 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
 
     /// <summary>Returns how this device's access to an object ended, or null if it has not ended.</summary>
     public static async Task<EndedAccess?> OfAsync(PersonHome home, ObjectProtocol.Status status) =>
-        status.End is { } end ? new EndedAccess(end).Named((await home.ReadAsync()).Names) : null;
+        status.End is { } end ? new EndedAccess(end).WithName((await home.ReadAsync()).Names) : null;
 
     /// <summary>
     /// Returns all objects of a store to which this device has lost access, without people's names. Roles are not encrypted, so this needs no secret key.
@@ -30,12 +30,12 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         var ended = new Dictionary<ContentHash, EndedAccess>();
         var homes = PrivateObjects.HomesIn(journal);
         var objects = PrivateObjects.In(journal).Where(id => !homes.Contains(id)).ToList();
-        if (objects.Count == 0 || KeyOf(context) is not { } own) return ended;
-        string[] keys = [.. MemberKeys.IdsIn(journal).Prepend(own).Select(key => key.ToString())];
+        if (objects.Count == 0 || DeviceKeyOf(context) is not { } deviceKey) return ended;
+        string[] keys = [.. MemberKeys.IdsIn(journal).Prepend(deviceKey).Select(key => key.ToString())];
         foreach (var id in objects)
         {
-            var replica = StoredReplica.Read(id, journal, new(id, journal, PayloadCacheBytes), Kinds.Types);
-            if (replica.Object is SealedObject obj && new AccessWatch(obj).At(replica.Log.FrontierVersion, keys).End is { } end) ended[id] = new(end);
+            var replica = ReplicaStorage.Load(id, journal, new(id, journal, PayloadCacheBytes), TypeNames.Types);
+            if (replica.Object is SealedObject obj && new AccessTracker(obj).At(replica.Log.FrontierVersion, keys).End is { } end) ended[id] = new(end);
         }
         return ended;
     }
@@ -47,13 +47,13 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
     /// <summary>If this device has lost access, warns that the command's output is the last version that the device could read.</summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status, string name)
     {
-        if (await OfAsync(home, status) is { } ended) report.Warn($"{name}: {ended.Sentence}. {LastVersion}{ended.Late}");
+        if (await OfAsync(home, status) is { } ended) report.Warn($"{name}: {ended.Sentence}. {LastVersionText}{ended.LocalChangesText}");
     }
 
     /// <summary>Warns if this device has lost access to the object.</summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status)
     {
-        if (await OfAsync(home, status) is { } ended) report.Warn($"{ended.Sentence}{ended.Late}");
+        if (await OfAsync(home, status) is { } ended) report.Warn($"{ended.Sentence}{ended.LocalChangesText}");
     }
 
     /// <summary>Watches an object until cancelled, and warns as soon as this device loses access to it.</summary>
@@ -64,7 +64,7 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
             await foreach (var status in handle.AccessChangesAsync(cancel)) await WarnAsync(report, home, status);
         }
         // The command itself reports why it ends.
-        catch (Exception over) when (over is OperationCanceledException or HhsException or ObjectDisposedException)
+        catch (Exception error) when (error is OperationCanceledException or HhsException or ObjectDisposedException)
         {
         }
     }
@@ -86,34 +86,34 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
     }
 
     /// <summary>Returns a copy that includes the user's name for the person who ended the access.</summary>
-    public EndedAccess Named(HomeNames names) => this with { By = names.Shown(End.By) };
+    public EndedAccess WithName(HomeNames names) => this with { By = names.DisplayName(End.By) };
 
     /// <summary>Returns the full message: how the access ended, what that means, and what the user can do next.</summary>
     /// <param name="name">The object's name or id, as the user typed it.</param>
-    public string Text(string name) => $"{Sentence}. {LastVersion}{Late}{WayBack(name)}";
+    public string Text(string name) => $"{Sentence}. {LastVersionText}{LocalChangesText}{NextStepText(name)}";
 
     /// <summary>Returns the JSON that <c>--json</c> prints for the ended access.</summary>
     public JsonObject Json() => new() { ["by"] = End.By.ToString(), ["why"] = Sentence, ["onlyHere"] = End.OnlyHere };
 
-    private string Late => End.OnlyHere switch
+    private string LocalChangesText => End.OnlyHere switch
     {
         0 => "",
-        1 => $". 1 change of yours is {OnlyHere.Text}",
-        var count => $". {count} changes of yours are {OnlyHere.Text}",
+        1 => $". 1 change of yours is {LocalOnlyRows.Text}",
+        var count => $". {count} changes of yours are {LocalOnlyRows.Text}",
     };
 
-    private string WayBack(string name) => End.Cause switch
+    private string NextStepText(string name) => End.Cause switch
     {
-        AccessEnd.Causes.DeviceRemoved => $". 'hhs device add' and your recovery phrase give it access again{ExportFirst}",
-        AccessEnd.Causes.InvitationClosed => $". A manager can add you with 'hhs members {name} add KEYID'{ExportFirst}",
+        AccessEnd.Causes.DeviceRemoved => $". 'hhs device add' and your recovery phrase give it access again{ExportAdvice}",
+        AccessEnd.Causes.InvitationClosed => $". A manager can add you with 'hhs members {name} add KEYID'{ExportAdvice}",
         _ => $". 'hhs export {name}' and 'hhs create ... --from {name}' make a copy of your own",
     };
 
-    private string ExportFirst => End.OnlyHere == 0 ? "" : ". Export it first: after that it shows what the others have";
+    private string ExportAdvice => End.OnlyHere == 0 ? "" : ". Export it first: after that it shows what the others have";
 
-    private static KeyId? KeyOf(CommandContext context) => CommandIo.Current?.Node.KeyId
+    private static KeyId? DeviceKeyOf(CommandContext context) => CommandIo.Current?.Node.KeyId
         ?? (IdentityFile.PathOf(context.Settings) is { } file ? IdentityFile.PublicKeyOf(file)?.KeyId : null);
 
-    private const string LastVersion = "You have the last version to which this device had access";
+    private const string LastVersionText = "You have the last version to which this device had access";
     private const int PayloadCacheBytes = 1 << 20;
 }

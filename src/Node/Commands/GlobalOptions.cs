@@ -23,7 +23,7 @@ internal static class GlobalOptions
         Description = "File descriptor with the identity's passphrase, such as 3 with 3<FILE. Default: $HHS_PASSPHRASE, or a prompt",
         HelpName = "N", Recursive = true,
         // The minimum is 3, because commands read other input from standard input.
-        CustomParser = Numbers.Optional("--passphrase-fd", "3", 3, int.MaxValue),
+        CustomParser = Numbers.OptionalParser("--passphrase-fd", "3", 3, int.MaxValue),
     };
 
     public static readonly Option<bool> Verbose = new("--verbose") { Description = "Log what the node does, to standard error", Recursive = true };

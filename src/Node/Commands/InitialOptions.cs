@@ -13,16 +13,16 @@ internal sealed class InitialOptions
     private readonly Option<bool> _json = Values.JsonOption();
 
     /// <summary>Adds the options that apply to a type, or all options if no type is given.</summary>
-    public void AddTo(Command command, TypeDescription? only = null)
+    public void AddTo(Command command, TypeDescription? onlyFor = null)
     {
         Add(_initial, "N", "VALUE");
         Add(_elements, "VALUE...", "TEXT...");
         Add(_fields, "FIELD=VALUE...");
         Add(_json, "VALUE", "FIELD=VALUE...");
 
-        void Add(Option option, params string[] beginnings)
+        void Add(Option option, params string[] patterns)
         {
-            if (only is null || beginnings.Contains(only.Begins)) command.Options.Add(option);
+            if (onlyFor is null || patterns.Contains(onlyFor.Begins)) command.Options.Add(option);
         }
     }
 
@@ -41,16 +41,16 @@ internal sealed class InitialOptions
             ("VALUE...", null, _, []) => new Literal.Array([.. elements.Select(Value)]),
             ("TEXT...", null, _, []) => new Literal.Array([.. elements.Select(element => (Literal)element)]),
             ("FIELD=VALUE...", null, [], _) => fields.Aggregate(Literal.Map.Empty, WithField),
-            _ => throw CommandException.BadInput($"{Unfit()} does not apply to a {type.ShortName}: leave it out"),
+            _ => throw CommandException.BadInput($"{UnsupportedOption()} does not apply to a {type.ShortName}: leave it out"),
         };
 
         Literal.Map WithField(Literal.Map map, string text)
         {
-            var (field, value) = CreateOptions.Pair(text, "--value", "FIELD=VALUE");
+            var (field, value) = CreateOptions.SplitPair(text, "--value", "FIELD=VALUE");
             return map.With(field, Value(value));
         }
 
-        string Unfit()
+        string UnsupportedOption()
         {
             if (initial is not null && type.Begins is not ("N" or "VALUE")) return "--initial";
             return elements.Length > 0 ? "--element" : "--value";

@@ -13,21 +13,21 @@ internal static class Invitations
     /// <summary>Parses an invitation given as a link or as words. Throws a usage error that explains the mistake.</summary>
     public static ObjectInvitation Parse(string text)
     {
-        if (ObjectInvitations.TryRead(text, out var invitation, out string why)) return invitation;
+        if (ObjectInvitations.TryRead(text, out var invitation, out string error)) return invitation;
         // Try the first line alone, because 'hhs share' prints the link on its own line, with more text below it.
-        return ObjectInvitations.TryRead(text.Split('\n')[0], out invitation, out _) ? invitation : throw CommandException.BadInput(why);
+        return ObjectInvitations.TryRead(text.Split('\n')[0], out invitation, out _) ? invitation : throw CommandException.BadInput(error);
     }
 
     /// <summary>Returns true if a text looks like an invitation rather than an object's id.</summary>
-    public static bool IsMeant(string text) =>
+    public static bool LooksLikeInvitation(string text) =>
         InvitationUri.LooksLike(text) || InvitationWords.LooksLike(text) || text.Contains($"#{InvitationUri.Prefix}", StringComparison.OrdinalIgnoreCase)
         || text.Split(' ') is [{ Length: < ContentHash.TextLength }, _, ..];
 
     /// <summary>Returns the first words of an invitation, which sender and receiver can compare.</summary>
-    public static string HintOf(ObjectInvitation invitation)
+    public static string FirstWordsOf(ObjectInvitation invitation)
     {
-        if (!InvitationCodec.TryWrite(invitation, out byte[] bytes, out var why))
-            throw CommandException.BadInput($"the invitation cannot be written: {why.Detail}");
+        if (!InvitationCodec.TryWrite(invitation, out byte[] bytes, out var error))
+            throw CommandException.BadInput($"the invitation cannot be written: {error.Detail}");
         return string.Join(' ', InvitationWords.Write(bytes).Take(InvitationWords.HintWords));
     }
 
@@ -37,22 +37,23 @@ internal static class Invitations
     /// <param name="owner">The key of a node that has the object. It is named if the invitation has no address.</param>
     /// <param name="addresses">The addresses of peers that have the object. The same key may appear more than once.</param>
     /// <param name="trackers">The trackers that know more peers.</param>
-    /// <param name="link">The secret key that gives access to a private object, or null if the invitation gives no access.</param>
-    public static byte[] Write(
-        ContentHash id, string typeId, KeyId owner, IReadOnlyList<PeerAddress> addresses, IReadOnlyList<InvitedTracker> trackers, SecretKey? link = null) =>
-        ObjectInvitations.TryWrite(id, typeId, owner.Hash, addresses, trackers, out byte[] bytes, out string why, link) ? bytes
-            : throw CommandException.BadInput(why);
+    /// <param name="accessKey">The secret key that gives access to a private object, or null if the invitation gives no access.</param>
+    public static byte[] Encode(
+        ContentHash id, string typeId, KeyId owner, IReadOnlyList<PeerAddress> addresses,
+        IReadOnlyList<InvitedTracker> trackers, SecretKey? accessKey = null) =>
+        ObjectInvitations.TryWrite(id, typeId, owner.Hash, addresses, trackers, out byte[] bytes, out string error, accessKey) ? bytes
+            : throw CommandException.BadInput(error);
 
     /// <summary>Returns the trackers that an invitation names.</summary>
     public static IEnumerable<TrackerAddress> TrackersOf(ObjectInvitation invitation) => Trackers.Parse(invitation.Trackers.Select(t => t.ToString()));
 
     /// <summary>Parses a tracker given as <c>KEYID@ws://HOST:PORT</c>, or as an address without a key.</summary>
-    public static InvitedTracker Tracker(string text)
+    public static InvitedTracker ParseTracker(string text)
     {
         int at = text.IndexOf('@', StringComparison.Ordinal);
         ContentHash? key = null;
         if (at == ContentHash.TextLength && ContentHash.TryParse(text.AsSpan(0, at), out var named)) key = named;
         string address = key is null ? text : text[(at + 1)..];
-        return ObjectInvitations.TryEndpoint(address, out var endpoint, out string why) ? new(key, endpoint) : throw CommandException.BadInput(why);
+        return ObjectInvitations.TryEndpoint(address, out var endpoint, out string error) ? new(key, endpoint) : throw CommandException.BadInput(error);
     }
 }

@@ -13,9 +13,9 @@ internal static class Keys
     /// <summary>Parses a key id. A public key is accepted too, and its id is returned.</summary>
     public static KeyId ParseId(string text)
     {
-        if (KeyId.TryParse(Accents.Seen(text), out var id)) return id;
+        if (KeyId.TryParse(NameNormalizer.Clean(text), out var id)) return id;
         if (TryReadKey(text, out var key)) return key.KeyId;
-        throw Wrong(text, $"a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them on that device");
+        throw InvalidKeyError(text, $"a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them on that device");
     }
 
     /// <summary>
@@ -23,15 +23,15 @@ internal static class Keys
     /// </summary>
     public static PublicKey ParseKey(string text)
     {
-        if (KeyId.TryParse(Accents.Seen(text), out _))
+        if (KeyId.TryParse(NameNormalizer.Clean(text), out _))
             throw CommandException.BadInput($"'{text}' is a key id: 'hhs enroll' needs the public key, which 'hhs id' shows below it");
-        return TryReadKey(text, out var key) ? key : throw Wrong(text, "a public key: expected what 'hhs id' shows on its owner's machine");
+        return TryReadKey(text, out var key) ? key : throw InvalidKeyError(text, "a public key: expected what 'hhs id' shows on its owner's machine");
     }
 
-    private static CommandException Wrong(string text, string expected) =>
+    private static CommandException InvalidKeyError(string text, string expected) =>
         CommandException.BadInput(CardText.TryRead(text, out _, out _) ? $"that is a card, not {expected}" : $"'{Reject.Excerpt(text)}' is not {expected}");
 
     // Require a known signature suite, because many ordinary words are valid Base64 for a key of a suite that does not exist.
     private static bool TryReadKey(string text, [NotNullWhen(true)] out PublicKey? key) =>
-        PublicKey.TryDecodeBase64(Accents.Seen(text), out key, out _) && SignatureSuites.Find(key.Suite) is not null;
+        PublicKey.TryDecodeBase64(NameNormalizer.Clean(text), out key, out _) && SignatureSuites.Find(key.Suite) is not null;
 }

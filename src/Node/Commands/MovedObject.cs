@@ -10,16 +10,16 @@ namespace Hhs.Node.Commands;
 internal static class MovedObject
 {
     /// <summary>Prints a warning for each move that an object announces. Most objects announce none.</summary>
-    public static async Task TellAsync(Report report, PersonHome home, ObjectProtocol.Status status)
+    public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status)
     {
         if (status.Moves.Count == 0) return;
         var record = await home.ReadAsync();
         var cards = (await PrivateLog.ReadAsync(await home.Fetch.OpenAsync(status.Id))).Cards;
-        string name = home.Fetch.Local(status.Id).Name ?? status.Id.ToString();
+        string name = home.Fetch.WithLocalName(status.Id).Name ?? status.Id.ToString();
         foreach (var (to, device) in status.Moves)
         {
-            string owner = record.Names.Shown(cards.FirstOrDefault(card => card.Device.KeyId == device)?.Person.KeyId ?? device);
-            string text = home.Fetch.Local(to).Name is { } copy ? $"{name} is read-only: it has moved to {copy}"
+            string owner = record.Names.DisplayName(cards.FirstOrDefault(card => card.Device.KeyId == device)?.Person.KeyId ?? device);
+            string text = home.Fetch.WithLocalName(to).Name is { } copy ? $"{name} is read-only: it has moved to {copy}"
                 : $"{name} is read-only: a device of {owner} says that it has moved to {to}. "
                     + $"Ask {owner} first: somebody with the old recovery phrase could say so, too. Then run 'hhs join {name} --moved'";
             report.Warn(Report.Visible(text));
@@ -32,20 +32,20 @@ internal static class MovedObject
     /// <param name="join">Downloads an object, and returns the exit code.</param>
     public static async Task<int> FollowAsync(CommandContext context, ContentHash old, Func<ContentHash, Task<int>> join)
     {
-        var copy = await CopyOfAsync(context, old);
+        var copy = await FindCopyAsync(context, old);
         if (await join(copy) is var code and not ExitCode.Ok) return code;
         await using var store = await context.OpenStoredAsync();
         if ((await (await store.OpenAsync(copy)).StatusAsync()).Access is MemberAccess.None or MemberAccess.Ended)
             throw new CommandException(ExitCode.Refused, "this device has no access to the copy: ask its owner to add you, then repeat this");
         var fetch = store.Home.Fetch;
         await fetch.FollowMoveAsync(old, copy);
-        var (now, before) = (fetch.Local(copy).Name, fetch.Local(old).Name);
-        context.Report.Write(() => new JsonObject { ["event"] = "moved", ["id"] = copy.ToString(), ["name"] = now, ["oldName"] = before },
-            () => Report.Visible($"the copy is {now ?? copy.ToString()} now, and the old object is {before ?? old.ToString()}"));
+        var (newName, oldName) = (fetch.WithLocalName(copy).Name, fetch.WithLocalName(old).Name);
+        context.Report.Write(() => new JsonObject { ["event"] = "moved", ["id"] = copy.ToString(), ["name"] = newName, ["oldName"] = oldName },
+            () => Report.Visible($"the copy is {newName ?? copy.ToString()} now, and the old object is {oldName ?? old.ToString()}"));
         return ExitCode.Ok;
     }
 
-    private static async Task<ContentHash> CopyOfAsync(CommandContext context, ContentHash old)
+    private static async Task<ContentHash> FindCopyAsync(CommandContext context, ContentHash old)
     {
         await using var store = await context.OpenStoredAsync();
         return (await (await ObjectCommand.OpenAsync(store, old.ToString(), null)).StatusAsync()).Moves switch

@@ -13,18 +13,18 @@ namespace Hhs.Node.Commands;
 /// </summary>
 internal static class ObjectCommand
 {
-    public static Argument<string> Target() => new("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
+    public static Argument<string> ObjectArgument() => new("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
 
-    public static Option<string?> Child() => new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
+    public static Option<string?> ChildOption() => new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
 
     /// <summary>Returns the <c>--at</c> option, which names the version that a command's indices refer to.</summary>
-    public static Option<string[]> CountedAt() => Options.Repeated("--at", "ENTRY",
+    public static Option<string[]> AtOption() => Options.Repeated("--at", "ENTRY",
         "Count indices in the version that you saw: repeat it for each entry of 'frontier' in 'hhs show --json'");
 
     /// <summary>Returns the version that the entries of <c>--at</c> name, or null if there are no entries.</summary>
-    public static Position? Version(string[] entries) => entries.Length == 0 ? null : Position.Of([.. entries.Select(EntryAt)]);
+    public static Position? ParseVersion(string[] entries) => entries.Length == 0 ? null : Position.Of([.. entries.Select(ParseEntry)]);
 
-    private static ContentHash EntryAt(string text) => ContentHash.TryParse(text, out var hash)
+    private static ContentHash ParseEntry(string text) => ContentHash.TryParse(text, out var hash)
         ? hash
         : throw CommandException.BadInput($"--at '{text}': expected the {ContentHash.TextLength} characters of an entry, as 'hhs log' shows them");
 
@@ -32,7 +32,7 @@ internal static class ObjectCommand
     public static async Task<ObjectHandle> OpenAsync(StoredObjects store, string target, string? child)
     {
         ContentHash? childId = null;
-        if (child is not null) childId = ObjectNames.TryParse(child, out var parsed) ? parsed : throw ObjectNames.BadId(child);
+        if (child is not null) childId = ObjectNames.TryParse(child, out var parsed) ? parsed : throw ObjectNames.BadIdError(child);
         var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
         return childId is { } id ? await handle.NestedAsync(id) : handle;
     }
@@ -40,17 +40,17 @@ internal static class ObjectCommand
     /// <summary>Sets up a command that opens an object, writes to it, and prints the result with the entry's hash.</summary>
     /// <param name="command">The command, with its own arguments and options.</param>
     /// <param name="write">Performs the write. Returns the entry's hash, or null to print none, and a description for the user.</param>
-    public static Command Writing(Command command, Func<ParseResult, StoredObjects, ObjectHandle, Task<(ContentHash? Entry, string Done)>> write) =>
-        Writing(command, isLong: _ => false, (parsed, store, handle, _) => write(parsed, store, handle));
+    public static Command WithWriteAction(Command command, Func<ParseResult, StoredObjects, ObjectHandle, Task<(ContentHash? Entry, string Done)>> write) =>
+        WithWriteAction(command, isLong: _ => false, (parsed, store, handle, _) => write(parsed, store, handle));
 
     /// <summary>Sets up a writing command that can take long with some options, and can then be cancelled with Ctrl-C.</summary>
-    public static Command Writing(
+    public static Command WithWriteAction(
         Command command,
         Func<ParseResult, bool> isLong,
         Func<ParseResult, StoredObjects, ObjectHandle, CancellationToken, Task<(ContentHash? Entry, string Done)>> write)
     {
-        var target = Target();
-        var child = Child();
+        var target = ObjectArgument();
+        var child = ChildOption();
         command.Arguments.Insert(0, target);
         command.Options.Add(child);
         command.SetAction(async (parsed, cancel) =>
@@ -80,28 +80,28 @@ internal sealed class ObjectNames(IJournal journal)
     /// <summary>Throws if a name is invalid, or belongs to an object other than <paramref name="id"/>.</summary>
     public void RequireFree(string name, ContentHash? id = null)
     {
-        if (LocalNames.WhyNot(name) is { } why) throw CommandException.BadInput(why);
-        if (_names.TryFind(name, out var taken) && taken != id)
-            throw new CommandException(ExitCode.Refused, $"the name '{name}' belongs to object {taken} already: choose another one");
+        if (LocalNames.WhyInvalid(name) is { } error) throw CommandException.BadInput(error);
+        if (_names.TryFind(name, out var owner) && owner != id)
+            throw new CommandException(ExitCode.Refused, $"the name '{name}' belongs to object {owner} already: choose another one");
     }
 
     /// <summary>Gives an object a name, and stores that name durably.</summary>
-    public void Give(string name, ContentHash id)
+    public void Assign(string name, ContentHash id)
     {
-        lock (Naming)
+        lock (NamingLock)
         {
             RequireFree(name, id);
-            if (!_names.TryFind(name, out _)) _names.Give(name, id);
+            if (!_names.TryFind(name, out _)) _names.Assign(name, id);
         }
     }
 
-    /// <summary>Renames an object. The new name replaces the name in <paramref name="found"/>, or all names if the object was found by its id.</summary>
-    public void Change(string found, ContentHash id, string name)
+    /// <summary>Renames an object. The new name replaces the name in <paramref name="typedName"/>, or all names if the object was found by its id.</summary>
+    public void Rename(string typedName, ContentHash id, string newName)
     {
-        Give(name, id);
+        Assign(newName, id);
         string[] old = [.. All.Where(named => named.Id == id).Select(named => named.Name)];
-        string[] same = [.. old.Where(each => Accents.AreSame(each, found))];
-        foreach (string other in (same.Length > 0 ? same : old).Where(each => !Accents.AreSame(each, name))) _names.Take(other);
+        string[] same = [.. old.Where(each => NameNormalizer.AreSame(each, typedName))];
+        foreach (string other in (same.Length > 0 ? same : old).Where(each => !NameNormalizer.AreSame(each, newName))) _names.Remove(other);
     }
 
     /// <summary>Returns the object that matches a name, an id, or the prefix of an id. Throws if the store has no such object.</summary>
@@ -110,12 +110,12 @@ internal sealed class ObjectNames(IJournal journal)
         // A name is never a valid id. Look up an id directly, because listing a database with thousands of objects would slow down every command.
         if (TryParse(text, out var id))
         {
-            bool isHere = journal.BytesOf(id) > 0 || new StoredPart(journal, id).Terms is not null;
-            if (isHere) return id;
+            bool isStored = journal.BytesOf(id) > 0 || new StoredPart(journal, id).Terms is not null;
+            if (isStored) return id;
             throw CommandException.NotFound($"object {id} is not here. 'hhs list' shows your objects, and 'hhs join {id} --peer ...' downloads this one");
         }
         if (Find(text) is { } found) return found;
-        if (text.Length >= ContentHash.TextLength) throw BadId(text);
+        if (text.Length >= ContentHash.TextLength) throw BadIdError(text);
         throw CommandException.NotFound(
             $"no object here has the name '{text}', or an id that begins with it (give at least {PrefixLengthMin} characters). 'hhs list' shows your objects");
     }
@@ -126,7 +126,7 @@ internal sealed class ObjectNames(IJournal journal)
         if (_names.TryFind(text, out var named)) return named;
         if (text.Length is < PrefixLengthMin or >= ContentHash.TextLength) return null;
         var all = journal.Objects.Select(o => o.ObjectId).Union(StoredPart.All(journal));
-        ContentHash[] matching = [.. all.Where(id => id.ToString().StartsWith(Accents.Seen(text), StringComparison.Ordinal))];
+        ContentHash[] matching = [.. all.Where(id => id.ToString().StartsWith(NameNormalizer.Clean(text), StringComparison.Ordinal))];
         return matching switch
         {
             [var only] => only,
@@ -140,16 +140,16 @@ internal sealed class ObjectNames(IJournal journal)
     public static bool TryParse(string text, out ContentHash id)
     {
         bool hasName = text.IndexOf("  ", StringComparison.Ordinal) == ContentHash.TextLength;
-        return ContentHash.TryParse(Accents.Seen(hasName ? text[..ContentHash.TextLength] : text), out id);
+        return ContentHash.TryParse(NameNormalizer.Clean(hasName ? text[..ContentHash.TextLength] : text), out id);
     }
 
     /// <summary>Returns the error for a text that is not a valid object id.</summary>
-    public static CommandException BadId(string text) =>
+    public static CommandException BadIdError(string text) =>
         CommandException.BadInput($"'{Values.Excerpt(text)}' is not an object id: "
             + $"expected {ContentHash.TextLength} characters of Base64, as 'hhs list' shows them");
 
     /// <summary>Returns the create payload of a stored object. Throws if the object's first entry cannot be read.</summary>
-    public static Literal.Map CreatePayload(IJournal journal, ContentHash id)
+    public static Literal.Map ReadCreatePayload(IJournal journal, ContentHash id)
     {
         if (journal.TryReadPayload(id, id, out var json) && LiteralReader.TryRead(json.Span, out var literal, out _) && literal is Literal.Map map)
             return map;
@@ -159,5 +159,5 @@ internal sealed class ObjectNames(IJournal journal)
     }
 
     public const int PrefixLengthMin = 6;
-    private static readonly Lock Naming = new();   // The lock is needed because a running node executes several commands at once.
+    private static readonly Lock NamingLock = new();   // The lock is needed because a running node executes several commands at once.
 }

@@ -12,6 +12,6 @@ internal static class Options
         new(name) { Description = description, HelpName = helpName, CustomParser = Paths.Parse };
 
     /// <summary>Returns an option whose value is a whole number within a range, or null if the option is left out.</summary>
-    public static Option<int?> Number(string name, string helpName, string description, string examples, int least, int most) =>
-        new(name) { Description = description, HelpName = helpName, CustomParser = Numbers.Optional(name, examples, least, most) };
+    public static Option<int?> Number(string name, string helpName, string description, string examples, int min, int max) =>
+        new(name) { Description = description, HelpName = helpName, CustomParser = Numbers.OptionalParser(name, examples, min, max) };
 }

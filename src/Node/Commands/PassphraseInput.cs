@@ -13,26 +13,26 @@ internal sealed class PassphraseInput(int? descriptor)
     public string Read(HhsSettings settings)
     {
         string file = IdentityFile.PathOf(settings)!;
-        if (Given() is { } given) return given;
-        if (Console.IsInputRedirected) throw CommandException.BadInput($"{file} has a passphrase: set {Variable}, or give --passphrase-fd 3 3<FILE");
-        return Ask($"Passphrase of {file}:");
+        if (ReadSupplied() is { } supplied) return supplied;
+        if (Console.IsInputRedirected) throw CommandException.BadInput($"{file} has a passphrase: set {EnvironmentVariable}, or give --passphrase-fd 3 3<FILE");
+        return Prompt($"Passphrase of {file}:");
     }
 
     /// <summary>Returns the passphrase from <c>--passphrase-fd</c> or <c>HHS_PASSPHRASE</c>, or null if neither is set.</summary>
-    public string? Given()
+    public string? ReadSupplied()
     {
         if (descriptor is { } file) return ReadLine(file);
-        return Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } variable ? variable : null;
+        return Environment.GetEnvironmentVariable(EnvironmentVariable) is { Length: > 0 } variable ? variable : null;
     }
 
     /// <summary>Reads one line of input. In a terminal, prints the question first and hides the typed characters.</summary>
-    public static string Ask(string question)
+    public static string Prompt(string question)
     {
         if (Console.IsInputRedirected) return Console.In.ReadLine() ?? throw CommandException.BadInput($"standard input has no answer for: {question}");
         Console.Error.Write($"{question} ");
         try
         {
-            return HiddenLine.Read(keepsTabs: false) ?? throw new OperationCanceledException();
+            return HiddenInput.Read(keepsTabs: false) ?? throw new OperationCanceledException();
         }
         finally
         {
@@ -44,8 +44,8 @@ internal sealed class PassphraseInput(int? descriptor)
     {
         string name = string.Create(CultureInfo.InvariantCulture, $"--passphrase-fd {descriptor}");
         // A descriptor that this process did not inherit belongs to the .NET runtime, and reading it could block forever.
-        if (OperatingSystem.IsWindows() || !HandedFiles.Have(descriptor))
-            throw CommandException.BadInput($"{name} is not an open file descriptor: open it with 3<FILE if your shell can, or set {Variable}");
+        if (OperatingSystem.IsWindows() || !InheritedFiles.IsInherited(descriptor))
+            throw CommandException.BadInput($"{name} is not an open file descriptor: open it with 3<FILE if your shell can, or set {EnvironmentVariable}");
         try
         {
             using var text = new InputText(() => new FileStream(new SafeFileHandle(descriptor, ownsHandle: false), FileAccess.Read, bufferSize: 0), name);
@@ -57,5 +57,5 @@ internal sealed class PassphraseInput(int? descriptor)
         }
     }
 
-    private const string Variable = "HHS_PASSPHRASE";
+    private const string EnvironmentVariable = "HHS_PASSPHRASE";
 }

@@ -8,7 +8,7 @@ internal static class Peers
 {
     public static IReadOnlyList<PeerAddress> Parse(IEnumerable<string> texts) => [.. texts.Select(Parse)];
 
-    public static Uri Listen(string text)
+    public static Uri ParseListenAddress(string text)
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out var address) || !Schemes.Contains(address.Scheme))
         {
@@ -20,8 +20,8 @@ internal static class Peers
 
     private static PeerAddress Parse(string text)
     {
-        if (!PeerAddress.TryParse(Accents.Seen(text), out var address, out string why))
-            throw CommandException.BadInput(text.Contains('@', StringComparison.Ordinal) ? why : $"{why}, as 'hhs serve' or 'hhs relay' prints it");
+        if (!PeerAddress.TryParse(NameNormalizer.Clean(text), out var address, out string error))
+            throw CommandException.BadInput(text.Contains('@', StringComparison.Ordinal) ? error : $"{error}, as 'hhs serve' or 'hhs relay' prints it");
         if (!Schemes.Contains(address.Endpoint.Scheme)) throw CommandException.BadInput($"'{text}' is not a peer address: expected KEYID@ws://HOST:PORT");
         return address;
     }

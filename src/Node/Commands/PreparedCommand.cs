@@ -24,10 +24,10 @@ internal sealed class PreparedCommand(string name, string description, PreparedC
     /// <param name="content">The hidden option that receives the text.</param>
     /// <param name="read">Reads the file at a path.</param>
     public static Preparation ReadFile(Option<string?> file, Option<string?> content, Func<string, string> read) => (parsed, arguments, _) =>
-        Task.FromResult(new PreparedArguments(parsed.GetValue(file) is { } path ? With(arguments, $"{content.Name}={read(path)}") : arguments));
+        Task.FromResult(new PreparedArguments(parsed.GetValue(file) is { } path ? WithOptions(arguments, $"{content.Name}={read(path)}") : arguments));
 
     /// <summary>Returns the arguments with more options added, before any <c>--</c> separator.</summary>
-    public static string[] With(string[] arguments, params string[] options)
+    public static string[] WithOptions(string[] arguments, params string[] options)
     {
         int end = Array.IndexOf(arguments, "--") is >= 0 and var found ? found : arguments.Length;
         return [.. arguments[..end], .. options, .. arguments[end..]];

@@ -17,7 +17,7 @@ internal sealed class StoredObjects : IAsyncDisposable
     private readonly HhsNode? _node;
     private readonly LoopPeer? _peer;
     // For each opened object, this holds the number of quarantined entries at the last check.
-    private readonly ConcurrentDictionary<ContentHash, int> _reported = new();
+    private readonly ConcurrentDictionary<ContentHash, int> _reportedDamage = new();
 
     /// <summary>Accesses the objects through a node. Disposing this instance also disposes the node.</summary>
     public StoredObjects(HhsNode node, SecretKey identity) => (_node, Journal, Identity) = (node, node.Journal, identity);
@@ -29,9 +29,9 @@ internal sealed class StoredObjects : IAsyncDisposable
     /// <param name="isSerial">See <see cref="PeerEnvironment.IsSerial"/>.</param>
     public StoredObjects(IJournal journal, SecretKey identity, HhsSettings settings, bool isSerial)
     {
-        var alone = PeerEnvironment.OfSystem with { Identity = identity, IsAlone = true, IsSerial = isSerial, Stamps = settings.Stamps };
-        alone = alone with { Attachments = settings.Attachments, IsStoreShared = settings.Journal.IsShared };
-        _peer = new(journal, _ => throw new NotSupportedException("there is no network"), types: settings.TypesWithRules, environment: alone);
+        var environment = PeerEnvironment.Default with { Identity = identity, IsOffline = true, IsSerial = isSerial, Stamps = settings.Stamps };
+        environment = environment with { Attachments = settings.Attachments, IsStoreShared = settings.Journal.IsShared };
+        _peer = new(journal, _ => throw new NotSupportedException("there is no network"), types: settings.TypesWithRules, environment: environment);
         (Journal, Identity) = (journal, identity);
     }
 
@@ -51,16 +51,16 @@ internal sealed class StoredObjects : IAsyncDisposable
     public IPersonHost Host => (IPersonHost?)_node ?? _peer!;
 
     /// <summary>Gets the user's home: the private object that lists the user's private objects, devices and names for people.</summary>
-    public PersonHome Home => Keeper.Home;
+    public PersonHome Home => HomeSync.Home;
 
     /// <summary>Gets the service that keeps the user's home up to date.</summary>
-    public PrivateIndexSync Keeper => _node?.Keeper ?? _peer!.Keeper;
+    public PrivateIndexSync HomeSync => _node?.PrivateIndex ?? _peer!.PrivateIndex;
 
     /// <summary>Gets the store that adds and reads attachments.</summary>
     public AttachmentStore Attachments => _node?.Attachments ?? new(_peer!);
 
     /// <summary>Gets the attachment manager, which knows the attachments that each object refers to.</summary>
-    public AttachmentKeeper Kept => _node?.Kept ?? _peer!.Kept;
+    public AttachmentManager AttachmentManager => _node?.Kept ?? _peer!.Attachments;
 
     /// <summary>Gets the devices of this device's user.</summary>
     public OwnDevices Devices => new(Host, Home);
@@ -85,13 +85,13 @@ internal sealed class StoredObjects : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // Check again, because the command may have been the first to read a damaged entry.
-        foreach (var (id, _) in _reported) WarnOfNewDamage(id);
+        foreach (var (id, _) in _reportedDamage) WarnOfNewDamage(id);
         if (_node is not null)
         {
             await _node.DisposeAsync();
             return;
         }
-        await _peer!.Loop.DoAsync(KeepIndexes);
+        await _peer!.Loop.InvokeAsync(SaveIndexes);
         await _peer.DisposeAsync();
     }
 
@@ -101,8 +101,8 @@ internal sealed class StoredObjects : IAsyncDisposable
         try
         {
             int missing = Journal.QuarantinedOf(id);
-            if (missing > _reported.GetValueOrDefault(id)) Damage.Warn(report, Journal, id);
-            _reported[id] = missing;
+            if (missing > _reportedDamage.GetValueOrDefault(id)) DamageCheck.Warn(report, Journal, id);
+            _reportedDamage[id] = missing;
         }
         catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
         {
@@ -111,11 +111,11 @@ internal sealed class StoredObjects : IAsyncDisposable
     }
 
     // Saves the index of each open object, so that the next command can open a long object quickly.
-    private void KeepIndexes()
+    private void SaveIndexes()
     {
         try
         {
-            foreach (var open in _peer!.Replicas.Open) if (open.Local is { } local) StoredReplica.KeepIndex(Journal, local.Replica);
+            foreach (var open in _peer!.Replicas.Open) if (open.Local is { } local) ReplicaStorage.SaveIndex(Journal, local.Replica);
         }
         catch (JournalException)   // The index is only a cache, and is rebuilt the next time.
         {

@@ -5,7 +5,7 @@ namespace Hhs.Node.Control;
 /// <param name="to">The connection to the node.</param>
 internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
 {
-    private bool _isFlowing;
+    private bool _isForwarding;
 
     /// <summary>The input to forward, and whether a user types it into this process's terminal.</summary>
     internal sealed record Source(TextReader Lines, bool IsTerminal);
@@ -14,24 +14,24 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
     /// Handles the node's request for a line. A terminal supplies only one line, because the next line may be a secret. A pipe is forwarded to its end.
     /// </summary>
     /// <exception cref="OperationCanceledException">The user pressed Ctrl-C while typing a secret.</exception>
-    public void Answer(bool isSecret)
+    public void SupplyLine(bool isSecret)
     {
-        if (!from.IsTerminal) Flow();
-        else if (isSecret) TrySend(() => HiddenLine.Read(keepsTabs: true));
+        if (!from.IsTerminal) ForwardAll();
+        else if (isSecret) TrySend(() => HiddenInput.Read(keepsTabs: true));
         // A read from a terminal cannot be cancelled, so this task may run until the process ends.
         else _ = Task.Run(() => TrySend(from.Lines.ReadLine));
     }
 
     /// <summary>Starts forwarding the input at once if the command reads input, because a node of an older release never requests it.</summary>
-    public void ToOlderRelease(string[] arguments)
+    public void ForwardToOlderRelease(string[] arguments)
     {
-        if (arguments.Any(argument => argument is "--stdin" or "--words" or "device")) Flow();
+        if (arguments.Any(argument => argument is "--stdin" or "--words" or "device")) ForwardAll();
     }
 
-    private void Flow()
+    private void ForwardAll()
     {
-        if (_isFlowing) return;
-        _isFlowing = true;
+        if (_isForwarding) return;
+        _isForwarding = true;
         _ = Task.Run(() =>
         {
             while (TrySend(from.Lines.ReadLine)) { }
@@ -43,8 +43,8 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
     {
         try
         {
-            var next = NextOf(read);
-            to.Say(next);
+            var next = ReadMessage(read);
+            to.Send(next);
             return next is ControlMessage.Input;
         }
         catch (Exception end) when (end is IOException or ObjectDisposedException)
@@ -53,15 +53,15 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
         }
     }
 
-    private static ControlMessage NextOf(Func<string?> read)
+    private static ControlMessage ReadMessage(Func<string?> read)
     {
         try
         {
             return read() is { } line ? new ControlMessage.Input(line) : new ControlMessage.End();
         }
-        catch (Exception unreadable) when (unreadable is CommandException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is CommandException or IOException or UnauthorizedAccessException)
         {
-            return new ControlMessage.Unreadable(unreadable.Message);
+            return new ControlMessage.Unreadable(error.Message);
         }
     }
 }

@@ -10,11 +10,11 @@ internal static class ControlClient
     /// </summary>
     /// <param name="dataDirectory">The folder of the store.</param>
     /// <param name="arguments">The command line.</param>
-    /// <param name="howToGoOn">Advice that is appended to the error if the node stops during the command. It may be empty.</param>
+    /// <param name="resumeAdvice">Advice that is appended to the error if the node stops during the command. It may be empty.</param>
     /// <param name="cancel">Cancels the wait, and the command in the node.</param>
-    public static Task<int?> TryRunAsync(string dataDirectory, string[] arguments, string howToGoOn, CancellationToken cancel) =>
+    public static Task<int?> TryRunAsync(string dataDirectory, string[] arguments, string resumeAdvice, CancellationToken cancel) =>
         !HasSocket(dataDirectory) ? Task.FromResult<int?>(null)
-            : TryRunAsync(dataDirectory, arguments, new(Console.In, IsTerminal: !Console.IsInputRedirected), howToGoOn, Console.Out, Console.Error, cancel);
+            : TryRunAsync(dataDirectory, arguments, new(Console.In, IsTerminal: !Console.IsInputRedirected), resumeAdvice, Console.Out, Console.Error, cancel);
 
     /// <summary>
     /// Runs a command in the running node, and writes its output to the given writers. Returns the exit code, or null if no node serves the store.
@@ -24,40 +24,41 @@ internal static class ControlClient
         TryRunAsync(dataDirectory, arguments, new(input ?? TextReader.Null, IsTerminal: false), "", output, errors, cancel);
 
     private static async Task<int?> TryRunAsync(
-        string dataDirectory, string[] arguments, CallerInput.Source input, string howToGoOn, TextWriter output, TextWriter errors, CancellationToken cancel)
+        string dataDirectory, string[] arguments, CallerInput.Source input, string resumeAdvice, TextWriter output, TextWriter errors, CancellationToken cancel)
     {
         using var socket = Connect(dataDirectory);
         if (socket is null) return null;
         await using var stream = new NetworkStream(socket);
         using var reader = new StreamReader(stream);
         // Ctrl-C closes only the sending side of the socket. The node then cancels the command, and can still report the work that it finished.
-        using var patience = new CancellationTokenSource();
+        using var gracePeriod = new CancellationTokenSource();
         using var interrupted = cancel.Register(() =>
         {
-            HangUp(socket);
-            patience.CancelAfter(LastWords);
+            CloseSendSide(socket);
+            gracePeriod.CancelAfter(CancelGracePeriod);
         });
-        bool begun = false;
-        if (Ask(stream, arguments))
+        bool hasStarted = false;
+        if (TrySendCommand(stream, arguments))
         {
-            var supply = new CallerInput(input, new(stream));
-            while (await NextAsync(reader, patience.Token) is { } line)
+            var forwarder = new CallerInput(input, new(stream));
+            while (await ReadLineAsync(reader, gracePeriod.Token) is { } line)
             {
-                begun = true;
+                hasStarted = true;
                 switch (ControlMessage.FromLine(line))
                 {
                     case ControlMessage.Output(var text): output.Write(text); break;
                     case ControlMessage.Error(var text): errors.Write(text); break;
-                    case ControlMessage.Begun(AsksForInput: false): supply.ToOlderRelease(arguments); break;
-                    case ControlMessage.Wanted(var isSecret): supply.Answer(isSecret); break;
+                    case ControlMessage.Begun(AsksForInput: false): forwarder.ForwardToOlderRelease(arguments); break;
+                    case ControlMessage.Wanted(var isSecret): forwarder.SupplyLine(isSecret); break;
                     case ControlMessage.Exit(var code): return code;
                 }
             }
         }
         cancel.ThrowIfCancellationRequested();
         // A node that sent no message has not started the command, usually because the node was stopping.
-        if (!begun) return null;
-        throw new CommandException(ExitCode.Store, $"the node that holds the store has stopped: repeat the command. Acknowledged writes are stored{howToGoOn}");
+        if (!hasStarted) return null;
+        throw new CommandException(ExitCode.Store,
+            $"the node that holds the store has stopped: repeat the command. Acknowledged writes are stored{resumeAdvice}");
     }
 
     /// <summary>Returns whether a running node accepts commands for the store.</summary>
@@ -68,7 +69,7 @@ internal static class ControlClient
     }
 
     // This is checked before connecting, because most commands find no socket file and then need not load the networking assemblies.
-    private static bool HasSocket(string dataDirectory) => ControlServer.CanBeIn(dataDirectory) && File.Exists(ControlServer.PathIn(dataDirectory));
+    private static bool HasSocket(string dataDirectory) => ControlServer.PathFitsIn(dataDirectory) && File.Exists(ControlServer.PathIn(dataDirectory));
 
     private static Socket? Connect(string dataDirectory)
     {
@@ -86,11 +87,11 @@ internal static class ControlClient
         }
     }
 
-    private static bool Ask(Stream stream, string[] arguments)
+    private static bool TrySendCommand(Stream stream, string[] arguments)
     {
         try
         {
-            new ControlOutput(stream).Say(new ControlMessage.Run(arguments));
+            new ControlOutput(stream).Send(new ControlMessage.Run(arguments));
             return true;
         }
         catch (IOException)
@@ -100,7 +101,7 @@ internal static class ControlClient
     }
 
     // Returns null when the connection ends. A node that exits without reading all input resets the connection, which counts as an end too.
-    private static async Task<string?> NextAsync(StreamReader reader, CancellationToken cancel)
+    private static async Task<string?> ReadLineAsync(StreamReader reader, CancellationToken cancel)
     {
         try
         {
@@ -112,7 +113,7 @@ internal static class ControlClient
         }
     }
 
-    private static void HangUp(Socket socket)
+    private static void CloseSendSide(Socket socket)
     {
         try
         {
@@ -125,5 +126,5 @@ internal static class ControlClient
     }
 
     // The time that a busy node gets after Ctrl-C to finish the writes that it has begun. A second Ctrl-C ends the process at once.
-    private static readonly TimeSpan LastWords = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan CancelGracePeriod = TimeSpan.FromMinutes(1);
 }

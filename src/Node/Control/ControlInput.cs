@@ -7,7 +7,7 @@ namespace Hhs.Node.Control;
 internal sealed class ControlInput(ControlOutput caller) : TextReader
 {
     private readonly BlockingCollection<string> _lines = new(LinesMax);
-    private volatile string? _unreadable;
+    private volatile string? _readError;
 
     /// <summary>Adds a line to the buffer. Blocks while the buffer is full.</summary>
     public void Supply(string line, CancellationToken cancel) => _lines.Add(line, cancel);
@@ -16,22 +16,22 @@ internal sealed class ControlInput(ControlOutput caller) : TextReader
     public void End() => _lines.CompleteAdding();
 
     /// <summary>Ends the input with the caller's read error. The command gets that error after the buffered lines.</summary>
-    public void End(string unreadable)
+    public void End(string readError)
     {
-        _unreadable = unreadable;
+        _readError = readError;
         End();
     }
 
-    public override string? ReadLine() => Next(isSecret: false);
+    public override string? ReadLine() => TakeLine(isSecret: false);
 
     /// <summary>Reads a line that the caller's terminal does not echo.</summary>
-    public string? ReadSecret() => Next(isSecret: true);
+    public string? ReadSecret() => TakeLine(isSecret: true);
 
-    private string? Next(bool isSecret)
+    private string? TakeLine(bool isSecret)
     {
-        if (_lines.Count == 0 && !_lines.IsAddingCompleted) caller.Say(new ControlMessage.Wanted(isSecret));
+        if (_lines.Count == 0 && !_lines.IsAddingCompleted) caller.Send(new ControlMessage.Wanted(isSecret));
         if (_lines.TryTake(out string? line, Timeout.Infinite)) return line;
-        return _unreadable is { } why ? throw CommandException.BadInput(why) : null;
+        return _readError is { } why ? throw CommandException.BadInput(why) : null;
     }
 
     protected override void Dispose(bool disposing)

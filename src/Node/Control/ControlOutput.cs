@@ -7,14 +7,14 @@ internal sealed class ControlOutput(Stream stream)
 {
     private readonly Lock _lock = new();
 
-    public void Say(ControlMessage message)
+    public void Send(ControlMessage message)
     {
         byte[] line = Encoding.UTF8.GetBytes(message.ToLine() + "\n");
         lock (_lock) stream.Write(line);
     }
 
     /// <summary>Returns a writer that sends each written text as a message.</summary>
-    public TextWriter Of(Func<string, ControlMessage> message) => new Writer(this, message);
+    public TextWriter CreateWriter(Func<string, ControlMessage> message) => new Writer(this, message);
 
     private sealed class Writer(ControlOutput output, Func<string, ControlMessage> message) : TextWriter
     {
@@ -24,7 +24,7 @@ internal sealed class ControlOutput(Stream stream)
 
         public override void Write(string? value)
         {
-            if (!string.IsNullOrEmpty(value)) output.Say(message(value));
+            if (!string.IsNullOrEmpty(value)) output.Send(message(value));
         }
 
         public override void WriteLine(string? value) => Write(value + Environment.NewLine);

@@ -24,7 +24,7 @@ internal sealed class ControlServer : IAsyncDisposable
     private readonly StoreCommands _commands;
     private readonly Socket _listener;
     private readonly string _path;
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<Task, bool> _running = [];
     private readonly Task _accepting;
     private volatile bool _closed;
@@ -39,7 +39,7 @@ internal sealed class ControlServer : IAsyncDisposable
     public static string PathIn(string dataDirectory) => Path.Combine(dataDirectory, "control.sock");
 
     /// <summary>Returns whether the socket's path in a data folder is within the operating system's length limit.</summary>
-    public static bool CanBeIn(string dataDirectory) => System.Text.Encoding.UTF8.GetByteCount(PathIn(dataDirectory)) <= PathBytesMax;
+    public static bool PathFitsIn(string dataDirectory) => System.Text.Encoding.UTF8.GetByteCount(PathIn(dataDirectory)) <= PathBytesMax;
 
     /// <summary>
     /// Starts listening. Returns null if the node has no data folder, or if the socket cannot be created.
@@ -52,12 +52,12 @@ internal sealed class ControlServer : IAsyncDisposable
         Socket? listener = null;
         try
         {
-            if (!CanBeIn(folder)) throw new PathTooLongException($"its path has more than {PathBytesMax} bytes");
+            if (!PathFitsIn(folder)) throw new PathTooLongException($"its path has more than {PathBytesMax} bytes");
             File.Delete(path);
             listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             listener.Bind(new UnixDomainSocketEndPoint(path));
             if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-            listener.Listen(WaitingMax);
+            listener.Listen(Backlog);
         }
         catch (Exception failure) when (failure is SocketException or IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
         {
@@ -85,7 +85,7 @@ internal sealed class ControlServer : IAsyncDisposable
             }
             catch (SocketException)
             {
-                await Task.Delay(AcceptAgain);   // The error may be temporary, for example if too many files are open.
+                await Task.Delay(AcceptRetryDelay);   // The error may be temporary, for example if too many files are open.
                 continue;
             }
             var serving = ServeAsync(caller);
@@ -96,7 +96,7 @@ internal sealed class ControlServer : IAsyncDisposable
 
     private async Task ServeAsync(Socket caller)
     {
-        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token);
+        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         await using var stream = new NetworkStream(caller, ownsSocket: true);
         using var reader = new StreamReader(stream);
         var output = new ControlOutput(stream);
@@ -106,19 +106,19 @@ internal sealed class ControlServer : IAsyncDisposable
             if (ControlMessage.FromLine(line) is not ControlMessage.Run { Arguments: not null } run) return;
             if (_commands(run.Arguments) is not { } command) return;
             cancel.Token.ThrowIfCancellationRequested();
-            output.Say(new ControlMessage.Begun(AsksForInput: true));
+            output.Send(new ControlMessage.Begun(AsksForInput: true));
             using var input = new ControlInput(output);
-            var feeding = FeedAsync(reader, input, cancel);
-            var results = output.Of(text => new ControlMessage.Output(text));
-            var errors = output.Of(text => new ControlMessage.Error(text));
+            var receiving = ReceiveInputAsync(reader, input, cancel);
+            var results = output.CreateWriter(text => new ControlMessage.Output(text));
+            var errors = output.CreateWriter(text => new ControlMessage.Error(text));
             var io = new CommandIo(input, results, errors, _node, _settings)
             {
-                Ending = _ending.Token, ReadSecret = input.ReadSecret,
+                Stopping = _stopping.Token, ReadSecret = input.ReadSecret,
             };
             int code = await io.RunAsync(() => command(cancel.Token));
-            output.Say(new ControlMessage.Exit(code));
+            output.Send(new ControlMessage.Exit(code));
             cancel.Cancel();
-            await feeding;
+            await receiving;
         }
         catch (Exception end) when (end is IOException or OperationCanceledException or ObjectDisposedException)
         {
@@ -126,7 +126,7 @@ internal sealed class ControlServer : IAsyncDisposable
         }
     }
 
-    private static async Task FeedAsync(StreamReader reader, ControlInput input, CancellationTokenSource cancel)
+    private static async Task ReceiveInputAsync(StreamReader reader, ControlInput input, CancellationTokenSource cancel)
     {
         try
         {
@@ -158,10 +158,10 @@ internal sealed class ControlServer : IAsyncDisposable
         await _accepting;
         // Most commands finish at once, so wait briefly before cancelling. Others run until they are cancelled,
         // or wait up to a minute for an object on another cluster node without having acknowledged anything.
-        await Task.WhenAll(_running.Keys).WaitAsync(CommandsEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _ending.Cancel();
+        await Task.WhenAll(_running.Keys).WaitAsync(CommandsTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stopping.Cancel();
         // A command that still runs is writing on a busy machine. Wait for it, because its caller cannot know otherwise whether the write is stored.
-        await Task.WhenAll(_running.Keys).WaitAsync(WritesEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_running.Keys).WaitAsync(WritesTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
             File.Delete(_path);
@@ -170,13 +170,13 @@ internal sealed class ControlServer : IAsyncDisposable
         {
             // The folder or its disk no longer exists, so the socket file is gone too.
         }
-        _ending.Dispose();
+        _stopping.Dispose();
     }
 
-    private static readonly TimeSpan AcceptAgain = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan CommandsEnd = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CommandsTimeout = TimeSpan.FromSeconds(2);
     // Both timeouts together stay below the 10 seconds after which Docker kills a container.
-    private static readonly TimeSpan WritesEnd = TimeSpan.FromSeconds(6);
-    private const int WaitingMax = 256;   // If this backlog is full, a further caller concludes that no node is running.
+    private static readonly TimeSpan WritesTimeout = TimeSpan.FromSeconds(6);
+    private const int Backlog = 256;   // If this backlog is full, a further caller concludes that no node is running.
     private const int PathBytesMax = 104;   // This is the lowest limit among the common operating systems.
 }

@@ -35,5 +35,5 @@ internal static class StoreCopy
     }
 
     /// <summary>How long a read-only command waits for the store's lock before it reads a copy.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(5);
 }

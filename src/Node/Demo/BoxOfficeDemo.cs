@@ -19,7 +19,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
     private readonly Random _random = new(seed);
     private readonly List<string> _problems = [];
     private readonly List<Loss> _losses = [];
-    private SpaceAccount _account = null!;
+    private SpaceDump _dump = null!;
     private BoxOfficeLedger _ledger = null!;
     private string[] _headsBeforeSeal = [];
     private int _versions;
@@ -35,16 +35,16 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
     public async Task<int> RunAsync()
     {
         stage.Metered = [.. All, _oldStore];
-        stage.Say($"--seed {seed} makes the same choices again.");
+        stage.Announce($"--seed {seed} makes the same choices again.");
         await stage.PhaseAsync("open", $"A theatre lets three box offices sell {seats} seats and {Programmes} programmes. Then all go offline.", OpenAsync);
         await stage.PhaseAsync("sell apart", "Each office sells half of the seats. One is killed in the middle, restarts, and goes on.", SellOfflineAsync);
         await stage.PhaseAsync("meet", "They meet, and each rolls the same sales back.", MeetAsync);
-        await stage.PhaseAsync("answer", "The theatre prints more programmes. The offices retry lost sales, or sell another seat.", AnswerAsync);
+        await stage.PhaseAsync("answer", "The theatre prints more programmes. The offices retry lost sales, or sell another seat.", ResolveLossesAsync);
         await stage.PhaseAsync("seal", "The theatre makes all that it knows final.", SealAsync);
         await stage.PhaseAsync("back-dated", "A copy of office 1's store, from before the first sale, sells seats that others have sold.", BackdateAsync);
         await stage.PhaseAsync("revoke", "Office 3 sells the last seat offline, while the theatre revokes its permission.", RevokeAsync);
         await stage.PhaseAsync("check", "Every node shows the stock in the versions of the past.", CheckAsync);
-        return End();
+        return PrintResult();
     }
 
     // Returns the command line of a sale. The first precondition requires a free seat, and the second a programme in stock.
@@ -66,10 +66,10 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
             await _theatre.WriteAsync($"enroll house {office.PublicKey}");
             await _theatre.WriteAsync($"grant house {office.KeyId} sell");
         }
-        await All.MeetAsync($"{created.Last.Text("id")} --name house");
+        await All.ConnectAllAsync($"{created.Last.Text("id")} --name house");
         await AgreeAsync(All);
         await CopyStoreAsync();
-        await All.CutOffAsync(All);
+        await All.DisconnectAsync(All);
     }
 
     // Copies the first office's store for the back-dating phase. The process is killed first, so the files are complete, as in a stolen copy.
@@ -78,7 +78,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         var office = _offices[0];
         await office.BytesSentAsync();
         await office.KillAsync();
-        stage.Screen.Typed(office.Name, $"cp -r {Path.GetFileName(office.Folder)} {Path.GetFileName(_oldStore.Folder)}");
+        stage.Screen.EchoCommand(office.Name, $"cp -r {Path.GetFileName(office.Folder)} {Path.GetFileName(_oldStore.Folder)}");
         foreach (string file in Directory.GetFiles(office.Folder, "*", SearchOption.AllDirectories).Except([ControlServer.PathIn(office.Folder)]))
         {
             string copy = Path.Combine(_oldStore.Folder, Path.GetRelativePath(office.Folder, file));
@@ -121,8 +121,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
 
         // The office does not know which sales are stored, so it repeats all of them. The stored sales are refused, because their seats are taken.
         int again = await SellAsync(office, sales);
-        stage.Say($"{office.Name} was killed after {acknowledged} acknowledged sales, and made the missing {again} after its restart.");
-        Must(again <= sales.Length - acknowledged, $"{office.Name} lost sales that were acknowledged");
+        stage.Announce($"{office.Name} was killed after {acknowledged} acknowledged sales, and made the missing {again} after its restart.");
+        Check(again <= sales.Length - acknowledged, $"{office.Name} lost sales that were acknowledged");
     }
 
     private async Task MeetAsync()
@@ -131,26 +131,26 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         {
             await AgreeAsync([office]);
             bool isAlone = _ledger.Sales.All(sale => sale.Entry.IsLive && OfficeOf(sale) == office);
-            Must(isAlone && _ledger.Sales.Count == SalesEach, $"{office.Name} should have exactly its own sales, all committed");
+            Check(isAlone && _ledger.Sales.Count == SalesEach, $"{office.Name} should have exactly its own sales, all committed");
         }
-        await All.MeetAsync("house");
+        await All.ConnectAllAsync("house");
         await AgreeAsync(All);
-        Must(_ledger.Sales.Count == _offices.Length * SalesEach, $"{_ledger.Sales.Count} sales are known, {_offices.Length * SalesEach} were made");
-        Must(_account.Entries.All(entry => !entry.Final), "something is final before the seal");
+        Check(_ledger.Sales.Count == _offices.Length * SalesEach, $"{_ledger.Sales.Count} sales are known, {_offices.Length * SalesEach} were made");
+        Check(_dump.Entries.All(entry => !entry.Final), "something is final before the seal");
         foreach (var lost in _ledger.Sales.Where(sale => sale.IsLost))
         {
             bool wasTaken = lost.Entry.Failed == 0;
             var winner = lost.Entry.Winners.Select(SaleOf).FirstOrDefault();
             bool isRightWinner = winner is { Entry.IsLive: true } && (!wasTaken || winner.Seat == lost.Seat);
-            Must(isRightWinner, $"no valid winner is named for {lost.Owner}, who lost seat {lost.Seat}");
+            Check(isRightWinner, $"no valid winner is named for {lost.Owner}, who lost seat {lost.Seat}");
             _losses.Add(new(OfficeOf(lost), lost, wasTaken ? winner : null));
         }
         await _theatre.DoAsync("review house");
         int taken = _losses.Count(loss => loss.To is not null);
-        stage.Say($"{_losses.Count} of {_ledger.Sales.Count} sales are rolled back: {taken} seats were taken, {_losses.Count - taken} got no programme.");
+        stage.Announce($"{_losses.Count} of {_ledger.Sales.Count} sales are rolled back: {taken} seats were taken, {_losses.Count - taken} got no programme.");
     }
 
-    private async Task AnswerAsync()
+    private async Task ResolveLossesAsync()
     {
         int missing = _losses.Count(loss => loss.To is null);
         if (missing > 0) await _theatre.WriteAsync($"tx house --do 'stock add {missing}'");
@@ -158,8 +158,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         if (_losses.FirstOrDefault(loss => loss.To is not null) is { } first)
         {
             string? why = (await first.Office.TryWriteAsync($"resolve house {first.Sale.Entry.Entry} retry")).Refusal;
-            Must(why is not null, $"the retry for seat {first.Sale.Seat}, which is sold, was accepted");
-            stage.Say($"{first.Sale.Owner} tries again for seat {first.Sale.Seat}, and is refused: {why}.");
+            Check(why is not null, $"the retry for seat {first.Sale.Seat}, which is sold, was accepted");
+            stage.Announce($"{first.Sale.Owner} tries again for seat {first.Sale.Seat}, and is refused: {why}.");
         }
 
         // A sale that only lacked a programme is retried if its seat is still free. The seat may have been sold without a programme since,
@@ -174,21 +174,21 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
             if (loss.NewSeat is { } seat) await loss.Office.WriteAsync(Sale(seat, $"{loss.Sale.Owner} (moved)"));
         }
         await AgreeAsync(All);
-        Must(_losses.All(loss => SaleOf(loss.Sale.Entry.Entry)!.IsRetried == loss.IsRetried), "the retries that are committed are not those that were made");
+        Check(_losses.All(loss => SaleOf(loss.Sale.Entry.Entry)!.IsRetried == loss.IsRetried), "the retries that are committed are not those that were made");
     }
 
     private async Task SealAsync()
     {
-        _headsBeforeSeal = _account.Shown.Texts("frontier");
+        _headsBeforeSeal = _dump.Shown.Texts("frontier");
         await _theatre.WriteAsync("seal house");
         await AgreeAsync(All);
-        Must(_account.Entries.All(entry => entry.Final), "something is not final after the seal");
+        Check(_dump.Entries.All(entry => entry.Final), "something is not final after the seal");
     }
 
     // Tries to cheat with back-dated sales, which would be ordered before sales that are already final.
     private async Task BackdateAsync()
     {
-        var wereFinal = _account.Entries.Select(entry => entry.ToJson()).ToList();
+        var finalBefore = _dump.Entries.Select(entry => entry.ToJson()).ToList();
         var ofOthers = _ledger.Sales.FindAll(sale => sale.Entry.IsLive && OfficeOf(sale) != _offices[0]);
         var plain = ofOthers.FindAll(sale => !sale.TakesProgramme);
         TicketSale[] victims = [.. (plain.Count > 0 ? plain : ofOthers).Take(BackdatedMax)];
@@ -196,26 +196,26 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         // The copy has the first office's key, and its sales are the oldest. The office is stopped, because two nodes cannot use one key at once.
         await _offices[0].KillAsync();
         await _oldStore.StartAsync();
-        var late = new List<string>();
-        foreach (var victim in victims) late.Add(await _oldStore.WriteAsync(Sale(victim.Seat, $"back-dated no. {late.Count + 1}")));
+        var backdated = new List<string>();
+        foreach (var victim in victims) backdated.Add(await _oldStore.WriteAsync(Sale(victim.Seat, $"back-dated no. {backdated.Count + 1}")));
         DemoNode[] present = [_theatre, .. _offices[1..], _oldStore];
-        await present.MeetAsync("house");
+        await present.ConnectAllAsync("house");
         await AgreeAsync(present);
-        Must(_account.Entries.Take(wereFinal.Count).Select(entry => entry.ToJson()).SequenceEqual(wereFinal), "final transactions have changed");
+        Check(_dump.Entries.Take(finalBefore.Count).Select(entry => entry.ToJson()).SequenceEqual(finalBefore), "final transactions have changed");
 
-        var unsealed = await _theatre.DoAsync($"show house {string.Join(' ', _headsBeforeSeal.Concat(late).Select(head => $"--at {head}"))}");
-        var ownersWithoutSeal = SpaceAccount.ValueOf(unsealed.Last, "seats")!.Value;
-        foreach (var (sale, victim) in late.Select(entry => SaleOf(entry)!).Zip(victims))
+        var unsealed = await _theatre.DoAsync($"show house {string.Join(' ', _headsBeforeSeal.Concat(backdated).Select(head => $"--at {head}"))}");
+        var ownersWithoutSeal = SpaceDump.ValueOf(unsealed.Last, "seats")!.Value;
+        foreach (var (sale, victim) in backdated.Select(entry => SaleOf(entry)!).Zip(victims))
         {
-            Must(sale.IsLost && sale.Entry.Winners.SequenceEqual([victim.Entry.Entry]), $"{sale.Owner} did not lose seat {sale.Seat} to {victim.Owner}");
-            Must(ownersWithoutSeal.Text(sale.Seat) == sale.Owner, "a back-dated sale would have lost without the seal too: it proves nothing");
-            stage.Say($"{sale.Owner} loses seat {sale.Seat} to {victim.Owner}, whose sale is final. Without the seal, the back-dated sale wins.");
+            Check(sale.IsLost && sale.Entry.Winners.SequenceEqual([victim.Entry.Entry]), $"{sale.Owner} did not lose seat {sale.Seat} to {victim.Owner}");
+            Check(ownersWithoutSeal.Text(sale.Seat) == sale.Owner, "a back-dated sale would have lost without the seal too: it proves nothing");
+            stage.Announce($"{sale.Owner} loses seat {sale.Seat} to {victim.Owner}, whose sale is final. Without the seal, the back-dated sale wins.");
         }
 
         await _oldStore.BytesSentAsync();
         await _oldStore.KillAsync();
         await _offices[0].StartAsync();
-        await All.MeetAsync("house");
+        await All.ConnectAllAsync("house");
         await AgreeAsync(All);
     }
 
@@ -223,37 +223,37 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
     private async Task RevokeAsync()
     {
         var office = _offices[^1];
-        await All.CutOffAsync([office]);
+        await All.DisconnectAsync([office]);
         string sale = await office.WriteAsync(Sale(LastSeat, $"{office.Name}, without right"));
         string revocation = await _theatre.WriteAsync($"revoke house {office.KeyId} sell");
-        await All.MeetAsync("house");
+        await All.ConnectAllAsync("house");
         await AgreeAsync(All);
-        var told = (await office.DoAsync($"explain house {sale}")).Last;
-        bool lacksPermission = told.Text("fate") == "pending" && told.Text("why").Contains("sell", StringComparison.Ordinal);
-        Must(lacksPermission && told.Texts("winners").SequenceEqual([revocation]), $"the sale concurrent with the revocation is {told}");
+        var explanation = (await office.DoAsync($"explain house {sale}")).Last;
+        bool lacksPermission = explanation.Text("fate") == "pending" && explanation.Text("why").Contains("sell", StringComparison.Ordinal);
+        Check(lacksPermission && explanation.Texts("winners").SequenceEqual([revocation]), $"the sale concurrent with the revocation is {explanation}");
 
-        stage.Say("That sale is rolled back, and the revocation is named as the winner. The office is refused now, and the theatre takes the seat.");
-        Must((await office.TryWriteAsync(Sale(LastSeat, $"{office.Name}, again"))).Refusal is not null, $"{office.Name} sells without the permission");
+        stage.Announce("That sale is rolled back, and the revocation is named as the winner. The office is refused now, and the theatre takes the seat.");
+        Check((await office.TryWriteAsync(Sale(LastSeat, $"{office.Name}, again"))).Refusal is not null, $"{office.Name} sells without the permission");
         await _theatre.WriteAsync(Sale(LastSeat, _theatre.Name));
         await SealAsync();
-        Must(_ledger.Owners.GetValueOrDefault(LastSeat) == _theatre.Name, "the last seat is not the theatre's");
+        Check(_ledger.Owners.GetValueOrDefault(LastSeat) == _theatre.Name, "the last seat is not the theatre's");
     }
 
     private async Task CheckAsync()
     {
-        var totals = await Task.WhenAll(All.Select((node, i) => _account.PastTotalsAsync(node, "house", "stock", new Random(seed + i))));
+        var totals = await Task.WhenAll(All.Select((node, i) => _dump.PastTotalsAsync(node, "house", "stock", new Random(seed + i))));
         _versions = totals.Sum(ofNode => ofNode.Count);
         long? lowest = totals.Min(ofNode => ofNode.Min());
-        Must(lowest >= 0, $"there were {lowest} programmes in a version of the past");
-        int missing = All.Append(_oldStore).SelectMany(node => node.Acknowledged).Except(_account.Entries.Select(entry => entry.Entry)).Count();
-        Must(missing == 0, $"{missing} acknowledged entries are missing");
+        Check(lowest >= 0, $"there were {lowest} programmes in a version of the past");
+        int missing = All.Append(_oldStore).SelectMany(node => node.Acknowledged).Except(_dump.Entries.Select(entry => entry.Entry)).Count();
+        Check(missing == 0, $"{missing} acknowledged entries are missing");
     }
 
     private async Task AgreeAsync(DemoNode[] nodes)
     {
-        _account = await SpaceAccount.AgreeAsync(nodes, "house");
-        _ledger = new(_account, Programmes);
-        foreach (string problem in _ledger.Problems) Must(false, problem);
+        _dump = await SpaceDump.AgreeAsync(nodes, "house");
+        _ledger = new(_dump, Programmes);
+        foreach (string problem in _ledger.Problems) Check(false, problem);
     }
 
     private TicketSale? SaleOf(string entry) => _ledger.Sales.Find(sale => sale.Entry.Entry == entry);
@@ -262,33 +262,33 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
 
     private List<Loss> LossesOf(DemoNode office) => _losses.FindAll(loss => loss.Office == office);
 
-    private void Must(bool holds, string otherwise)
+    private void Check(bool condition, string problem)
     {
-        if (holds || _problems.Contains(otherwise)) return;
-        _problems.Add(otherwise);
-        stage.Say($"WRONG: {otherwise}");
+        if (condition || _problems.Contains(problem)) return;
+        _problems.Add(problem);
+        stage.Announce($"WRONG: {problem}");
     }
 
     // Prints the tables and the JSON of the result, and returns the exit code.
-    private int End()
+    private int PrintResult()
     {
-        Tally[] offices = [.. _offices.Select(TallyOf)];
+        OfficeTotals[] offices = [.. _offices.Select(TotalsOf)];
         stage.Table(["lost", "seat", "to", "then"], _losses.Select(Row));
         stage.Table(["office", "sold offline", "lost", "lost to", "no programme", "retried", "moved", "given up", "sold in the end"], offices.Select(Row));
         stage.ShowPhases();
 
-        string accountHash = CanonicalJson.Hash(_account.Text).ToString();
-        int entries = _account.Entries.Count;
+        string accountHash = CanonicalJson.Hash(_dump.Text).ToString();
+        int entries = _dump.Entries.Count;
         string verdict = _problems.Count > 0
             ? string.Join("; ", _problems)
             : $"every seat has one owner, no programme was sold twice in any of {_versions} versions, "
                 + $"and all nodes say the same of {entries} entries ({accountHash[..8]}...)";
         var losses = _losses.Select(loss => new { loss.Sale.Owner, loss.Sale.Seat, to = loss.To?.Owner, loss.Then });
         var figures = new { problems = _problems, seed, entries, accountHash, versions = _versions, offices, losses, stage.Phases };
-        return stage.End(_problems.Count == 0, verdict, figures);
+        return stage.PrintResult(_problems.Count == 0, verdict, figures);
     }
 
-    private Tally TallyOf(DemoNode office)
+    private OfficeTotals TotalsOf(DemoNode office)
     {
         var lost = LossesOf(office);
         return new(
@@ -305,7 +305,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
     private static string[] Row(Loss loss) =>
         [loss.Sale.Owner, loss.Sale.Seat, loss.To?.Owner ?? $"the {loss.Sale.Entry.WinnerCount} who took the programmes", loss.Then];
 
-    private static string[] Row(Tally office) =>
+    private static string[] Row(OfficeTotals office) =>
     [
         office.Name, $"{office.Sold}", $"{office.LostTo.Values.Sum() + office.WithoutProgramme}",
         string.Join(", ", office.LostTo.Select(to => $"{to.Key}: {to.Value}")),
@@ -331,7 +331,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
     }
 
     /// <summary>The totals of one office. <paramref name="AtLast"/> counts the office's sales that are committed at the end of the demo.</summary>
-    private sealed record Tally(string Name, int Sold, Dictionary<string, int> LostTo, int WithoutProgramme, int Retried, int Moved, int GivenUp, int AtLast);
+    private sealed record OfficeTotals(string Name, int Sold, Dictionary<string, int> LostTo, int WithoutProgramme,
+        int Retried, int Moved, int GivenUp, int AtLast);
 
     private const int BackdatedMax = 3;
     private const string LastSeat = "the box";

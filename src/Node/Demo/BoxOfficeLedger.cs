@@ -5,11 +5,11 @@ namespace Hhs.Node.Demo;
 /// <summary>Recomputes the sales, seats and programme stock from the entries alone, and compares them with the values that the space reports.</summary>
 internal sealed class BoxOfficeLedger
 {
-    public BoxOfficeLedger(SpaceAccount account, int programmes)
+    public BoxOfficeLedger(SpaceDump dump, int programmes)
     {
         long stock = programmes;
-        var retried = account.Entries.Where(entry => entry is { IsLive: true, Operations.Count: > 0 }).Select(entry => entry.Transaction).ToHashSet();
-        foreach (var entry in account.Entries)
+        var retried = dump.Entries.Where(entry => entry is { IsLive: true, Operations.Count: > 0 }).Select(entry => entry.Transaction).ToHashSet();
+        foreach (var entry in dump.Entries)
         {
             foreach (string[] sold in entry.ArgumentsOf("seats set").Select(pair => pair.Split('=')))
             {
@@ -20,7 +20,7 @@ internal sealed class BoxOfficeLedger
             if (entry.IsLive) stock += entry.AddedTo("stock");
             if (stock < 0) Problems.Add($"there are {stock} programmes after entry {entry.Entry}");
         }
-        Compare(account, stock);
+        Compare(dump, stock);
     }
 
     /// <summary>All sales in the space's total order, including the rolled-back sales.</summary>
@@ -32,17 +32,17 @@ internal sealed class BoxOfficeLedger
     /// <summary>The inconsistencies that were found. The list is empty if all checks pass.</summary>
     public List<string> Problems { get; } = [];
 
-    private void Compare(SpaceAccount account, long stock)
+    private void Compare(SpaceDump dump, long stock)
     {
-        var held = SpaceAccount.ValueOf(account.Shown, "seats")!.Value.EnumerateObject().ToList();
+        var held = SpaceDump.ValueOf(dump.Shown, "seats")!.Value.EnumerateObject().ToList();
         foreach (var seat in held)
         {
             string owner = Owners.GetValueOrDefault(seat.Name, "nobody");
             if (!seat.Value.ValueEquals(owner)) Problems.Add($"seat {seat.Name} is held by {seat.Value}, and was sold to {owner}");
         }
         if (held.Count != Owners.Count) Problems.Add($"{held.Count} seats are held, and {Owners.Count} were sold");
-        if (account.Shown.Number("conflicts") > 0) Problems.Add("a seat has conflicting owners");
-        long? shown = SpaceAccount.TotalOf(account.Shown, "stock");
+        if (dump.Shown.Number("conflicts") > 0) Problems.Add("a seat has conflicting owners");
+        long? shown = SpaceDump.TotalOf(dump.Shown, "stock");
         if (shown != stock) Problems.Add($"the stock is {shown}, and by the sales {stock}");
     }
 }

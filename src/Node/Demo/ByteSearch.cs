@@ -22,7 +22,7 @@ internal sealed class ByteSearch
 
     public bool HasFound(byte[] file) => _found.Contains(file);
 
-    public void LookThrough(ReadOnlySpan<byte> bytes)
+    public void Scan(ReadOnlySpan<byte> bytes)
     {
         for (int at = 0; at + Block <= bytes.Length; at++)
         {

@@ -26,11 +26,11 @@ internal static class DemoCommand
         };
         command.SetAction(async (parsed, cancel) =>
         {
-            OpenFiles.Require(OpenFiles.ForNodes);
+            FileDescriptorLimit.Require(FileDescriptorLimit.MinForNodes);
             string? config = parsed.GetValue(GlobalOptions.Config) is { } file ? Path.GetFullPath(file) : null;
             bool isVerbose = parsed.GetValue(GlobalOptions.Verbose);
             await using var stage = new DemoStage(new CommandContext(parsed).Report, config, parsed.GetValue(keep), isVerbose, cancel);
-            stage.Say(isVerbose ? "Each name before a $ is a node with its own folder. Its commands run with --data FOLDER --json."
+            stage.Announce(isVerbose ? "Each name before a $ is a node with its own folder. Its commands run with --data FOLDER --json."
                 : "Each node is a process on this machine, with its own store. --verbose shows their commands.");
             int chosenSeed = parsed.GetValue(seed) ?? Random.Shared.Next(1, 100_000);
             try

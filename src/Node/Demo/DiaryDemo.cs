@@ -7,19 +7,19 @@ namespace Hhs.Node.Demo;
 internal sealed class DiaryDemo(DemoStage stage)
 {
     private readonly DemoNode _laptop = stage.Add("Ann's laptop"), _phone = stage.Add("Ann's phone");
-    private readonly DemoNode _bobs = stage.Add("Bob's laptop"), _tablet = stage.Add("Bob's tablet");
+    private readonly DemoNode _bobsLaptop = stage.Add("Bob's laptop"), _tablet = stage.Add("Bob's tablet");
     private readonly DemoNode _relay = stage.Add("relay", "relay --listen ws://127.0.0.1:0");
     private readonly List<DiaryPage> _written = [];
     private string _list = "", _diary = "";
 
-    private DemoNode[] All => [_laptop, _phone, _bobs, _tablet, _relay];
+    private DemoNode[] All => [_laptop, _phone, _bobsLaptop, _tablet, _relay];
 
     public async Task<int> RunAsync()
     {
-        stage.Say("Ann's laptop and phone start, Bob's laptop and tablet, and a relay that stores what they share.");
+        stage.Announce("Ann's laptop and phone start, Bob's laptop and tablet, and a relay that stores what they share.");
         await All.EachAsync(node => node.StartAsync());
 
-        stage.Say("Ann creates an open shopping list, and an end-to-end encrypted diary.");
+        stage.Announce("Ann creates an open shopping list, and an end-to-end encrypted diary.");
         _list = (await _laptop.DoAsync("create text shopping")).Last.Text("id");
         _diary = (await _laptop.DoAsync("create text diary --private")).Last.Text("id");
         await WriteAsync(_laptop, _list, "buy marmalade");
@@ -27,31 +27,31 @@ internal sealed class DiaryDemo(DemoStage stage)
         foreach (var device in All.Except([_relay])) await JoinAsync(device, _list);
         await JoinAsync(_laptop, _diary);
 
-        stage.Say("Ann invites Bob. The phone and the tablet get the diary by the recovery phrases of their owners. Bob writes.");
-        await JoinAsync(_bobs, (await _laptop.DoAsync($"share diary --write --peer {_relay.Address}")).Last.Text("invitation"));
+        stage.Announce("Ann invites Bob. The phone and the tablet get the diary by the recovery phrases of their owners. Bob writes.");
+        await JoinAsync(_bobsLaptop, (await _laptop.DoAsync($"share diary --write --peer {_relay.Address}")).Last.Text("invitation"));
         string phrase = (await _laptop.DoAsync("id --words")).Last.Text("words");
         await AddDeviceAsync(_phone, phrase);
-        await AddDeviceAsync(_tablet, (await _bobs.DoAsync("id --words")).Last.Text("words"));
+        await AddDeviceAsync(_tablet, (await _bobsLaptop.DoAsync("id --words")).Last.Text("words"));
         await All.AgreeAsync(_diary);
-        await WriteAsync(_bobs, _diary, "2 penguins in the fridge");
+        await WriteAsync(_bobsLaptop, _diary, "2 penguins in the fridge");
         await All.AgreeAsync(_diary);
         ShowReaders(await ReadAsync(), lost: null);
 
-        stage.Say("Bob goes offline and writes on both devices. Meanwhile Ann loses the phone, revokes it, and writes on.");
-        DemoNode[] ofBob = [_bobs, _tablet];
+        stage.Announce("Bob goes offline and writes on both devices. Meanwhile Ann loses the phone, revokes it, and writes on.");
+        DemoNode[] ofBob = [_bobsLaptop, _tablet];
         await ofBob.EachAsync(device => device.BlockAsync([_relay]));
-        await WriteAsync(_bobs, _diary, "3 a walrus in the bathtub");
+        await WriteAsync(_bobsLaptop, _diary, "3 a walrus in the bathtub");
         await WriteAsync(_tablet, _diary, "4 camels in the attic");
         await _laptop.DoAsync($"device remove {_phone.KeyId}", input: phrase);
         await WriteAsync(_laptop, _diary, "5 giraffes in the chimney", isAfterLoss: true);
 
-        stage.Say("All meet again, the lost phone too. Bob's devices receive the revocation, and Bob writes once more.");
+        stage.Announce("All meet again, the lost phone too. Bob's devices receive the revocation, and Bob writes once more.");
         await ofBob.EachAsync(device => device.UnblockAllAsync());
         await All.AgreeAsync(_diary);
         await WriteAsync(_tablet, _diary, "6 pigeons on the piano", isAfterLoss: true);
         await All.AgreeAsync(_diary);
         string? refused = (await _phone.TryAsync($"insert {_diary} -1 'written by a thief'")).Refusal;
-        return End(new([.. All.Select(node => node.Name)], await ReadAsync(), _phone.Name, _relay.Name, refused));
+        return PrintResult(new([.. All.Select(node => node.Name)], await ReadAsync(), _phone.Name, _relay.Name, refused));
     }
 
     private Task<CommandReply> JoinAsync(DemoNode node, string target) => node.DoAsync($"join {target} --peer {_relay.Address} --until-synced");
@@ -59,7 +59,7 @@ internal sealed class DiaryDemo(DemoStage stage)
     // Retries until the device has the diary, because the list of a user's private objects reaches the relay shortly after the objects.
     private Task AddDeviceAsync(DemoNode node, string phrase)
     {
-        return DemoTeam.UntilAsync(HasDiaryAsync, () => $"{node.Name} did not get the diary", stage.Cancel, pauseMs: 100);
+        return DemoSteps.UntilAsync(HasDiaryAsync, () => $"{node.Name} did not get the diary", stage.Cancel, pauseMs: 100);
 
         async Task<bool> HasDiaryAsync()
         {
@@ -80,10 +80,10 @@ internal sealed class DiaryDemo(DemoStage stage)
     private async Task<IReadOnlyList<DiaryPage>> ReadAsync()
     {
         var texts = new Dictionary<DemoNode, string>();
-        foreach (var node in All) texts[node] = await PrintedAsync(node, $"show {_diary}") + await PrintedAsync(node, $"show {_list}");
+        foreach (var node in All) texts[node] = await OutputOfAsync(node, $"show {_diary}") + await OutputOfAsync(node, $"show {_list}");
         // On a revoked device, 'hhs show' prints only the last version that the device could write.
         // Its log has every entry that its keys can decrypt, as a thief would see them.
-        texts[_phone] += await PrintedAsync(_phone, $"log {_diary}");
+        texts[_phone] += await OutputOfAsync(_phone, $"log {_diary}");
         foreach (string file in Directory.GetFiles(_relay.Folder, "store.db*").Where(file => !file.EndsWith(".lock", StringComparison.Ordinal)))
         {
             using var store = new StreamReader(new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete), Encoding.Latin1);
@@ -92,7 +92,7 @@ internal sealed class DiaryDemo(DemoStage stage)
         return [.. _written.Select(page => page with { Readers = [.. All.Where(node => page.IsIn(texts[node])).Select(node => node.Name)] })];
     }
 
-    private static async Task<string> PrintedAsync(DemoNode node, string command) => string.Concat((await node.DoAsync(command)).Lines);
+    private static async Task<string> OutputOfAsync(DemoNode node, string command) => string.Concat((await node.DoAsync(command)).Lines);
 
     private void ShowReaders(IReadOnlyList<DiaryPage> pages, DemoNode? lost)
     {
@@ -102,12 +102,12 @@ internal sealed class DiaryDemo(DemoStage stage)
             [page.Text, page.IsOpen ? "open" : "encrypted", .. All.Select(node => page.Readers.Contains(node.Name) ? "reads" : "-")];
     }
 
-    private int End(DiaryVerdict verdict)
+    private int PrintResult(DiaryVerdict verdict)
     {
         ShowReaders(verdict.Pages, lost: _phone);
         var pages = verdict.Pages.Select(page => new { page.Text, Private = !page.IsOpen, page.Readers });
         string write = verdict.Refusal is { } why ? $"A write on the lost phone is refused: {why}." : "A write on the lost phone was NOT refused.";
-        return stage.End(verdict.Good, verdict.Text, new { refused = verdict.Refusal, pages }, verdict.Good ? [Explanation, write] : [write]);
+        return stage.PrintResult(verdict.Good, verdict.Text, new { refused = verdict.Refusal, pages }, verdict.Good ? [Explanation, write] : [write]);
     }
 
     private const string Explanation = """

@@ -16,10 +16,10 @@ internal sealed class PermissionsDemo(DemoStage stage)
     public async Task<int> RunAsync()
     {
         DemoNode[] all = [_owner, _editor, _reader];
-        stage.Say("Three nodes start: an owner, an editor and a reader.");
+        stage.Announce("Three nodes start: an owner, an editor and a reader.");
         await all.EachAsync(node => node.StartAsync());
 
-        stage.Say("The owner grants the permission 'write' to the editor, and creates a log that requires it. The others join.");
+        stage.Announce("The owner grants the permission 'write' to the editor, and creates a log that requires it. The others join.");
         await _owner.DoAsync("create caps team --cap write");
         await _owner.DoAsync($"enroll team {_editor.PublicKey}");
         await _owner.DoAsync($"grant team {_editor.KeyId} write");
@@ -28,28 +28,28 @@ internal sealed class PermissionsDemo(DemoStage stage)
         await all.Skip(1).EachAsync(node => node.DoAsync($"join {id} --name diary --peer {_owner.Address} --until-synced"));
         await all.AgreeAsync("diary");
 
-        stage.Say("The editor appends two records, which reach everybody.");
+        stage.Announce("The editor appends two records, which reach everybody.");
         await _editor.DoAsync("add diary '1 by the editor, before'");
         await _editor.DoAsync("add diary '2 by the editor, before'");
         await all.AgreeAsync("diary");
 
-        stage.Say("The editor's node restarts without a peer, and appends two more offline.");
+        stage.Announce("The editor's node restarts without a peer, and appends two more offline.");
         await _editor.KillAsync();
         await _editor.StartAsync();
         await _editor.DoAsync("add diary '3 by the editor, offline'");
         await _editor.DoAsync("add diary '4 by the editor, offline'");
 
-        stage.Say("Meanwhile the owner revokes 'write', applies that to the log, and appends a record.");
+        stage.Announce("Meanwhile the owner revokes 'write', applies that to the log, and appends a record.");
         await _owner.DoAsync($"revoke team {_editor.KeyId} write");
         await _owner.DoAsync("advance diary");
         await _owner.DoAsync("add diary '5 by the owner, after the revocation'");
 
-        stage.Say("They meet and sync. The editor tries to append once more.");
+        stage.Announce("They meet and sync. The editor tries to append once more.");
         await _editor.DoAsync($"join diary --peer {_owner.Address} --peer {_reader.Address} --until-synced");
         var shown = await all.AgreeAsync("diary");
         const string Late = "6 by the editor, knowing of the revocation";
         string? refused = (await _editor.TryAsync($"add diary '{Late}'")).Refusal?.Replace($"not added: {Late}: ", "", StringComparison.Ordinal);
-        return End(await Task.WhenAll(all.Zip(shown, ReadAsync)), refused);
+        return PrintResult(await Task.WhenAll(all.Zip(shown, ReadAsync)), refused);
     }
 
     // The records are sorted, because each node receives them in a different order.
@@ -61,23 +61,23 @@ internal sealed class PermissionsDemo(DemoStage stage)
         return new(node.Name, shown.FrontierHash(), [.. records.OrderBy(record => record.Text, StringComparer.Ordinal)]);
     }
 
-    private int End(NodeLog[] nodes, string? refused)
+    private int PrintResult(NodeLog[] nodes, string? refused)
     {
         var records = nodes[0].Records;
         stage.Table(
             ["record", .. nodes.Select(node => $"for the {node.Name}")],
             records.Select((record, i) => (string[])[record.Text, .. nodes.Select(node => Cell(node.Records.ElementAtOrDefault(i)))]));
 
-        bool areAlike = nodes.All(node => node.Records.SequenceEqual(records));
-        bool isAsRuled = refused is not null && records.Select(record => record.Counts).SequenceEqual([true, true, false, false, true]);
-        string verdict = (areAlike, isAsRuled) switch
+        bool areEqual = nodes.All(node => node.Records.SequenceEqual(records));
+        bool followsRules = refused is not null && records.Select(record => record.Counts).SequenceEqual([true, true, false, false, true]);
+        string verdict = (areEqual, followsRules) switch
         {
             (true, true) => "all nodes agree on what counts",
             (true, false) => "all nodes agree, but NOT on what the rules say",
             _ => "the nodes DIFFER",
         };
         string last = refused is null ? "6      was NOT refused." : $"6      is refused where it is written: {refused}.";
-        return stage.End(areAlike && isAsRuled, verdict, new { refused, nodes }, Explanation, last);
+        return stage.PrintResult(areEqual && followsRules, verdict, new { refused, nodes }, Explanation, last);
     }
 
     private static string Cell(Appended? record) => record switch

@@ -9,14 +9,14 @@ namespace Hhs.Node.Demo;
 internal sealed class PhotosDemo(DemoStage stage)
 {
     private readonly DemoNode _phone = stage.Add("phone"), _laptop = stage.Add("laptop"), _relay = stage.Add("relay", "relay --listen ws://127.0.0.1:0");
-    private readonly Dictionary<string, byte[]> _files = Taken.ToDictionary(file => file.Name, file => RandomNumberGenerator.GetBytes(file.Size));
+    private readonly Dictionary<string, byte[]> _files = SampleFiles.ToDictionary(file => file.Name, file => RandomNumberGenerator.GetBytes(file.Size));
 
     public async Task<int> RunAsync()
     {
-        stage.Say("A phone, a laptop and a relay start. None is connected.");
+        stage.Announce("A phone, a laptop and a relay start. None is connected.");
         await ((DemoNode[])[_phone, _laptop, _relay]).EachAsync(node => node.StartAsync());
 
-        stage.Say("Offline, the phone attaches files of random bytes to an end-to-end encrypted map.");
+        stage.Announce("Offline, the phone attaches files of random bytes to an end-to-end encrypted map.");
         string plants = (await _phone.DoAsync("create record plants --private")).Last.Text("id");
         foreach (var (name, bytes) in _files)
         {
@@ -25,51 +25,52 @@ internal sealed class PhotosDemo(DemoStage stage)
         }
         string phrase = (await _phone.DoAsync("id --words")).Last.Text("words");
 
-        stage.Say("The phone meets the relay, hands all over, and is switched off.");
+        stage.Announce("The phone meets the relay, hands all over, and is switched off.");
         await _phone.DoAsync($"join plants --peer {_relay.Address} --until-synced");
         await _phone.KillAsync();
 
-        stage.Say("The laptop gets the map by the recovery phrase. Files of up to 10 MiB follow by themselves.");
+        stage.Announce("The laptop gets the map by the recovery phrase. Files of up to 10 MiB follow by themselves.");
         await _laptop.DoAsync($"device add --peer {_relay.Address}", input: phrase);
         await _laptop.DoAsync($"join {plants} --peer {_relay.Address} --until-synced");
         var listed = (await _laptop.DoAsync("attachments plants")).Lines;
-        var byRule = listed.Where(line => line.Number("here") == line.Number("size")).Select(line => line.Text("name")).ToHashSet();
+        var autoDownloaded = listed.Where(line => line.Number("here") == line.Number("size")).Select(line => line.Text("name")).ToHashSet();
 
-        stage.Say("The laptop asks for the rest, and saves all as files.");
+        stage.Announce("The laptop asks for the rest, and saves all as files.");
         string pictures = Directory.CreateDirectory(Path.Combine(_laptop.Folder, "pictures")).FullName;
         await _laptop.DoInFolderAsync("fetch plants --all --to pictures");
 
-        stage.Say("The files are compared, and the relay's store is searched for any 16 bytes of them.");
+        stage.Announce("The files are compared, and the relay's store is searched for any 16 bytes of them.");
         await _relay.KillAsync();
         var search = new ByteSearch([.. _files.Values]);
         long stored = SearchRelay(search);
         Photo[] photos = [.. _files.Select(file => new Photo(
-            file.Key, file.Value.Length, byRule.Contains(file.Key), Has(Path.Combine(pictures, file.Key), file.Value), search.HasFound(file.Value)))];
-        return End(photos, stored);
+            file.Key, file.Value.Length, autoDownloaded.Contains(file.Key), HasContent(Path.Combine(pictures, file.Key), file.Value),
+            search.HasFound(file.Value)))];
+        return PrintResult(photos, stored);
     }
 
-    private static bool Has(string path, byte[] bytes) => File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(bytes);
+    private static bool HasContent(string path, byte[] bytes) => File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(bytes);
 
     // Searches the raw store files, and also each attachment piece as the journal decodes it, because a piece could be compressed or in Base64.
     // Returns the total size of the pieces in bytes.
     private long SearchRelay(ByteSearch search)
     {
-        foreach (string file in Directory.GetFiles(_relay.Folder, $"{JournalStore.FileName}*")) search.LookThrough(File.ReadAllBytes(file));
+        foreach (string file in Directory.GetFiles(_relay.Folder, $"{JournalStore.FileName}*")) search.Scan(File.ReadAllBytes(file));
         using var journal = JournalStore.Open(new(), _relay.Folder);
         long stored = 0;
         foreach (var id in journal.Objects.Select(each => each.ObjectId))
         {
             foreach (var entry in journal.ReadIndex(id).ToList())
             {
-                if (!journal.TryReadPayload(id, entry.Header.Hash, out var json) || !AttachmentPayloads.TryReadPiece(json, out byte[]? box)) continue;
-                search.LookThrough(box);
-                stored += box.Length;
+                if (!journal.TryReadPayload(id, entry.Header.Hash, out var json) || !AttachmentPayloads.TryReadPiece(json, out byte[]? ciphertext)) continue;
+                search.Scan(ciphertext);
+                stored += ciphertext.Length;
             }
         }
         return stored;
     }
 
-    private int End(Photo[] photos, long stored)
+    private int PrintResult(Photo[] photos, long stored)
     {
         stage.Table(["file", "size", "came", "on the laptop", "in the relay's store"], photos.Select(photo => (string[])
         [
@@ -84,10 +85,12 @@ internal sealed class PhotosDemo(DemoStage stage)
             _ => null,
         };
         string verdict = fault ?? "the laptop has every file, and the relay can read none";
-        return stage.End(fault is null, verdict, new { files = photos, relayBytes = stored }, $"The relay stores {DemoScreen.Bytes(stored)} of pieces.");
+        return stage.PrintResult(fault is null, verdict, new { files = photos, relayBytes = stored },
+            $"The relay stores {DemoScreen.Bytes(stored)} of pieces.");
     }
 
     private sealed record Photo(string Name, int Size, bool CameByItself, bool IsSame, bool IsReadable);
 
-    private static readonly (string Name, int Size)[] Taken = [("fern.jpg", 2_483_120), ("moss.jpg", 700_001), ("oak.pdf", 900), ("storm.mp4", 11_000_000)];
+    private static readonly (string Name, int Size)[] SampleFiles = [("fern.jpg", 2_483_120), ("moss.jpg", 700_001),
+        ("oak.pdf", 900), ("storm.mp4", 11_000_000)];
 }

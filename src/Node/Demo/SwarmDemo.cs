@@ -9,18 +9,18 @@ namespace Hhs.Node.Demo;
 internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCount)
 {
     private readonly Random _random = new(1);
-    private readonly List<Shared> _objects = [];
+    private readonly List<SharedObject> _objects = [];
     private readonly List<Arrival> _arrivals = [];
     private int _missing;
-    private bool _areAlike = true;
+    private bool _areEqual = true;
 
     /// <summary>An object, the nodes that host it, and the entries that those nodes have acknowledged.</summary>
-    private sealed record Shared(string Name, string Id, List<DemoNode> Hosts, ConcurrentBag<string> Written);
+    private sealed record SharedObject(string Name, string Id, List<DemoNode> Hosts, ConcurrentBag<string> Written);
 
     /// <summary>The arrival of one change at one node: the number of hops, and the time since the write was acknowledged.</summary>
     private sealed record Arrival(bool IsWide, int Hops, TimeSpan Took);
 
-    private sealed record Spread(string Of, double HopsMean, int HopsMax, double P50Ms, double P99Ms);
+    private sealed record Propagation(string Of, double HopsMean, int HopsMax, double P50Ms, double P99Ms);
 
     private int LateCount => Math.Min(3, nodes.Length / 4);
 
@@ -30,7 +30,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
 
     public static async Task<int> RunAsync(DemoStage stage, int nodeCount, int objectCount)
     {
-        stage.Say("A tracker starts.");
+        stage.Announce("A tracker starts.");
         var tracker = stage.Add("tracker", "tracker --listen ws://127.0.0.1:0");
         await tracker.StartAsync();
         DemoNode[] nodes = [.. Enumerable.Range(1, nodeCount).Select(number => stage.Add($"node {number}", $"{DemoNode.Serve} --tracker {tracker.Address}"))];
@@ -52,11 +52,11 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
         });
         await stage.PhaseAsync("one change at a time", $"{Probes} changes are followed from node to node.", ProbeAsync);
         await stage.PhaseAsync("check", "Every log is compared with the writes that were acknowledged.", CheckAsync);
-        return End(await nodes.ConnectionsAsync() / 2);
+        return PrintResult(await nodes.ConnectionsAsync() / 2);
     }
 
     // Starts only a few processes at a time, because more would only compete for the processors.
-    private static Task StartAsync(IEnumerable<DemoNode> some) => some.InTurnsAsync(2 * Environment.ProcessorCount, node => node.StartAsync());
+    private static Task StartAsync(IEnumerable<DemoNode> some) => some.ForEachLimitedAsync(2 * Environment.ProcessorCount, node => node.StartAsync());
 
     // Every node hosts the first object. Each other object has only a few hosts.
     private async Task CreateAsync()
@@ -65,7 +65,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
         {
             var creator = Early[i % Early.Length];
             string id = (await creator.DoAsync($"create set object-{i}")).Last.Text("id");
-            var others = Early.Except([creator]).OrderBy(_ => _random.Next()).Take(i == 0 ? nodes.Length : HostsOfOne - 1);
+            var others = Early.Except([creator]).OrderBy(_ => _random.Next()).Take(i == 0 ? nodes.Length : HostsPerObject - 1);
             _objects.Add(new($"object-{i}", id, [creator, .. others], []));
         }
         await Early.EachAsync(JoinAsync);
@@ -77,13 +77,13 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
         await StartAsync(late);
         foreach (var node in late)
         {
-            foreach (var shared in _objects.Where((_, i) => i == 0 || _random.Next(nodes.Length) < HostsOfOne / 2)) shared.Hosts.Add(node);
+            foreach (var shared in _objects.Where((_, i) => i == 0 || _random.Next(nodes.Length) < HostsPerObject / 2)) shared.Hosts.Add(node);
         }
         await late.EachAsync(JoinAsync);
     }
 
     private Task JoinAsync(DemoNode node) => ObjectsAt(node).Where(shared => shared.Hosts[0] != node)
-        .InTurnsAsync(JoinsAtOnce, shared => node.DoAsync($"join {shared.Id} --name {shared.Name} --until-synced --timeout {PhaseSecondsMax}"));
+        .ForEachLimitedAsync(JoinsAtOnce, shared => node.DoAsync($"join {shared.Id} --name {shared.Name} --until-synced --timeout {PhaseSecondsMax}"));
 
     private async Task CrashAsync()
     {
@@ -107,40 +107,40 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
         await nodes.EachAsync(node => WriteAsync(node, "while split"));
         await UntilSyncedAsync(even, cutOff: odd);
         await UntilSyncedAsync(odd, cutOff: even);
-        if (await BehindAsync(nodes, []) is []) throw DemoTeam.Failed("the halves were not split: all nodes have all writes");
+        if (await FindLaggingCopiesAsync(nodes, []) is []) throw DemoSteps.Failed("the halves were not split: all nodes have all writes");
     }
 
     private async Task ProbeAsync()
     {
-        var heard = new ConcurrentDictionary<(string Entry, DemoNode At), (string From, long Time)>();
+        var received = new ConcurrentDictionary<(string Entry, DemoNode At), (string From, long Time)>();
         // All nodes start tracing before the first change, because a change can reach every node within milliseconds.
         await nodes.EachAsync(async node =>
         {
             var listening = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            var tracing = node.RunAsync($"{DemoOrders.Name} trace", heard: line =>
+            var tracing = node.RunAsync($"{DemoHelperCommand.Name} trace", onLine: line =>
             {
-                foreach (string entry in line.Texts("entries")) heard.TryAdd((entry, node), (line.Text("from"), Stopwatch.GetTimestamp()));
+                foreach (string entry in line.Texts("entries")) received.TryAdd((entry, node), (line.Text("from"), Stopwatch.GetTimestamp()));
                 listening.TrySetResult();
             });
-            if (await Task.WhenAny(listening.Task, tracing) == tracing) (await tracing).Required();
+            if (await Task.WhenAny(listening.Task, tracing) == tracing) (await tracing).EnsureSuccess();
         });
         for (int i = 0; i < Probes; i++)
         {
             var shared = _objects[i % 2 == 0 ? 0 : _random.Next(objectCount)];
             var writer = shared.Hosts[_random.Next(shared.Hosts.Count)];
             long written = 0;
-            var added = await writer.TryAsync($"add {shared.Name} 'probe {i}'", heard: _ => written = Stopwatch.GetTimestamp());
-            string entry = added.Required().Last.Text("entry");
+            var added = await writer.TryAsync($"add {shared.Name} 'probe {i}'", onLine: _ => written = Stopwatch.GetTimestamp());
+            string entry = added.EnsureSuccess().Last.Text("entry");
             shared.Written.Add(entry);
 
             var others = shared.Hosts.Except([writer]);
-            var waiting = others.Where(node => !heard.ContainsKey((entry, node))).Select(node => node.Name);
-            await DemoTeam.UntilAsync(() => Task.FromResult(!waiting.Any()), () => $"a change did not reach {waiting.FirstOrDefault()}", stage.Cancel);
+            var waiting = others.Where(node => !received.ContainsKey((entry, node))).Select(node => node.Name);
+            await DemoSteps.UntilAsync(() => Task.FromResult(!waiting.Any()), () => $"a change did not reach {waiting.FirstOrDefault()}", stage.Cancel);
             foreach (var other in others)
             {
                 int hops = 0;
-                for (var at = other; at != writer && hops <= nodes.Length; hops++) at = nodes.Single(node => node.KeyId == heard[(entry, at)].From);
-                _arrivals.Add(new(shared.Hosts.Count > WideHosts, hops, Stopwatch.GetElapsedTime(written, Math.Max(written, heard[(entry, other)].Time))));
+                for (var at = other; at != writer && hops <= nodes.Length; hops++) at = nodes.Single(node => node.KeyId == received[(entry, at)].From);
+                _arrivals.Add(new(shared.Hosts.Count > WideHosts, hops, Stopwatch.GetElapsedTime(written, Math.Max(written, received[(entry, other)].Time))));
             }
         }
     }
@@ -153,11 +153,11 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
             var replies = await Task.WhenAll(shared.Hosts.Select(host => host.DoAsync($"log {shared.Name}")));
             var logs = replies.Select(reply => reply.Lines.Select(line => line.Text("entry")).ToHashSet()).ToList();
             _missing += logs.Sum(log => shared.Written.Count(entry => !log.Contains(entry)));
-            _areAlike &= logs.All(log => log.SetEquals(logs[0]));
+            _areEqual &= logs.All(log => log.SetEquals(logs[0]));
         }
     }
 
-    private Task WriteAsync(DemoNode node, string mark) => ObjectsAt(node).InTurnsAsync(WritesAtOnce, async shared =>
+    private Task WriteAsync(DemoNode node, string mark) => ObjectsAt(node).ForEachLimitedAsync(WritesAtOnce, async shared =>
     {
         var added = await node.DoAsync($"add {shared.Name} '{node.Name} {mark} 1' '{node.Name} {mark} 2'");
         foreach (var line in added.Lines) shared.Written.Add(line.Text("entry"));
@@ -166,8 +166,8 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
     private Task UntilSyncedAsync(DemoNode[] among, DemoNode[]? cutOff = null)
     {
         List<string> behind = [];
-        return DemoTeam.UntilAsync(
-            async () => (behind = await BehindAsync(among, cutOff ?? [])) is [],
+        return DemoSteps.UntilAsync(
+            async () => (behind = await FindLaggingCopiesAsync(among, cutOff ?? [])) is [],
             () => $"{behind.Count} copies did not catch up (one is {behind[0]})",
             stage.Cancel,
             PhaseSecondsMax,
@@ -176,7 +176,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
 
     // Describes each copy that lacks entries. A copy must have the create entry and all writes,
     // except the last two writes of each host that is cut off.
-    private async Task<List<string>> BehindAsync(DemoNode[] among, DemoNode[] cutOff)
+    private async Task<List<string>> FindLaggingCopiesAsync(DemoNode[] among, DemoNode[] cutOff)
     {
         var counts = await Task.WhenAll(among.Select(node => node.EntryCountsAsync()));
         var behind = new List<string>();
@@ -191,28 +191,28 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
         return behind;
     }
 
-    private IEnumerable<Shared> ObjectsAt(DemoNode node) => _objects.Where(shared => shared.Hosts.Contains(node));
+    private IEnumerable<SharedObject> ObjectsAt(DemoNode node) => _objects.Where(shared => shared.Hosts.Contains(node));
 
-    private int End(int connections)
+    private int PrintResult(int connections)
     {
-        Spread[] spread = [.. _arrivals.GroupBy(arrival => arrival.IsWide).OrderBy(group => group.Key).Select(SpreadOf)];
+        Propagation[] spread = [.. _arrivals.GroupBy(arrival => arrival.IsWide).OrderBy(group => group.Key).Select(PropagationOf)];
         stage.ShowPhases();
         stage.Table(
             ["a change of an object", "hops, mean", "hops, most", "time, half", "time, 99 of 100"],
             spread.Select(one => (string[])[one.Of, Number(one.HopsMean), Number(one.HopsMax), $"{Number(one.P50Ms)} ms", $"{Number(one.P99Ms)} ms"]));
 
         int acknowledged = _objects.Sum(shared => shared.Written.Count), replicas = _objects.Sum(shared => shared.Hosts.Count);
-        string verdict = (_areAlike, _missing) switch
+        string verdict = (_areEqual, _missing) switch
         {
             (true, 0) => $"all {replicas} replicas agree with those of the same object; all {acknowledged} acknowledged writes are in every log",
             (true, _) => $"{_missing} acknowledged writes are missing",
             _ => $"replicas DIFFER; {_missing} acknowledged writes are missing",
         };
         var figures = new { acknowledged, missing = _missing, replicas, killed = KillCount, stage.Phases, spread };
-        return stage.End(_areAlike && _missing == 0, verdict, figures, $"The nodes have {connections} connections at the end.");
+        return stage.PrintResult(_areEqual && _missing == 0, verdict, figures, $"The nodes have {connections} connections at the end.");
     }
 
-    private static Spread SpreadOf(IGrouping<bool, Arrival> arrivals)
+    private static Propagation PropagationOf(IGrouping<bool, Arrival> arrivals)
     {
         double[] times = [.. arrivals.Select(arrival => Math.Round(arrival.Took.TotalMilliseconds, 1)).Order()];
         return new(
@@ -223,7 +223,7 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
             times[(times.Length - 1) * 99 / 100]);
     }
 
-    private const int HostsOfOne = 6;
+    private const int HostsPerObject = 6;
     private const int WideHosts = 16;
     private const int JoinsAtOnce = 64;
     private const int WritesAtOnce = 16;

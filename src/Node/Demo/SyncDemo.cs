@@ -7,11 +7,11 @@ namespace Hhs.Node.Demo;
 internal sealed class SyncDemo(DemoStage stage, int count, int entries)
 {
     private readonly DemoNode[] _nodes = [.. Enumerable.Range(1, count).Select(number => stage.Add($"node {number}"))];
-    private readonly List<NodeSum> _sums = [];
+    private readonly List<NodeSummary> _summaries = [];
     private int _entriesAtKill;
 
     /// <summary>The final state of a node. <paramref name="Missing"/> counts the acknowledged writes of all nodes that its log lacks.</summary>
-    private sealed record NodeSum(string Name, int Entries, int Elements, string FrontierHash, string ContentsHash, int Missing);
+    private sealed record NodeSummary(string Name, int Entries, int Elements, string FrontierHash, string ContentsHash, int Missing);
 
     // The second node is the one to kill. It connects to the first node, and later nodes connect to it.
     private DemoNode Victim => _nodes[1];
@@ -20,21 +20,22 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
     {
         await stage.Screen.ShowUntilAsync(PlayAsync(), ["node", "entries", "written", "peers"], () => _nodes.Select(Progress), lineEverySeconds: 2);
         string[] columns = ["node", "entries", "elements", "missing", "hash of the heads", "hash of the contents"];
-        var rows = _sums.Select(sum => (string[])[sum.Name, $"{sum.Entries}", $"{sum.Elements}", $"{sum.Missing}", sum.FrontierHash, sum.ContentsHash]);
+        var rows = _summaries.Select(sum => (string[])[sum.Name, $"{sum.Entries}", $"{sum.Elements}", $"{sum.Missing}", sum.FrontierHash, sum.ContentsHash]);
         var shown = stage.Screen.IsVerbose ? .. : ..^2;
         stage.Table(columns[shown], rows.Select(row => row[shown]));
         stage.ShowPhases();
 
-        int acknowledged = Acknowledged().Count, missing = _sums.Sum(sum => sum.Missing);
-        bool areAlike = _sums.DistinctBy(sum => sum with { Name = "" }).Count() == 1;
-        string verdict = (areAlike, missing) switch
+        int acknowledged = Acknowledged().Count, missing = _summaries.Sum(sum => sum.Missing);
+        bool areEqual = _summaries.DistinctBy(sum => sum with { Name = "" }).Count() == 1;
+        string verdict = (areEqual, missing) switch
         {
             (true, 0) => $"all nodes agree; all {acknowledged} acknowledged writes are in every log",
             (true, _) => $"{missing} acknowledged writes are MISSING",
             _ => $"the nodes DIFFER; {missing} acknowledged writes are missing",
         };
-        var figures = new { acknowledged, missing, killed = new { node = Victim.Name, entries = _entriesAtKill }, stage.Phases, nodes = _sums };
-        return stage.End(areAlike && missing == 0, verdict, figures, $"{Victim.Name} was killed at {_entriesAtKill} entries, and restarted on its store.");
+        var figures = new { acknowledged, missing, killed = new { node = Victim.Name, entries = _entriesAtKill }, stage.Phases, nodes = _summaries };
+        return stage.PrintResult(areEqual
+            && missing == 0, verdict, figures, $"{Victim.Name} was killed at {_entriesAtKill} entries, and restarted on its store.");
     }
 
     private async Task PlayAsync()
@@ -65,7 +66,7 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
 
     private async Task MeetAndKillAsync()
     {
-        for (int i = 1; i < count; i++) _nodes[i].Begin($"join items {_nodes.Take(i).AsPeers()}");
+        for (int i = 1; i < count; i++) _nodes[i].StartInBackground($"join items {_nodes.Take(i).AsPeers()}");
         var writing = WriteUntilKilledAsync();
         int aThird = entries * (count - 1) / 3;
         await UntilAsync(() => Received(Victim) > aThird);
@@ -81,7 +82,7 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
         {
             string verb = random.Next(10) < 6 ? "add" : "remove";
             var reply = await Victim.TryWriteAsync($"{verb} items {Element(random)} {Element(random)}");
-            if (Victim.IsRunning) reply.Required();
+            if (Victim.IsRunning) reply.EnsureSuccess();
             await Task.Delay(20, stage.Cancel);   // The pause leaves processor time for the sync.
         }
     }
@@ -97,22 +98,22 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
         var shown = await Task.WhenAll(_nodes.Select(async node => (await node.DoAsync("show items")).Last));
         // Only the killed node's log is read. Each entry names its predecessors by hash, so nodes with the same heads have the same log.
         var missing = Acknowledged();
-        (await Victim.TryAsync("log items", heard: line => missing.Remove(line.Text("entry")))).Required();
+        (await Victim.TryAsync("log items", onLine: line => missing.Remove(line.Text("entry")))).EnsureSuccess();
         foreach (var (node, one) in _nodes.Zip(shown))
-            _sums.Add(new(node.Name, one.Number("entries"), one.Items("elements").Length, one.FrontierHash(), one.Text("contentsHash"), missing.Count));
+            _summaries.Add(new(node.Name, one.Number("entries"), one.Items("elements").Length, one.FrontierHash(), one.Text("contentsHash"), missing.Count));
     }
 
     // Waits for a condition. A large sync can take any time, so the wait fails only if no entries arrive for a while.
-    private async Task UntilAsync(Func<bool> holds)
+    private async Task UntilAsync(Func<bool> condition)
     {
-        var quiet = Stopwatch.StartNew();
-        for (int most = int.MinValue; !holds(); await Task.Delay(10, stage.Cancel))
+        var idle = Stopwatch.StartNew();
+        for (int most = int.MinValue; !condition(); await Task.Delay(10, stage.Cancel))
         {
             int received = _nodes.Sum(Received);
-            if (received > most) quiet.Restart();
+            if (received > most) idle.Restart();
             most = Math.Max(most, received);
-            if (quiet.Elapsed.TotalSeconds < QuietSecondsMax) continue;
-            throw DemoTeam.Failed($"nothing arrived for {QuietSecondsMax} s; entries: {string.Join(", ", _nodes.Select(node => node.State.Entries))}");
+            if (idle.Elapsed.TotalSeconds < IdleSecondsMax) continue;
+            throw DemoSteps.Failed($"nothing arrived for {IdleSecondsMax} s; entries: {string.Join(", ", _nodes.Select(node => node.State.Entries))}");
         }
     }
 
@@ -125,5 +126,5 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
 
     private static string[] Progress(DemoNode node) => [node.Name, $"{node.State.Entries}", $"{node.AcknowledgedCount}", $"{node.State.Peers}"];
 
-    private const int QuietSecondsMax = 45;
+    private const int IdleSecondsMax = 45;
 }

@@ -15,16 +15,16 @@ namespace Hhs.Node.Health;
 internal sealed class HealthEndpoint : IAsyncDisposable
 {
     private readonly HhsNode? _node;
-    private readonly MetricsText _metrics;
+    private readonly PrometheusMetrics _metrics;
     private readonly IPAddress _listening;
     private WebServer? _server;
 
-    private HealthEndpoint(IPAddress listening, HhsNode? node, MetricsText metrics) => (_listening, _node, _metrics) = (listening, node, metrics);
+    private HealthEndpoint(IPAddress listening, HhsNode? node, PrometheusMetrics metrics) => (_listening, _node, _metrics) = (listening, node, metrics);
 
     /// <summary>The endpoint's base URL, without a trailing slash.</summary>
     public string Address => $"{_server!.Address}".TrimEnd('/');
 
-    public static async Task<HealthEndpoint> StartAsync(IPEndPoint address, HhsNode? node, MetricsText metrics)
+    public static async Task<HealthEndpoint> StartAsync(IPEndPoint address, HhsNode? node, PrometheusMetrics metrics)
     {
         var endpoint = new HealthEndpoint(address.Address, node, metrics);
         try
@@ -34,7 +34,7 @@ internal sealed class HealthEndpoint : IAsyncDisposable
                 kestrel.AddServerHeader = false;
                 kestrel.Limits.MaxConcurrentConnections = 64;
                 kestrel.Listen(address);
-            }, endpoint.AnswerAsync);
+            }, endpoint.RespondAsync);
         }
         catch (Exception failure) when (failure is IOException or SocketException)
         {
@@ -44,14 +44,14 @@ internal sealed class HealthEndpoint : IAsyncDisposable
         return endpoint;
     }
 
-    private async Task AnswerAsync(HttpContext context)
+    private async Task RespondAsync(HttpContext context)
     {
         string path = $"{context.Request.Path}".TrimEnd('/');
         string? refusal = WhyForbidden(_listening, context.Connection.RemoteIpAddress, context.Request.Host, path);
         var (status, type, text) = refusal switch
         {
             not null => (StatusCodes.Status403Forbidden, Plain, $"{refusal}\n"),
-            _ when HttpMethods.IsGet(context.Request.Method) => await AnswerAsync(path),
+            _ when HttpMethods.IsGet(context.Request.Method) => await RespondAsync(path),
             _ => (StatusCodes.Status405MethodNotAllowed, Plain, ""),
         };
         context.Response.StatusCode = status;
@@ -60,19 +60,19 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     }
 
     /// <summary>Returns the reason why a request is forbidden, or null if it is allowed.</summary>
-    internal static string? WhyForbidden(IPAddress listening, IPAddress? caller, HostString asked, string path)
+    internal static string? WhyForbidden(IPAddress listening, IPAddress? caller, HostString host, string path)
     {
         // Probes, Prometheus and joining nodes call these paths from other machines, by host name. The responses reveal no individual peers or objects.
         if (!IPAddress.IsLoopback(listening) && path is "/health/live" or "/health/ready" or "/metrics" or SeedsPath) return null;
         if (caller is null || !IPAddress.IsLoopback(caller)) return "other machines may request only /health/live, /health/ready and /metrics";
-        return IsForThisMachine(asked) ? null : "use an IP address or localhost as the host name";
+        return IsForThisMachine(host) ? null : "use an IP address or localhost as the host name";
     }
 
     // Guards against DNS rebinding: a web page could resolve its own name to 127.0.0.1, and then read the responses.
     // A request without a Host header is allowed, because browsers always send that header.
-    private static bool IsForThisMachine(HostString asked) => !asked.HasValue || asked.Host is "localhost" || IPAddress.TryParse(asked.Host, out _);
+    private static bool IsForThisMachine(HostString host) => !host.HasValue || host.Host is "localhost" || IPAddress.TryParse(host.Host, out _);
 
-    private async Task<(int Status, string Type, string Text)> AnswerAsync(string path) => path switch
+    private async Task<(int Status, string Type, string Text)> RespondAsync(string path) => path switch
     {
         "/health/live" => (StatusCodes.Status200OK, Plain, "live\n"),
         "/health/ready" when await WhyNotReadyAsync() is { } why => (StatusCodes.Status503ServiceUnavailable, Plain, $"not ready: {why}\n"),
@@ -97,7 +97,7 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     {
         if (_node is null || !path.StartsWith(ActorsPath, StringComparison.Ordinal)) return null;
         var actors = _node.Actors(path[ActorsPath.Length..].TrimStart('/'));
-        return actors is null ? null : JsonLine.Of(ShownActors.Json(ShownActors.WithoutIds(actors)));
+        return actors is null ? null : JsonLine.Of(ActorTreeDisplay.Json(ActorTreeDisplay.WithoutIds(actors)));
     }
 
     public ValueTask DisposeAsync() => _server!.DisposeAsync();

@@ -21,8 +21,8 @@ internal static class HealthOption
         string host = colon < 0 ? "localhost" : text[..colon];
         if (host == "localhost") return new(IPAddress.Loopback, port);
         // Require a complete address. IPAddress would parse "0" as all interfaces, and the end of "::1" would be mistaken for the port.
-        bool isWhole = host is ['[', .., ']'] || host.Count('.') == 3;
-        return isWhole && IPAddress.TryParse(host, out var address) ? new(address, port) : null;
+        bool isComplete = host is ['[', .., ']'] || host.Count('.') == 3;
+        return isComplete && IPAddress.TryParse(host, out var address) ? new(address, port) : null;
     }
 
     private static IPEndPoint? Parse(ArgumentResult result)

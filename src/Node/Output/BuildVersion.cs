@@ -15,9 +15,9 @@ internal sealed class BuildVersion : SynchronousCommandLineAction
     public override int Invoke(ParseResult parseResult)
     {
         string commit = $"{AppContext.GetData("Hhs.Commit")}";
-        parseResult.InvocationConfiguration.Output.WriteLine(commit.Length == 0 ? Number : $"{Number}+{commit[..Math.Min(commit.Length, ShownMax)]}");
+        parseResult.InvocationConfiguration.Output.WriteLine(commit.Length == 0 ? Number : $"{Number}+{commit[..Math.Min(commit.Length, CommitLengthMax)]}");
         return ExitCode.Ok;
     }
 
-    private const int ShownMax = 12;
+    private const int CommitLengthMax = 12;
 }

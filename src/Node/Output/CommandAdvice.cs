@@ -13,19 +13,19 @@ internal static class CommandAdvice
 
     private static readonly (string InApp, string InShell)[] Wordings =
     [
-        (Advice.WriteDownPhrase, "do that first, as with 'hhs id --words'"),
-        (Advice.ListDevices, "'hhs device' lists them"),
-        (Advice.AddCard, "A manager can add the card that 'hhs id --card' shows"),
-        (Advice.AskToAddNewCard, "Ask a manager to add your new card, which 'hhs id --card' shows"),
-        (Advice.ExpectedCard, "expected what 'hhs id --card' shows on that device"),
-        (Advice.ExpectedKeyId, "expected 44 characters of Base64, as 'hhs id' shows them"),
-        (Advice.TypePhrase, "type it once on this device, with 'hhs device add'"),
-        (Advice.MoveToNewPhrase, "run 'hhs id --new-words --move'"),
-        (Advice.OwnerRemovesDevice, "Its owner removes it with the recovery phrase, by 'hhs device remove'"),
-        (Advice.CreatePrivate, "'hhs create ... --private' makes an encrypted one"),
-        (Advice.NetworkAddress, "give --peer with an address of the network"),
-        (Advice.JoinById, "If it is yours, fetch it with: hhs join"),
-        (Advice.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),
+        (MessageHints.WriteDownPhrase, "do that first, as with 'hhs id --words'"),
+        (MessageHints.ListDevices, "'hhs device' lists them"),
+        (MessageHints.AddCard, "A manager can add the card that 'hhs id --card' shows"),
+        (MessageHints.AskToAddNewCard, "Ask a manager to add your new card, which 'hhs id --card' shows"),
+        (MessageHints.ExpectedCard, "expected what 'hhs id --card' shows on that device"),
+        (MessageHints.ExpectedKeyId, "expected 44 characters of Base64, as 'hhs id' shows them"),
+        (MessageHints.TypePhrase, "type it once on this device, with 'hhs device add'"),
+        (MessageHints.MoveToNewPhrase, "run 'hhs id --new-words --move'"),
+        (MessageHints.OwnerRemovesDevice, "Its owner removes it with the recovery phrase, by 'hhs device remove'"),
+        (MessageHints.CreatePrivate, "'hhs create ... --private' makes an encrypted one"),
+        (MessageHints.NetworkAddress, "give --peer with an address of the network"),
+        (MessageHints.JoinById, "If it is yours, fetch it with: hhs join"),
+        (MessageHints.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),
 
         // These texts are repeated as literals, because the projects Model and Protocols cannot refer to the Advice class.
         (", so the store is damaged", ": run 'hhs verify'"),

@@ -21,7 +21,7 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
     private readonly ConcurrentQueue<Action> _cleanups = new();
 
     /// <summary>A token that is cancelled when the node stops.</summary>
-    public CancellationToken Ending { get; init; }
+    public CancellationToken Stopping { get; init; }
 
     /// <summary>Reads a line that the caller's terminal does not echo.</summary>
     public Func<string?> ReadSecret { get; init; } = In.ReadLine;
@@ -66,18 +66,18 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
         Console.SetError(new AmbientWriter(Console.Error, io => io.Error));
     }
 
-    private sealed class AmbientReader(TextReader own) : TextReader
+    private sealed class AmbientReader(TextReader console) : TextReader
     {
-        public override string? ReadLine() => (Current?.In ?? own).ReadLine();
+        public override string? ReadLine() => (Current?.In ?? console).ReadLine();
 
-        public override int Read() => (Current?.In ?? own).Read();
+        public override int Read() => (Current?.In ?? console).Read();
     }
 
-    private sealed class AmbientWriter(TextWriter own, Func<CommandIo, TextWriter> theirs) : TextWriter
+    private sealed class AmbientWriter(TextWriter console, Func<CommandIo, TextWriter> selectWriter) : TextWriter
     {
-        private TextWriter To => Current is { } io ? theirs(io) : own;
+        private TextWriter To => Current is { } io ? selectWriter(io) : console;
 
-        public override System.Text.Encoding Encoding => own.Encoding;
+        public override System.Text.Encoding Encoding => console.Encoding;
 
         public override void Write(char value) => To.Write(value);
 

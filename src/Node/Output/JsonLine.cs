@@ -19,7 +19,7 @@ internal static class JsonLine
 
     public static JsonNode From(Literal literal) => JsonNode.Parse(JsonText.Write(literal), null, new() { MaxDepth = DepthMax })!;
 
-    /// <summary>Converts items lazily, for an array that <see cref="JsonParts"/> writes item by item.</summary>
+    /// <summary>Converts items lazily, for an array that <see cref="StreamingJsonObject"/> writes item by item.</summary>
     public static IEnumerable<JsonNode?> Each<T>(IEnumerable<T> items, Func<T, JsonNode?> each) => items.Select(each);
 
     public static JsonArray Array<T>(IEnumerable<T> items, Func<T, JsonNode?> each) => new([.. items.Select(each)]);

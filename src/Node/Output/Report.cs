@@ -14,22 +14,22 @@ internal sealed class Report(bool json)
     public bool Terminal { get; } = !json && CommandIo.Current is null && !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("TERM") != "dumb";
 
     /// <summary>Writes a result as JSON or as text. Only the function for the selected format is called.</summary>
-    public void Write(Func<JsonObject> forScripts, Func<string> forPeople) => Console.Out.WriteLine(json ? JsonLine.Of(forScripts()) : forPeople());
+    public void Write(Func<JsonObject> toJson, Func<string> toText) => Console.Out.WriteLine(json ? JsonLine.Of(toJson()) : toText());
 
     /// <summary>Writes a result like <see cref="Write"/>, but ignores I/O errors, so that a long-running node survives a broken output.</summary>
-    public void Tell(Func<JsonObject> forScripts, Func<string> forPeople) => Try(() => Write(forScripts, forPeople));
+    public void TryWrite(Func<JsonObject> toJson, Func<string> toText) => IgnoreIoErrors(() => Write(toJson, toText));
 
     /// <summary>Writes a warning to standard error.</summary>
     public void Warn(string message) => Failure.Warn(Console.Error, json, message);
 
     /// <summary>Runs a write and ignores I/O errors. A full log disk or a closed terminal is no reason to end the process.</summary>
-    public static void Try(Action write)
+    public static void IgnoreIoErrors(Action write)
     {
         try
         {
             write();
         }
-        catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
         }
     }
@@ -38,14 +38,14 @@ internal sealed class Report(bool json)
     /// <remarks>The rows are enumerated several times and not buffered, so that very large tables need little memory.</remarks>
     public void Table(IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<string>> rows)
     {
-        if (Terminal && !rows.Skip(FramedMax).Any())
+        if (Terminal && !rows.Skip(FramedRowsMax).Any())
         {
             AnsiConsole.Write(Framed(columns, [.. rows]));
             return;
         }
         int[] widths = new int[columns.Count];
         foreach (var row in rows.Prepend(columns)) for (int i = 0; i < widths.Length; i++) widths[i] = Math.Max(widths[i], row[i].Length);
-        using var output = new Blocks();
+        using var output = new BufferedOutput();
         foreach (var row in rows.Prepend(columns)) output.WriteLine(string.Join("  ", row.Select((cell, i) => cell.PadRight(widths[i]))).TrimEnd());
     }
 
@@ -59,7 +59,7 @@ internal sealed class Report(bool json)
     }
 
     /// <summary>Escapes control characters, so that text from a peer cannot control the terminal.</summary>
-    public static string Visible(string text) => StderrLogger.Visible(text);
+    public static string Visible(string text) => StderrLogger.EscapeControls(text);
 
-    private const int FramedMax = 10_000;
+    private const int FramedRowsMax = 10_000;
 }

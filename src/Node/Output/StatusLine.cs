@@ -6,16 +6,16 @@ namespace Hhs.Node.Output;
 /// <summary>Prints the status of a running node. In a terminal it overwrites one line, and otherwise it prints a new line for each change.</summary>
 internal sealed class StatusLine(Report report)
 {
-    private (int Objects, int Parts, long Entries, int Peers)? _told;
+    private (int Objects, int Parts, long Entries, int Peers)? _printed;
 
-    public void Tell(int objects, int parts, long entries, int peers)
+    public void Update(int objects, int parts, long entries, int peers)
     {
-        if (_told == (objects, parts, entries, peers)) return;
-        _told = (objects, parts, entries, peers);
+        if (_printed == (objects, parts, entries, peers)) return;
+        _printed = (objects, parts, entries, peers);
         string partial = parts > 0 ? $"{parts} partial copies, " : "";
         string text = string.Create(CultureInfo.InvariantCulture, $"{objects} objects, {partial}{entries} entries, {peers} peers");
-        if (report.Terminal) Report.Try(() => Console.Out.Write($"\r{text.PadRight(60)}"));
-        else report.Tell(() =>
+        if (report.Terminal) Report.IgnoreIoErrors(() => Console.Out.Write($"\r{text.PadRight(60)}"));
+        else report.TryWrite(() =>
         {
             var json = new JsonObject { ["event"] = "status", ["objects"] = objects, ["entries"] = entries, ["peers"] = peers };
             if (parts > 0) json["parts"] = parts;
@@ -26,6 +26,6 @@ internal sealed class StatusLine(Report report)
     /// <summary>Ends the status line, so that further output starts on a new line.</summary>
     public void End()
     {
-        if (report.Terminal) Report.Try(Console.Out.WriteLine);
+        if (report.Terminal) Report.IgnoreIoErrors(Console.Out.WriteLine);
     }
 }

@@ -17,26 +17,26 @@ internal sealed class PlaygroundFiles(string folder)
     public static string? Find(string executables)
     {
         string beside = Path.Combine(executables, "playground");
-        if (IsWhole(beside)) return beside;
+        if (IsComplete(beside)) return beside;
         for (var at = new DirectoryInfo(executables); at is not null; at = at.Parent)
         {
             string built = Path.Combine(at.FullName, "artifacts", "tab", "wwwroot");
-            if (IsWhole(built)) return built;
+            if (IsComplete(built)) return built;
         }
         return null;
     }
 
     /// <summary>Returns the file and content type for a request path, or null if there is no such file.</summary>
-    public (string File, string Type)? Of(string path)
+    public (string File, string Type)? Resolve(string path)
     {
         if (path == "/") path = "/index.html";
-        return _files.TryGetValue(path, out string? file) ? (file, TypeOf(Path.GetExtension(file))) : null;
+        return _files.TryGetValue(path, out string? file) ? (file, ContentTypeOf(Path.GetExtension(file))) : null;
     }
 
-    private static bool IsWhole(string folder) => File.Exists(Path.Combine(folder, "index.html")) && Directory.Exists(Path.Combine(folder, "_framework"));
+    private static bool IsComplete(string folder) => File.Exists(Path.Combine(folder, "index.html")) && Directory.Exists(Path.Combine(folder, "_framework"));
 
     // Browsers need the correct content type to run scripts, and to compile WebAssembly while it downloads.
-    private static string TypeOf(string ending) => ending switch
+    private static string ContentTypeOf(string extension) => extension switch
     {
         ".css" => "text/css; charset=utf-8",
         ".html" => "text/html; charset=utf-8",

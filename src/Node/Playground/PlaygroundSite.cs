@@ -32,7 +32,7 @@ internal sealed class PlaygroundSite : IAsyncDisposable
             {
                 kestrel.AddServerHeader = false;
                 kestrel.Listen(IPAddress.Loopback, port);
-            }, site.AnswerAsync);
+            }, site.RespondAsync);
         }
         catch (Exception failure) when (failure is IOException or SocketException)
         {
@@ -42,7 +42,7 @@ internal sealed class PlaygroundSite : IAsyncDisposable
         return site;
     }
 
-    private async Task AnswerAsync(HttpContext context)
+    private async Task RespondAsync(HttpContext context)
     {
         var (request, response) = (context.Request, context.Response);
         bool isGet = HttpMethods.IsGet(request.Method);
@@ -54,7 +54,7 @@ internal sealed class PlaygroundSite : IAsyncDisposable
             response.ContentType = "application/json";
             if (isGet) await response.WriteAsync(JsonLine.Of(new JsonObject { ["peers"] = new JsonArray(peer) }));
         }
-        else if (_files.Of($"{request.Path}") is var (file, type)) await SendAsync(context, new(file), type, isGet);
+        else if (_files.Resolve($"{request.Path}") is var (file, type)) await SendAsync(context, new(file), type, isGet);
         else response.StatusCode = StatusCodes.Status404NotFound;
     }
 

@@ -57,12 +57,12 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 {
     private readonly Lock _lock = new();
     // Maps the name of each collection of the server to its kind, such as "map".
-    private readonly ConcurrentDictionary<string, string> _ofServer = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _serverKinds = new(StringComparer.Ordinal);
     private Task<LoopPeer>? _opening;
     private LoopPeer? _opened;   // This is set before the warnings about the store are sent, because the Warn callback may call this peer.
     private Task? _closing;
     private Task _erasing = Task.CompletedTask;
-    private AppServer? _server;
+    private AppServerClient? _server;
     private LoginGuard? _guard;
 
     // Settings
@@ -123,7 +123,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     /// <summary>Manages your devices and the recovery phrase.</summary>
     public UserDevices Devices =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened.Keeper, ThrowIfUnusable));
+        LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened.PrivateIndex, ThrowIfUnusable));
 
     /// <summary>Manages the members of your private objects.</summary>
     public PrivateMembers Members =>
@@ -139,17 +139,17 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// Whether the collection is end-to-end encrypted, so that only its members can read it. Your other devices find it by name.
     /// </param>
     public IReplicatedMap<T> Map<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedMap<T>(name, this, FormatOf(name, "map", type, isPrivate), isPrivate);
+        new ReplicatedMap<T>(name, this, CreateSerializer(name, "map", type, isPrivate), isPrivate);
 
     /// <summary>Returns the list with the given name. The list is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map" path="/param"/>
     public IReplicatedList<T> List<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedList<T>(name, this, FormatOf(name, "list", type, isPrivate), isPrivate);
+        new ReplicatedList<T>(name, this, CreateSerializer(name, "list", type, isPrivate), isPrivate);
 
     /// <summary>Returns the log with the given name. The log is opened or created on its first use.</summary>
     /// <inheritdoc cref="Map" path="/param"/>
     public IReplicatedLog<T> Log<T>(string name, JsonTypeInfo<T> type, bool isPrivate = false) where T : notnull =>
-        new ReplicatedLog<T>(name, this, FormatOf(name, "log", type, isPrivate), isPrivate);
+        new ReplicatedLog<T>(name, this, CreateSerializer(name, "log", type, isPrivate), isPrivate);
 
     /// <summary>
     /// Opens or creates the space with the given name. The class <typeparamref name="T"/> declares the objects in the space. Source: docs/shop.md.
@@ -157,7 +157,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
-        var space = new ReplicatedSpace<T>(name, await DeviceAsync(cancel).ConfigureAwait(false), _ => Task.FromResult(PublicKey), new(types));
+        var space = new ReplicatedSpace<T>(name, await GetDeviceAsync(cancel).ConfigureAwait(false), _ => Task.FromResult(PublicKey), new(types));
         await space.OpenAsync(cancel).ConfigureAwait(false);
         return space;
     }
@@ -166,49 +166,49 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     /// <summary>Opens or creates the text with the given name. If <see cref="Server"/> is set, a text that is not private belongs to the server.</summary>
     public Task<TextHandle> TextAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
-        IsOfServer(name, "text", isPrivate)
+        RegisterIfOfServer(name, "text", isPrivate)
             ? TypedHandles.NamedAsync<TextHandle>(this, name, TextPayloads.Create, isPrivate, null, cancel)
-            : NamedAsync<TextHandle>(name, TextPayloads.Create, isPrivate, cancel);
+            : OpenNamedAsync<TextHandle>(name, TextPayloads.Create, isPrivate, cancel);
 
     /// <summary>Opens or creates the sequence with the given name. A sequence is a list of JSON values.</summary>
     public Task<SequenceHandle> SequenceAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
-        NamedAsync<SequenceHandle>(name, SequencePayloads.Create, isPrivate, cancel);
+        OpenNamedAsync<SequenceHandle>(name, SequencePayloads.Create, isPrivate, cancel);
 
     /// <summary>Opens or creates the log of JSON values with the given name.</summary>
     public Task<LogHandle> LogAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
-        NamedAsync<LogHandle>(name, LogPayloads.Create, isPrivate, cancel);
+        OpenNamedAsync<LogHandle>(name, LogPayloads.Create, isPrivate, cancel);
 
     /// <summary>Opens or creates the counter with the given name. A new counter starts at <paramref name="initial"/>.</summary>
     public Task<CounterHandle> CounterAsync(string name, long initial = 0, bool isPrivate = false, CancellationToken cancel = default) =>
-        NamedAsync<CounterHandle>(name, seed => CounterPayloads.Create(seed, initial), isPrivate, cancel);
+        OpenNamedAsync<CounterHandle>(name, seed => CounterPayloads.Create(seed, initial), isPrivate, cancel);
 
     /// <summary>Opens or creates the register with the given name. A register holds one JSON value.</summary>
     public Task<RegisterHandle> RegisterAsync(string name, Literal? initial = null, bool isPrivate = false, CancellationToken cancel = default) =>
-        NamedAsync<RegisterHandle>(name, seed => RegisterPayloads.Create(seed, initial), isPrivate, cancel);
+        OpenNamedAsync<RegisterHandle>(name, seed => RegisterPayloads.Create(seed, initial), isPrivate, cancel);
 
     /// <summary>Opens or creates the record with the given name. A record holds named fields.</summary>
     public Task<RecordHandle> RecordAsync(string name, Literal.Map? initial = null, bool isPrivate = false, CancellationToken cancel = default) =>
-        NamedAsync<RecordHandle>(name, seed => RecordPayloads.Create(seed, initial), isPrivate, cancel);
+        OpenNamedAsync<RecordHandle>(name, seed => RecordPayloads.Create(seed, initial), isPrivate, cancel);
 
     /// <summary>Opens or creates the set with the given name.</summary>
     public Task<SetHandle> SetAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
-        NamedAsync<SetHandle>(name, seed => SetPayloads.Create(new() { Seed = seed }, false), isPrivate, cancel);
+        OpenNamedAsync<SetHandle>(name, seed => SetPayloads.Create(new() { Seed = seed }, false), isPrivate, cancel);
 
     /// <summary>Opens or creates the grow-only set with the given name. Elements cannot be removed from such a set.</summary>
     public Task<GrowSetHandle> GrowSetAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
-        NamedAsync<GrowSetHandle>(name, seed => GrowSetPayloads.Create(seed, []), isPrivate, cancel);
+        OpenNamedAsync<GrowSetHandle>(name, seed => GrowSetPayloads.Create(seed, []), isPrivate, cancel);
 
     /// <summary>Opens or creates the space with the given name, for transactions. This device is the creator of a new space.</summary>
     public Task<SpaceHandle> SpaceAsync(string name, CancellationToken cancel = default) =>
-        NamedAsync<SpaceHandle>(name, seed => SpacePayloads.Create(new() { Seed = seed, Creators = [PublicKey] }), isPrivate: false, cancel);
+        OpenNamedAsync<SpaceHandle>(name, seed => SpacePayloads.Create(new() { Seed = seed, Creators = [PublicKey] }), isPrivate: false, cancel);
 
     /// <summary>Joins the object of an invitation, and returns when the object has arrived.</summary>
     /// <remarks>To get a typed handle, pass the id of the result to <see cref="FollowAsync"/>.</remarks>
     /// <exception cref="HhsException">The invitation is invalid, or no longer admits new members.</exception>
     public async Task<ObjectHandle> JoinAsync(string invitation, CancellationToken cancel = default)
     {
-        var device = await DeviceAsync(cancel).ConfigureAwait(false);
-        return await device.JoinAndEnterAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
+        var device = await GetDeviceAsync(cancel).ConfigureAwait(false);
+        return await device.JoinAsMemberAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -216,7 +216,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// </summary>
     public async Task<THandle> FollowAsync<THandle>(ContentHash id, CancellationToken cancel = default) where THandle : class
     {
-        var peer = await OpenedForUserAsync(cancel).ConfigureAwait(false);
+        var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
         var handle = await peer.FollowAsync(id).ConfigureAwait(false);
         if (handle.TypeId.Length > 0) ObjectHandle.RequireType(id, handle.TypeId, TypedHandles.TypeIdOf<THandle>());
         return await TypedHandles.OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
@@ -225,7 +225,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>Deletes an object from this device, if connected peers have all of its changes and attachments. Source: docs/deleting.md.</summary>
     /// <exception cref="HhsException">This device may have the only copy of a change or an attachment.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
-        await (await DeviceAsync(cancel).ConfigureAwait(false)).DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
+        await (await GetDeviceAsync(cancel).ConfigureAwait(false)).DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
 
     // Sync on demand, and the login at the server
 
@@ -237,17 +237,17 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <remarks>It also waits until your attachments are uploaded. It does not wait for the attachments of other users.</remarks>
     public async Task<bool> SyncAsync(TimeSpan within, CancellationToken cancel = default)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        patience.CancelAfter(within);
-        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
-        using var closing = peer.Closing.Register(() => _ = patience.CancelAsync());
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        timeout.CancelAfter(within);
+        var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
+        using var closing = peer.Closing.Register(() => _ = timeout.CancelAsync());
         _guard?.ExemptCurrentTask();
         try
         {
             var sync = new OnDemandSync(this, peer, _server);
-            return await sync.RunAsync(patience.Token).WaitAsync(patience.Token).ConfigureAwait(false);
+            return await sync.RunAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
         }
-        catch (Exception ended) when (ended is OperationCanceledException or ObjectDisposedException && !cancel.IsCancellationRequested)
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException && !cancel.IsCancellationRequested)
         {
             return false;
         }
@@ -257,17 +257,17 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <exception cref="HhsException">The collection does not belong to the server, or cannot be opened.</exception>
     public async IAsyncEnumerable<SyncState> SyncStatesAsync(string name, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
-        var id = await FetchAsync(peer, name, cancel).ConfigureAwait(false);
+        var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
+        var id = await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
         await foreach (var state in peer.Login.StatesAsync(id, cancel).ConfigureAwait(false)) yield return state;
     }
 
     /// <summary>Clears the <see cref="SyncState.Rejected"/> list of a collection.</summary>
     public async Task DismissRejectedAsync(string name, CancellationToken cancel = default)
     {
-        var peer = await OpenedForUserAsync(cancel).ConfigureAwait(false);
-        var id = await FetchAsync(peer, name, cancel).ConfigureAwait(false);
-        await peer.Loop.DoAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
+        var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
+        var id = await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
+        await peer.Loop.InvokeAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
     }
 
     /// <summary>Deletes the store and its key, and disposes of this peer. This also works offline. Create a new peer for the next user.</summary>
@@ -278,7 +278,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     public async Task SignOutAsync(bool lose = false)
     {
         if (Server is null) throw new InvalidOperationException("only a peer with a Server has a user who can sign out");
-        var peer = await OpenedAsync(default).ConfigureAwait(false);
+        var peer = await EnsureOpenAsync(default).ConfigureAwait(false);
         _guard!.ExemptCurrentTask();
         await peer.Login.SignOutAsync(lose).ConfigureAwait(false);
         await DisposeAsync().ConfigureAwait(false);
@@ -310,67 +310,67 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>The maximum time that opening a collection waits for the server to report the logged-in user.</summary>
     internal TimeSpan LoginTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    internal LoopPeer Opened => OpenedAsync(default).GetAwaiter().GetResult();
+    internal LoopPeer Opened => EnsureOpenAsync(default).GetAwaiter().GetResult();
 
     /// <summary>The names of the server's collections that the app has asked for.</summary>
-    internal IEnumerable<string> ServerCollections => _ofServer.Keys;
+    internal IEnumerable<string> ServerCollections => _serverKinds.Keys;
 
     // Opens a collection of the server, and returns its id. A collection that is already stored opens without the network.
-    internal async Task<ContentHash> FetchAsync(LoopPeer peer, string name, CancellationToken cancel)
+    internal async Task<ContentHash> OpenServerCollectionAsync(LoopPeer peer, string name, CancellationToken cancel)
     {
         if (_server is null) throw new HhsException(new(RejectCode.InvalidOperation, "this peer has no Server"));
         bool isStored = new LocalNames(peer.Journal).TryFind(name, out _);
-        if (!isStored) await _server.GreetAsync(peer, cancel).ConfigureAwait(false);
-        var (id, kind) = await peer.Login.OpenAsync(Accents.Composed(name), cancel).ConfigureAwait(false);
-        if (_ofServer.GetValueOrDefault(name, kind) == kind) return id;
-        throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {kind} at the server, and not a {_ofServer[name]}"));
+        if (!isStored) await _server.CheckLoginAsync(peer, cancel).ConfigureAwait(false);
+        var (id, kind) = await peer.Login.OpenAsync(NameNormalizer.Composed(name), cancel).ConfigureAwait(false);
+        if (_serverKinds.GetValueOrDefault(name, kind) == kind) return id;
+        throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {kind} at the server, and not a {_serverKinds[name]}"));
     }
 
-    async Task<NamedTarget> INamedObjects.OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
+    async Task<NameBinding> INamedObjects.OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
-        var peer = await OpenedForUserAsync(cancel).ConfigureAwait(false);
-        if (!isPrivate && _ofServer.ContainsKey(name)) await FetchAsync(peer, name, cancel).ConfigureAwait(false);
+        var peer = await EnsureOpenForUserAsync(cancel).ConfigureAwait(false);
+        if (!isPrivate && _serverKinds.ContainsKey(name)) await OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false);
         return await peer.Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
     }
 
     Task<ObjectHandle> INamedObjects.JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
-        Opened.Device.JoinAsync(invitation, NotOfServer(name), part, cancel);
+        Opened.Device.JoinAsync(invitation, RequireLocalName(name), part, cancel);
 
     Task INamedObjects.JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) =>
-        Opened.Device.JoinWithItemsAsync(invitation, NotOfServer(name)!, cancel);
+        Opened.Device.JoinWithItemsAsync(invitation, RequireLocalName(name)!, cancel);
 
     // Helpers
 
-    private ItemSerializer<T> FormatOf<T>(string name, string kind, JsonTypeInfo<T> type, bool isPrivate) where T : notnull
+    private ItemSerializer<T> CreateSerializer<T>(string name, string kind, JsonTypeInfo<T> type, bool isPrivate) where T : notnull
     {
         ArgumentNullException.ThrowIfNull(type);
-        return new(IsOfServer(name, kind, isPrivate) ? ItemOptions.ForWeb(type) : type);
+        return new(RegisterIfOfServer(name, kind, isPrivate) ? ItemOptions.ForWeb(type) : type);
     }
 
     // Also registers a collection of the server, so that SyncAsync fetches the collection even before its first use.
-    private bool IsOfServer(string name, string kind, bool isPrivate)
+    private bool RegisterIfOfServer(string name, string kind, bool isPrivate)
     {
-        if (LocalNames.WhyNot(Given.NotNull(name)) is { } why) throw new ArgumentException(why, nameof(name));
+        if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error) throw new ArgumentException(error, nameof(name));
         bool isOfServer = Server is not null && !isPrivate;
-        if (isOfServer) _ofServer[name] = kind;
+        if (isOfServer) _serverKinds[name] = kind;
         return isOfServer;
     }
 
-    private string? NotOfServer(string? name) => name is not null && _ofServer.ContainsKey(name)
+    private string? RequireLocalName(string? name) => name is not null && _serverKinds.ContainsKey(name)
         ? throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' belongs to the server, and takes no invitation: join with a private collection"))
         : name;
 
-    private async Task<Device> DeviceAsync(CancellationToken cancel) =>
-        (await OpenedForUserAsync(cancel).ConfigureAwait(false)).Device;
+    private async Task<Device> GetDeviceAsync(CancellationToken cancel) =>
+        (await EnsureOpenForUserAsync(cancel).ConfigureAwait(false)).Device;
 
-    private async Task<THandle> NamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
+    private async Task<THandle> OpenNamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
-        var device = await DeviceAsync(cancel).ConfigureAwait(false);
+        var device = await GetDeviceAsync(cancel).ConfigureAwait(false);
         return await TypedHandles.NamedAsync<THandle>(device, name, create, isPrivate, null, cancel).ConfigureAwait(false);
     }
 
     // The store is opened on the thread pool, because the caller may be a UI thread, whose synchronization context the event loop must not capture.
-    private Task<LoopPeer> OpenedAsync(CancellationToken cancel)
+    private Task<LoopPeer> EnsureOpenAsync(CancellationToken cancel)
     {
         lock (_lock)
         {
@@ -384,50 +384,50 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     private LoopPeer OpenAndWarn()
     {
-        var (warnings, found) = (new AppWarnings(Warn), new List<string>());
+        var (warnings, storeWarnings) = (new AppWarnings(Warn), new List<string>());
         LoopPeer peer;
         try
         {
-            peer = Open(found.Add, warnings.Post);
+            peer = Open(storeWarnings.Add, warnings.Post);
         }
         catch
         {
-            found.ForEach(warnings.Post);
+            storeWarnings.ForEach(warnings.Post);
             throw;
         }
         lock (_lock) _opened = peer;
-        found.ForEach(warnings.Send);
+        storeWarnings.ForEach(warnings.Send);
         return peer;
     }
 
-    private LoopPeer Open(Action<string> warnOfStore, Action<string> warnOfLoop)
+    private LoopPeer Open(Action<string> onStoreWarning, Action<string> onLoopWarning)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(Folder);
         ArgumentOutOfRangeException.ThrowIfNegative(FetchMax);
-        var (peers, relays, folder) = (AddressesOf(Peers), AddressesOf(Via), new StoreFolder(Folder));
+        var (peers, relays, folder) = (ParseAddresses(Peers), ParseAddresses(Via), new StoreFolder(Folder));
         _server ??= Server is null ? null : new(Server, Token);
-        var environment = PeerEnvironment.OfSystem with
+        var environment = PeerEnvironment.Default with
         {
-            Stamps = new(Name, tellsTimes: true),
+            Stamps = new(Name, includesTime: true),
             Attachments = new() { FetchMax = FetchMax },
             FreeBytes = folder.FreeBytes,
             WakeUp = new(),
             DisposedName = typeof(HhsPeer).FullName,
         };
-        var store = folder.Open(StoreBytesMax, warnOfStore);
+        var store = folder.Open(StoreBytesMax, onStoreWarning);
         try
         {
             _guard = _server is null ? null : new(store, RequireLogin);
             _guard?.ExemptCurrentTask();   // The event loop and the background work start below, and inherit the exemption.
             var peer = new LoopPeer(store, ConnectAsync, environment: environment)
             {
-                WhyNobody = WhyNobody,
+                NoPeerMessage = NoPeerMessage,
                 CheckCaller = () => _guard?.ThrowIfRefused(),
             };
-            peer.Noted += warnOfLoop;
+            peer.Logged += onLoopWarning;
             if (_server is not null) _ = peer.Login;   // Create the login client now, before two threads can race to create it.
             peers.ForEach(peer.AddPeer);
-            relays.ForEach(peer.StandBy);
+            relays.ForEach(peer.AddBlindRelay);
             _server?.Start(peer, _guard!);
             return peer;
         }
@@ -439,15 +439,15 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     }
 
     // Waits for the server's first answer, because another user could otherwise write to the store before being refused.
-    private async Task<LoopPeer> OpenedForUserAsync(CancellationToken cancel)
+    private async Task<LoopPeer> EnsureOpenForUserAsync(CancellationToken cancel)
     {
-        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
+        var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
         if (_server is not null) await _server.WaitForLoginAsync(peer, LoginTimeout, cancel).ConfigureAwait(false);
         _guard?.ThrowIfRefused();
         return peer;
     }
 
-    private async Task<IFrames> ConnectAsync(Uri address) => address == _server?.SocketAddress
+    private async Task<IFrameTransport> ConnectAsync(Uri address) => address == _server?.SocketAddress
         ? await _server.ConnectAsync(await _opening!.ConfigureAwait(false)).ConfigureAwait(false)
         : await Connect(address).ConfigureAwait(false);
 
@@ -470,14 +470,15 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         _guard?.ThrowIfRefused();
     }
 
-    private static List<PeerAddress> AddressesOf(IReadOnlyList<string> texts) => [.. texts.Select(ParseAddress)];
+    private static List<PeerAddress> ParseAddresses(IReadOnlyList<string> texts) => [.. texts.Select(ParseAddress)];
 
     private static PeerAddress ParseAddress(string text)
     {
-        if (!PeerAddress.TryParse(text.Trim(), out var address, out string why)) throw new ArgumentException(why);
+        if (!PeerAddress.TryParse(text.Trim(), out var address, out string error)) throw new ArgumentException(error);
         if (address.Endpoint.Scheme is "ws" or "wss") return address;
         throw new ArgumentException($"'{text}' cannot be dialled: an app supports only ws:// and wss://");
     }
 
-    private const string WhyNobody = "an invitation would not work: no connected peer has the object. Name a relay in Peers or Via, and look at Connections";
+    private const string NoPeerMessage =
+        "an invitation would not work: no connected peer has the object. Name a relay in Peers or Via, and look at Connections";
 }

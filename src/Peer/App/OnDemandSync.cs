@@ -12,44 +12,44 @@ namespace Hhs.Peer.App;
 /// <param name="peer">Its running peer.</param>
 /// <param name="server">The server of the app; null if the app has none.</param>
 [UnsupportedOSPlatform("browser")]
-internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServer? server)
+internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? server)
 {
     /// <summary>Returns true when everything is in sync, or false at once if there is no server or peer to sync with.</summary>
     /// <remarks>It reconnects first, because after a sleep a dead connection still looks alive and in sync.</remarks>
     public async Task<bool> RunAsync(CancellationToken cancel)
     {
-        (IReadOnlyList<string> served, bool hasOtherPeers) = ([], false);
-        await peer.Loop.DoAsync(() =>
+        (IReadOnlyList<string> serverNames, bool hasOtherPeers) = ([], false);
+        await peer.Loop.InvokeAsync(() =>
         {
             peer.SetOnline(false);
             peer.SetOnline(true);
             hasOtherPeers = app.Via.Count > 0 || peer.Peers.Count > (server is not null && peer.Login.IsDialling ? 1 : 0);
-            if (server is not null) served = [.. peer.Login.Opened.Union(app.ServerCollections.Select(Accents.Composed))];
+            if (server is not null) serverNames = [.. peer.Login.OpenedNames.Union(app.ServerCollections.Select(NameNormalizer.Composed))];
         }).ConfigureAwait(false);
         if (!hasOtherPeers && server is null) return false;
         // The server is dialled only once its key is known, and an earlier request for the key may have failed.
-        if (server is not null && !peer.Login.IsDialling) _ = server.GreetAsync(peer, CancellationToken.None);
-        await peer.Keeper.CompleteAsync().ConfigureAwait(false);
-        var others = new LocalNames(peer.Journal).All.Where(named => !served.Contains(named.Name)).Select(named => named.Id);
-        if (peer.Keeper.Home.Id is { } home) others = others.Append(home);
+        if (server is not null && !peer.Login.IsDialling) _ = server.CheckLoginAsync(peer, CancellationToken.None);
+        await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
+        var others = new LocalNames(peer.Journal).All.Where(named => !serverNames.Contains(named.Name)).Select(named => named.Id);
+        if (peer.PrivateIndex.Home.Id is { } indexId) others = others.Append(indexId);
         if (!hasOtherPeers) others = [];
-        await Task.WhenAll([.. served.Select(name => SyncWithServerAsync(name, cancel)), .. others.Select(id => SyncWithPeersAsync(id, cancel))])
+        await Task.WhenAll([.. serverNames.Select(name => SyncWithServerAsync(name, cancel)), .. others.Select(id => SyncWithPeersAsync(id, cancel))])
             .ConfigureAwait(false);
         // If there are no objects, the waits above succeed without a connection. So wait for a connection explicitly.
-        while (app.Via.Count == 0 && !peer.Peers.Any(one => one.IsConnected)) await Task.Delay(AskAgainAfter / 10, cancel).ConfigureAwait(false);
+        while (app.Via.Count == 0 && !peer.Peers.Any(state => state.IsConnected)) await Task.Delay(RetryInterval / 10, cancel).ConfigureAwait(false);
         return true;
     }
 
     private async Task SyncWithServerAsync(string name, CancellationToken cancel)
     {
-        for (; ; await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false))
+        for (; ; await Task.Delay(RetryInterval, cancel).ConfigureAwait(false))
         {
             try
             {
-                var saved = app.SyncStatesAsync(name, cancel).Where(now => now is { Status: SyncStatus.Online, Unsaved: 0 });
+                var saved = app.SyncStatesAsync(name, cancel).Where(current => current is { Status: SyncStatus.Online, Unsaved: 0 });
                 var state = await saved.FirstAsync(cancel).ConfigureAwait(false);
-                var handle = await peer.FollowAsync(await app.FetchAsync(peer, name, cancel).ConfigureAwait(false)).ConfigureAwait(false);
-                if (state.Access != Access.None) await new SyncWait(SyncGoal.WeHaveTheirs).ForAsync(handle, cancel).ConfigureAwait(false);
+                var handle = await peer.FollowAsync(await app.OpenServerCollectionAsync(peer, name, cancel).ConfigureAwait(false)).ConfigureAwait(false);
+                if (state.Access != Access.None) await new SyncWait(SyncGoal.WeHaveTheirs).WaitAsync(handle, cancel).ConfigureAwait(false);
                 return;
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined)
@@ -65,24 +65,25 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServer? server
         try
         {
             // The check and the request run in one step of the loop. Otherwise the request could fetch an object that another thread has just deleted.
-            if (!await peer.InOneGoAsync(FollowIfKeptAsync).ConfigureAwait(false)) return;
-            await new SyncWait(SyncGoal.Both).ForAsync(new(peer, id), cancel).ConfigureAwait(false);
-            while ((await peer.Kept.OnlyHereAsync(id, cancel).ConfigureAwait(false)).Count > 0) await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false);
+            if (!await peer.RunAndCommitAsync(FollowIfStillNamedAsync).ConfigureAwait(false)) return;
+            await new SyncWait(SyncGoal.Both).WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
+            while ((await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false)).Count > 0)
+                await Task.Delay(RetryInterval, cancel).ConfigureAwait(false);
         }
-        catch (HhsException) when (!IsKept())
+        catch (HhsException) when (!IsStillNamed())
         {
             // The object was deleted during the sync.
         }
 
-        bool IsKept() => new LocalNames(peer.Journal).All.Any(named => named.Id == id) || id == peer.Keeper.Home.Id;
+        bool IsStillNamed() => new LocalNames(peer.Journal).All.Any(named => named.Id == id) || id == peer.PrivateIndex.Home.Id;
 
-        async Task<bool> FollowIfKeptAsync()
+        async Task<bool> FollowIfStillNamedAsync()
         {
-            if (!peer.Replicas.Has(id) && !IsKept()) return false;
+            if (!peer.Replicas.Has(id) && !IsStillNamed()) return false;
             await peer.WhenHereAsync(id, cancel).ConfigureAwait(false);
             return true;
         }
     }
 
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 }

@@ -7,38 +7,38 @@ namespace Hhs.Peer.App;
 internal sealed class StoreFile : IStoreFile
 {
     private readonly FileStream _file;
-    private readonly FileNumber? _number;
+    private readonly FileIdentity? _fileId;
 
     public StoreFile(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.None, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = DraftFile.OwnerOnly;
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = TempFiles.OwnerOnly;
         if (IsWriteThrough) options.Options = FileOptions.WriteThrough;
         _file = new(path, options);
-        _number = FileNumber.Of(_file.Name);
+        _fileId = FileIdentity.Of(_file.Name);
     }
 
     public long Length => _file.Length;
 
-    public void Read(long at, Span<byte> to)
+    public void Read(long offset, Span<byte> buffer)
     {
-        _file.Position = at;
-        _file.ReadExactly(to);
+        _file.Position = offset;
+        _file.ReadExactly(buffer);
     }
 
-    public void Write(long at, ReadOnlySpan<byte> bytes)
+    public void Write(long offset, ReadOnlySpan<byte> bytes)
     {
         try
         {
             ThrowIfReplaced();
-            RandomAccess.Write(_file.SafeFileHandle, bytes, at);
+            RandomAccess.Write(_file.SafeFileHandle, bytes, offset);
             if (!IsWriteThrough) FileFlush.Flush(_file);
             ThrowIfReplaced();   // The file may have been replaced during the write.
         }
         // These exceptions mean a limit on file sizes, or a locked phone.
-        catch (Exception refused) when (refused is ArgumentOutOfRangeException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is ArgumentOutOfRangeException or UnauthorizedAccessException)
         {
-            throw new IOException($"{_file.Name} cannot be written: {refused.Message}", refused);
+            throw new IOException($"{_file.Name} cannot be written: {failure.Message}", failure);
         }
     }
 
@@ -53,7 +53,7 @@ internal sealed class StoreFile : IStoreFile
     // On Unix, a write to a deleted file succeeds, but the data is gone at the next start.
     private void ThrowIfReplaced()
     {
-        if (FileNumber.Of(_file.Name) == _number) return;
+        if (FileIdentity.Of(_file.Name) == _fileId) return;
         throw new IOException($"{_file.Name} was deleted, moved or replaced while it was open: put it back, or restart the app");
     }
 

@@ -6,14 +6,14 @@ using Hhs.Peer.Store;
 namespace Hhs.Peer.App;
 
 /// <summary>Opens and erases the store in an app's folder. Opening fails with a <see cref="JournalException"/> that explains the cause.</summary>
-internal sealed class StoreFolder(string given)
+internal sealed class StoreFolder(string folder)
 {
-    private readonly string _path = Path.GetFullPath(HomeFolder.Resolve(given)
-        ?? throw new JournalException(JournalFault.Unwritable, $"There is no home folder for {given}: give an absolute path."));
+    private readonly string _path = Path.GetFullPath(HomeFolder.Resolve(folder)
+        ?? throw new JournalException(JournalFault.Unwritable, $"There is no home folder for {folder}: give an absolute path."));
 
-    private string Records => Path.Join(_path, RecordsName);
+    private string RecordsPath => Path.Join(_path, RecordsName);
 
-    private string Pieces => Path.Join(_path, "attachments.hhs");
+    private string PiecesPath => Path.Join(_path, "attachments.hhs");
 
     /// <summary>Opens the store, and creates the folder and its files if they do not exist.</summary>
     /// <param name="bytesMax">The size in bytes above which the store refuses new entries.</param>
@@ -26,22 +26,23 @@ internal sealed class StoreFolder(string given)
         try
         {
             Directory.CreateDirectory(_path);
-            foreach (string path in (string[])[Records, Pieces]) files.Add(new(path));
+            foreach (string path in (string[])[RecordsPath, PiecesPath]) files.Add(new(path));
             long length = files[0].Length;
-            if (length == 0) FolderFlush.FlushAllAbove(Records);
-            var store = new FileJournal(files[0], files[1], SpareBytes) { BytesMax = bytesMax };
+            if (length == 0) FolderFlush.FlushAllAbove(RecordsPath);
+            var store = new FileJournal(files[0], files[1], ReservedBytes) { BytesMax = bytesMax };
             store.RecoveryKey = new StoreKeyFile(KeyFile.In(_path)!, store);
             if (store.Quarantine.Count > 0) warn(DamageWarning(store.Quarantine));
             if (store.Quarantine.Count > 0 && !store.TryGetSetting(StoreKeys.Identity, out _))
                 warn("The device's key is lost, so a new key is generated. To read your private data again, use the recovery phrase in a new folder.");
-            if (files[0].Length < length) warn($"The end of {Records} was discarded: a crash interrupted a write before it returned, or the file is damaged.");
-            new PersonSetting(store).Tidy(warn);
+            if (files[0].Length < length)
+                warn($"The end of {RecordsPath} was discarded: a crash interrupted a write before it returned, or the file is damaged.");
+            new UserSetting(store).Recover(warn);
             return store;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JournalException)
         {
             files.ForEach(file => file.Dispose());
-            throw Explained(failure);
+            throw ToJournalException(failure);
         }
     }
 
@@ -49,8 +50,8 @@ internal sealed class StoreFolder(string given)
     public void Erase()
     {
         KeyFile.In(_path)!.Erase();
-        File.Delete(Pieces);
-        File.Delete(Records);
+        File.Delete(PiecesPath);
+        File.Delete(RecordsPath);
         FolderFlush.Flush(_path);
     }
 
@@ -70,13 +71,13 @@ internal sealed class StoreFolder(string given)
     private string DamageWarning(IReadOnlyList<QuarantinedRecord> quarantine)
     {
         // A quarantine record without an entry id can stand for many changes.
-        string bound = quarantine.Any(record => record.Entry is null) ? "at least " : "";
-        return $"{Records} is damaged. Missing changes: {bound}{quarantine.Count}. They will be fetched again from a peer that has them.";
+        string qualifier = quarantine.Any(record => record.Entry is null) ? "at least " : "";
+        return $"{RecordsPath} is damaged. Missing changes: {qualifier}{quarantine.Count}. They will be fetched again from a peer that has them.";
     }
 
-    private JournalException Explained(Exception failure) => failure switch
+    private JournalException ToJournalException(Exception failure) => failure switch
     {
-        JournalException { Fault: var fault } => new(fault, $"{Records} cannot be opened: {failure.Message}", failure),
+        JournalException { Fault: var fault } => new(fault, $"{RecordsPath} cannot be opened: {failure.Message}", failure),
         IOException { HResult: LockedOnLinux or LockedOnApple or LockedOnWindows } =>
             new(JournalFault.Locked, $"{_path} is in use by another process, or by another HhsPeer: close that one, or choose another folder.", failure),
         _ => new(JournalFault.Unwritable, $"The folder {_path} cannot be written: {failure.Message}", failure),
@@ -85,6 +86,6 @@ internal sealed class StoreFolder(string given)
     /// <summary>The name of the file that holds the records.</summary>
     public const string RecordsName = "store.hhs";
 
-    private const long SpareBytes = 2 << 20;   // Attachments leave this much disk space free for other objects.
+    private const long ReservedBytes = 2 << 20;   // Attachments leave this much disk space free for other objects.
     private const int LockedOnLinux = 11, LockedOnApple = 35, LockedOnWindows = unchecked((int)0x80070020);
 }

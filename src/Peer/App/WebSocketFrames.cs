@@ -5,9 +5,9 @@ using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer.App;
 
-/// <summary>Adapts a .NET <see cref="WebSocket"/> to <see cref="IFrames"/>.</summary>
+/// <summary>Adapts a .NET <see cref="WebSocket"/> to <see cref="IFrameTransport"/>.</summary>
 [UnsupportedOSPlatform("browser")]
-internal sealed class WebSocketFrames(WebSocket socket) : IFrames
+internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
 {
     private readonly CancellationTokenSource _closed = new();
     private Task _sending = Task.CompletedTask;
@@ -15,17 +15,17 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
 
     /// <summary>Opens a WebSocket connection.</summary>
     /// <exception cref="WebSocketException">The connection fails.</exception>
-    public static Task<IFrames> ConnectAsync(Uri address) => ConnectAsync(address, null);
+    public static Task<IFrameTransport> ConnectAsync(Uri address) => ConnectAsync(address, null);
 
     /// <summary>
     /// Opens a WebSocket connection. If <paramref name="origin"/> is not null, it is sent as the Origin header, as a browser would send it.
     /// </summary>
-    public static async Task<IFrames> ConnectAsync(Uri address, string? origin)
+    public static async Task<IFrameTransport> ConnectAsync(Uri address, string? origin)
     {
         var client = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };   // The session sends its own pings.
         if (origin is not null) client.Options.SetRequestHeader("Origin", origin);
-        using var patience = new CancellationTokenSource(ConnectWithin);
-        await client.ConnectAsync(address, patience.Token).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(ConnectTimeout);
+        await client.ConnectAsync(address, timeout.Token).ConfigureAwait(false);
         return new WebSocketFrames(client);
     }
 
@@ -35,16 +35,16 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
         lock (_closed) return _sending = SendAfterAsync(_sending, frame);
     }
 
-    private async Task SendAfterAsync(Task before, ReadOnlyMemory<byte> frame)
+    private async Task SendAfterAsync(Task previousSend, ReadOnlyMemory<byte> frame)
     {
-        await before.ConfigureAwait(false);
+        await previousSend.ConfigureAwait(false);
         try
         {
             await socket.SendAsync(frame, WebSocketMessageType.Binary, true, _closed.Token).ConfigureAwait(false);
         }
-        catch (Exception failure) when (IsAfterEnd(failure))
+        catch (Exception failure) when (IsCausedByClose(failure))
         {
-            throw new IOException(_closeReason ?? Ended, failure);
+            throw new IOException(_closeReason ?? ClosedMessage, failure);
         }
     }
 
@@ -54,19 +54,19 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
         {
             return await ReceiveMessageAsync().ConfigureAwait(false);
         }
-        catch (Exception failure) when (IsAfterEnd(failure))
+        catch (Exception failure) when (IsCausedByClose(failure))
         {
-            throw new IOException(_closeReason ?? Ended, failure);
+            throw new IOException(_closeReason ?? ClosedMessage, failure);
         }
     }
 
     // Errors after the close are replaced by the reason for the close, because users read them, and "Cannot access a disposed object" names no cause.
-    private bool IsAfterEnd(Exception failure) => _closeReason is not null || failure is ObjectDisposedException or OperationCanceledException
+    private bool IsCausedByClose(Exception failure) => _closeReason is not null || failure is ObjectDisposedException or OperationCanceledException
         or WebSocketException { WebSocketErrorCode: WebSocketError.InvalidState };
 
     private async Task<byte[]?> ReceiveMessageAsync()
     {
-        byte[] buffer = new byte[FirstBytes];
+        byte[] buffer = new byte[InitialBufferBytes];
         for (int length = 0; ;)
         {
             if (length == buffer.Length)
@@ -74,10 +74,10 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
                 if (length >= FrameBytesMax) return null;   // No valid peer sends a frame this large.
                 Array.Resize(ref buffer, 2 * length);
             }
-            var part = await socket.ReceiveAsync(buffer.AsMemory(length), _closed.Token).ConfigureAwait(false);
-            if (part.MessageType == WebSocketMessageType.Close) return null;
-            length += part.Count;
-            if (part.EndOfMessage) return buffer[..length];
+            var result = await socket.ReceiveAsync(buffer.AsMemory(length), _closed.Token).ConfigureAwait(false);
+            if (result.MessageType == WebSocketMessageType.Close) return null;
+            length += result.Count;
+            if (result.EndOfMessage) return buffer[..length];
         }
     }
 
@@ -86,24 +86,24 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
     private async Task CloseAsync(string why)
     {
         _closeReason ??= why;
-        _closed.CancelAfter(CloseWithin);   // A dead connection would never accept the close message.
+        _closed.CancelAfter(CloseTimeout);   // A dead connection would never accept the close message.
         string reason = Encoding.ASCII.GetString(Encoding.ASCII.GetBytes(why[..Math.Min(why.Length, ReasonBytesMax)]));
-        await SayAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // The other end may have closed first.
+        await SendCloseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // The other end may have closed first.
         await _closed.CancelAsync().ConfigureAwait(false);
         socket.Dispose();
 
-        async Task SayAsync()
+        async Task SendCloseAsync()
         {
             await _sending.ConfigureAwait(false);
             await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, reason, _closed.Token).ConfigureAwait(false);
         }
     }
 
-    public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
-    private const string Ended = "the connection has ended";
+    private const string ClosedMessage = "the connection has ended";
     private const int ReasonBytesMax = 120;
-    private const int FirstBytes = 16 << 10;
+    private const int InitialBufferBytes = 16 << 10;
     private const int FrameBytesMax = 8 << 20;
-    private static readonly TimeSpan CloseWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 }

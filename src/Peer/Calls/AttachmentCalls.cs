@@ -23,49 +23,50 @@ internal static class AttachmentCalls
     /// <summary>Adds a file with the call's <c>name</c> and <c>type</c>, and returns the reference to the attachment.</summary>
     /// <param name="call">The arguments.</param>
     /// <param name="file">The contents of the file.</param>
-    /// <param name="tell">Receives the progress, from 0 to 1.</param>
+    /// <param name="report">Receives the progress, from 0 to 1.</param>
     /// <param name="cancel">Cancels the operation, and deletes the pieces that were already stored.</param>
-    public static async Task<Literal> AddAsync(Call call, Stream file, Action<double> tell, CancellationToken cancel)
+    public static async Task<Literal> AddAsync(CallArguments call, Stream file, Action<double> report, CancellationToken cancel)
     {
-        var (name, type) = (call.Text("name"), call.TextOrNothing("type"));
-        if (SafeNames.LastPart(name).Length == 0) throw Call.Wrong("name", "is to be a file name, such as photo.jpg");
-        if (type?.Length > Attachment.TypeUnitsMax) throw Call.Wrong("type", $"has more than {Attachment.TypeUnitsMax} characters");
-        var writer = new AttachmentWriter(call.Peer, call.Peer.Replicas.Random) { PiecesAtOnce = PiecesAtOnce };
-        var added = await writer.AddAsync(file, name, type, preview: null, new Percents(file.Length, tell), cancel).ConfigureAwait(false);
+        var (name, type) = (call.Text("name"), call.TextOrNull("type"));
+        if (SafeNames.LastPart(name).Length == 0) throw CallArguments.InvalidArgument("name", "is to be a file name, such as photo.jpg");
+        if (type?.Length > Attachment.TypeLengthMax) throw CallArguments.InvalidArgument("type", $"has more than {Attachment.TypeLengthMax} characters");
+        var writer = new AttachmentWriter(call.Peer, call.Peer.Replicas.Random) { PiecesPerCommit = PiecesPerBatch };
+        var added = await writer.AddAsync(file, name, type, preview: null, new PercentProgress(file.Length, report), cancel).ConfigureAwait(false);
         return Literal.Map.Of(("attachment", added.ToLiteral()));
     }
 
     /// <summary>Reads the call's whole <c>attachment</c>, waiting for pieces that have not arrived yet. Returns its safe name and media type.</summary>
     /// <param name="call">The arguments.</param>
-    /// <param name="take">Receives the bytes in order. It must copy them, because the buffer is reused.</param>
-    /// <param name="tell">Receives the progress, from 0 to 1.</param>
+    /// <param name="consume">Receives the bytes in order. It must copy them, because the buffer is reused.</param>
+    /// <param name="report">Receives the progress, from 0 to 1.</param>
     /// <param name="cancel">Cancels the operation.</param>
-    public static async Task<Literal> ReadAsync(Call call, Func<Memory<byte>, Task> take, Action<double> tell, CancellationToken cancel)
+    public static async Task<Literal> ReadAsync(CallArguments call, Func<Memory<byte>, Task> consume, Action<double> report, CancellationToken cancel)
     {
         var attachment = AttachmentOf(call);
         if (attachment.Size > BlobBytesMax)
             throw new HhsException(new(RejectCode.OverLimit, $"the attachment has {attachment.Size:N0} bytes, and a page reads at most {BlobBytesMax:N0}"));
-        call.Peer.Replicas.LostPieces += WantAgain;
+        call.Peer.Replicas.PiecesLost += RequestAgain;
         try
         {
-            await ReadAsync(call.Peer, attachment, take, new(attachment.Size, tell), cancel).ConfigureAwait(false);
+            await ReadAsync(call.Peer, attachment, consume, new(attachment.Size, report), cancel).ConfigureAwait(false);
         }
         finally
         {
-            call.Peer.Replicas.LostPieces -= WantAgain;
+            call.Peer.Replicas.PiecesLost -= RequestAgain;
         }
         return Literal.Map.Of(("name", attachment.SafeName), ("type", attachment.SafeType));
 
         // The attachment manager checks for missing pieces only when a read starts, but a peer's request can reveal damage later.
-        void WantAgain(ContentHash id)
+        void RequestAgain(ContentHash id)
         {
-            if (id == attachment.Id) call.Peer.Kept.Want(attachment).Dispose();
+            if (id == attachment.Id) call.Peer.Attachments.RequestDownload(attachment).Dispose();
         }
     }
 
-    private static async Task ReadAsync(LoopPeer peer, Attachment attachment, Func<Memory<byte>, Task> take, Percents progress, CancellationToken cancel)
+    private static async Task ReadAsync(LoopPeer peer, Attachment attachment, Func<Memory<byte>, Task> consume,
+        PercentProgress progress, CancellationToken cancel)
     {
-        using var buffer = MemoryPool<byte>.Shared.Rent(Pieces.Bytes);
+        using var buffer = MemoryPool<byte>.Shared.Rent(PieceCodec.Bytes);
         for (long done = 0, damagedAt = -1; done < attachment.Size;)
         {
             try
@@ -73,7 +74,7 @@ internal static class AttachmentCalls
                 using var stream = await peer.AttachmentReader.OpenAsync(attachment, cancel).ConfigureAwait(false);
                 for (stream.Position = done; await stream.ReadAsync(buffer.Memory, cancel).ConfigureAwait(false) is > 0 and var count;)
                 {
-                    await take(buffer.Memory[..count]).ConfigureAwait(false);
+                    await consume(buffer.Memory[..count]).ConfigureAwait(false);
                     progress.Report(done += count);
                 }
             }
@@ -84,42 +85,43 @@ internal static class AttachmentCalls
         }
     }
 
-    private static async Task<Literal> StatusAsync(Call call)
+    private static async Task<Literal> StatusAsync(CallArguments call)
     {
-        var (here, isElsewhere) = await call.Peer.AttachmentReader.StatusAsync(AttachmentOf(call), default).ConfigureAwait(false);
-        return Literal.Map.Of(("here", here), ("isElsewhere", isElsewhere));
+        var (localBytes, isElsewhere) = await call.Peer.AttachmentReader.StatusAsync(AttachmentOf(call), default).ConfigureAwait(false);
+        return Literal.Map.Of(("here", localBytes), ("isElsewhere", isElsewhere));
     }
 
-    private static async Task<Literal> FreeAsync(Call call)
+    private static async Task<Literal> FreeAsync(CallArguments call)
     {
-        var (count, bytes, inDoubt) = await call.Peer.Kept.FreeForAppAsync(default).ConfigureAwait(false);
+        var (count, bytes, inDoubt) = await call.Peer.Attachments.FreeForAppAsync(default).ConfigureAwait(false);
         return Literal.Map.Of(("count", count), ("bytes", bytes), ("inDoubt", inDoubt));
     }
 
-    private static Task<Literal> SetFetchMax(Call call)
+    private static Task<Literal> SetFetchMax(CallArguments call)
     {
-        if (call.Value("fetchMax") is not Literal.Number { Value: >= 0 and var bytes }) throw Call.Wrong("fetchMax", "is to be a number of bytes, 0 or more");
-        call.Peer.Kept.SetFetchMax((long)Math.Min(bytes, Pieces.FileBytesMax));
-        return Task.FromResult(Told.Nothing);
+        if (call.Value("fetchMax") is not Literal.Number { Value: >= 0 and var bytes })
+            throw CallArguments.InvalidArgument("fetchMax", "is to be a number of bytes, 0 or more");
+        call.Peer.Attachments.SetFetchMax((long)Math.Min(bytes, PieceCodec.FileBytesMax));
+        return Task.FromResult(CallResults.Null);
     }
 
-    private static Attachment AttachmentOf(Call call) => Attachment.TryRead(call.Value("attachment"), out var attachment)
+    private static Attachment AttachmentOf(CallArguments call) => Attachment.TryRead(call.Value("attachment"), out var attachment)
         ? attachment
-        : throw Call.Wrong("attachment", "is not a reference to an attachment, as hhs.attach returns it");
+        : throw CallArguments.InvalidArgument("attachment", "is not a reference to an attachment, as hhs.attach returns it");
 
     // Reports each new whole percent, synchronously and in order. The page itself reports 100 percent.
-    private sealed class Percents(long size, Action<double> tell) : IProgress<long>
+    private sealed class PercentProgress(long size, Action<double> report) : IProgress<long>
     {
-        private long _told;
+        private long _lastPercent;
 
         public void Report(long value)
         {
-            if (value >= size || value * 100 / size == _told) return;
-            _told = value * 100 / size;
-            tell(_told / 100.0);
+            if (value >= size || value * 100 / size == _lastPercent) return;
+            _lastPercent = value * 100 / size;
+            report(_lastPercent / 100.0);
         }
     }
 
-    private const int PiecesAtOnce = 2;   // The batches are small, because other calls wait while pieces are validated and stored.
+    private const int PiecesPerBatch = 2;   // The batches are small, because other calls wait while pieces are validated and stored.
     private const long BlobBytesMax = 64 << 20;
 }

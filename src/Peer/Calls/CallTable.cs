@@ -10,7 +10,7 @@ namespace Hhs.Peer.Calls;
 internal static class CallTable
 {
     private static readonly Dictionary<string, PageCall> ByName = ((IEnumerable<PageCall>)
-        [.. PeerCalls.All, .. PresenceCalls.All, .. ObjectCalls.All, .. TypeCalls.All, .. MapCalls.All, .. CapabilityCalls.All,
+        [.. PeerCalls.All, .. PresenceCalls.All, .. ObjectCalls.All, .. TypeCalls.All, .. MapCalls.All, .. PermissionCalls.All,
             .. HistoryCalls.All, .. PatchCalls.All, .. PersonCalls.All, .. MemberCalls.All, .. SpaceCalls.All, .. TextCalls.All, .. AttachmentCalls.All,
             .. LoginCalls.All])
         .ToDictionary(call => call.Name, StringComparer.Ordinal);
@@ -20,18 +20,19 @@ internal static class CallTable
 
     /// <summary>Runs a call after all earlier calls. A call without a result returns <see cref="ItemJson.Null"/>.</summary>
     /// <exception cref="HhsException">The call is unknown or refused, or its arguments are invalid.</exception>
-    public static Task<Literal> DoAsync(LoopPeer peer, string name, Literal.Map arguments) =>
-        ByName.TryGetValue(name, out var call) ? peer.InOneGoAsync(() => DoAsync(call, new(peer, arguments)), StampsOf(arguments))
+    public static Task<Literal> InvokeAsync(LoopPeer peer, string name, Literal.Map arguments) =>
+        ByName.TryGetValue(name, out var call) ? peer.RunAndCommitAsync(() => InvokeAsync(call, new(peer, arguments)), StampsOf(arguments))
             : throw new HhsException(new(RejectCode.Unsupported, $"there is no call '{Reject.Excerpt(name)}'"));
 
     private static StampSettings? StampsOf(Literal.Map arguments) =>
         arguments["stamps"] is Literal.Map stamps ? new(stamps.Text("name"), stamps["times"] is not Literal.Boolean { Value: false }) : null;
 
-    private static async Task<Literal> DoAsync(PageCall asked, Call call)
+    private static async Task<Literal> InvokeAsync(PageCall definition, CallArguments call)
     {
         try
         {
-            return await (call.Flag("step") ? StepCalls.AsStepAsync(() => asked.DoAsync(call)) : asked.DoAsync(call)).ConfigureAwait(false);
+            return await (call.Flag("step") ? StepCalls.RunAsStepAsync(() => definition.InvokeAsync(call)) : definition.InvokeAsync(call))
+                .ConfigureAwait(false);
         }
         catch (HhsException refused) when (call.Has("id") && call.Peer.Device.Entrance.Explain(refused, call.Id("id")) is { } explained)
         {
@@ -42,13 +43,13 @@ internal static class CallTable
 
 /// <summary>The definition of one call that a page can make.</summary>
 /// <param name="Name">The name that the page sends, such as "map.add".</param>
-/// <param name="DoAsync">Runs the call, and returns the result for the page.</param>
+/// <param name="InvokeAsync">Runs the call, and returns the result for the page.</param>
 /// <param name="IsIdempotent">
 /// Whether repeating the call has no further effect. Such a call is sent again if the tab that owned the store closed before it responded.
 /// </param>
-internal sealed record PageCall(string Name, Func<Call, Task<Literal>> DoAsync, bool IsIdempotent)
+internal sealed record PageCall(string Name, Func<CallArguments, Task<Literal>> InvokeAsync, bool IsIdempotent)
 {
-    public static PageCall Idempotent(string name, Func<Call, Task<Literal>> doAsync) => new(name, doAsync, true);
+    public static PageCall Idempotent(string name, Func<CallArguments, Task<Literal>> invokeAsync) => new(name, invokeAsync, true);
 
-    public static PageCall Once(string name, Func<Call, Task<Literal>> doAsync) => new(name, doAsync, false);
+    public static PageCall Once(string name, Func<CallArguments, Task<Literal>> invokeAsync) => new(name, invokeAsync, false);
 }

@@ -20,52 +20,54 @@ internal static class HistoryCalls
         Idempotent("map.authors", MapAuthorsAsync),
     ];
 
-    private static async Task<Literal> HistoryAsync(Call call)
+    private static async Task<Literal> HistoryAsync(CallArguments call)
     {
-        var handle = await call.ObjectAsync().ConfigureAwait(false);
-        return Told.List((await handle.HistoryAsync(call.At).ConfigureAwait(false)).Select(Change));
+        var handle = await call.GetObjectAsync().ConfigureAwait(false);
+        return CallResults.List((await handle.HistoryAsync(call.At).ConfigureAwait(false)).Select(ChangeToJson));
     }
 
-    private static async Task<Literal> CompareAsync(Call call)
+    private static async Task<Literal> CompareAsync(CallArguments call)
     {
-        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        var handle = await call.GetObjectAsync().ConfigureAwait(false);
         var (from, to) = (call.RequiredVersion("from"), call.RequiredVersion("to"));
-        return Changes.Tell(call, (call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
+        return PageChanges.ToJson(call, (call.TextOrNull("as") ?? call.TypeNameOf(handle.TypeId)) switch
         {
-            "map" => await InFormAsync(new PageItems(call).Versioned(new MapMessages.Changes())).ConfigureAwait(false) ?? Array.Empty<StoredItem>(),
-            "set" => await InFormAsync(new SetMessages.Changes()).ConfigureAwait(false) ?? new SetChange([], []),
+            "map" => await CompareWithAsync(new PageItems(call).WithVersions(new MapMessages.Changes())).ConfigureAwait(false) ?? Array.Empty<StoredItem>(),
+            "set" => await CompareWithAsync(new SetMessages.Changes()).ConfigureAwait(false) ?? new SetChange([], []),
             _ => await handle.CompareAsync(from, to).ConfigureAwait(false),
         });
 
-        Task<object?> InFormAsync(IObjectDelta delta) => handle.CompareAsync<object>(delta, from, to);
+        Task<object?> CompareWithAsync(IObjectDelta delta) => handle.CompareAsync<object>(delta, from, to);
     }
 
-    private static async Task<Literal> TextAuthorsAsync(Call call)
+    private static async Task<Literal> TextAuthorsAsync(CallArguments call)
     {
-        var parts = await new TextHandle(await call.ObjectAsync().ConfigureAwait(false)).AuthorsAsync(call.At).ConfigureAwait(false);
-        return Told.List(parts.Select(part => Author(new(part.Name, part.KeyId, part.Time)).With("length", part.Length)));
+        var parts = await new TextHandle(await call.GetObjectAsync().ConfigureAwait(false)).AuthorsAsync(call.At).ConfigureAwait(false);
+        return CallResults.List(parts.Select(part => AuthorToJson(new(part.Name, part.KeyId, part.Time)).With("length", part.Length)));
     }
 
-    private static async Task<Literal> ListAuthorsAsync(Call call)
+    private static async Task<Literal> ListAuthorsAsync(CallArguments call)
     {
-        var list = new SequenceHandle(await call.ObjectAsync().ConfigureAwait(false));
-        return Told.List((await list.AuthorsAsync(call.At).ConfigureAwait(false)).Select(Author));
+        var list = new SequenceHandle(await call.GetObjectAsync().ConfigureAwait(false));
+        return CallResults.List((await list.AuthorsAsync(call.At).ConfigureAwait(false)).Select(AuthorToJson));
     }
 
-    private static async Task<Literal> MapAuthorsAsync(Call call)
+    private static async Task<Literal> MapAuthorsAsync(CallArguments call)
     {
-        var map = await call.ObjectAsync().ConfigureAwait(false);
-        var asked = map.AskOfHistoryAsync<IReadOnlyDictionary<string, Authorship>>(now => new HistoryMessages.MapAuthors(now), call.At, default);
-        return Told.List((await asked.ConfigureAwait(false)).Select(item => Told.List([item.Key, Author(item.Value)])));
+        var map = await call.GetObjectAsync().ConfigureAwait(false);
+        var query = map.QueryHistoryAsync<IReadOnlyDictionary<string, Authorship>>(now => new HistoryMessages.MapAuthors(now), call.At, default);
+        return CallResults.List((await query.ConfigureAwait(false)).Select(item => CallResults.List([item.Key, AuthorToJson(item.Value)])));
     }
 
-    private static Literal.Map Change(HistoryChange change) => Literal.Map.Of(
-        ("version", Told.Version(change.Version)), ("before", Told.Version(change.Before)), ("began", Time(change.Began)), ("ended", Time(change.Ended)),
-        ("by", Told.List(change.By.Select(by => Writer(by.Name, by.KeyId)))), ("entries", change.Entries));
+    private static Literal.Map ChangeToJson(HistoryChange change) => Literal.Map.Of(
+        ("version", CallResults.Version(change.Version)), ("before", CallResults.Version(change.Before)),
+        ("began", TimeToJson(change.Began)), ("ended", TimeToJson(change.Ended)),
+        ("by", CallResults.List(change.By.Select(by => WriterToJson(by.Name, by.KeyId)))), ("entries", change.Entries));
 
-    private static Literal.Map Author(Authorship author) => Writer(author.Name, author.KeyId).With("time", Time(author.Time));
+    private static Literal.Map AuthorToJson(Authorship author) => WriterToJson(author.Name, author.KeyId).With("time", TimeToJson(author.Time));
 
-    private static Literal.Map Writer(string? name, KeyId? key) => Literal.Map.Of(("name", Told.OrNothing(name)), ("keyId", Told.OrNothing(key?.ToString())));
+    private static Literal.Map WriterToJson(string? name, KeyId? key) =>
+        Literal.Map.Of(("name", CallResults.OrNull(name)), ("keyId", CallResults.OrNull(key?.ToString())));
 
-    private static Literal Time(DateTimeOffset? time) => time is { } told ? (double)told.ToUnixTimeMilliseconds() : Told.Nothing;
+    private static Literal TimeToJson(DateTimeOffset? time) => time is { } value ? (double)value.ToUnixTimeMilliseconds() : CallResults.Null;
 }

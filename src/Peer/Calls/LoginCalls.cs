@@ -13,26 +13,26 @@ internal static class LoginCalls
         Idempotent("login.open", async call =>
         {
             var (id, kind) = await call.Peer.Login.OpenAsync(call.Text("name"), default).ConfigureAwait(false);
-            return Literal.Map.Of(("id", Told.Of(id)), ("kind", kind), ("name", call.Text("name")));
+            return Literal.Map.Of(("id", CallResults.Of(id)), ("kind", kind), ("name", call.Text("name")));
         }),
-        Idempotent("login.checkSignOut", call => Told.DoneAsync(call.Peer.Login.CheckSignOutAsync())),
-        Once("login.dismiss", call => Told.DoneAsync(call.Peer.Loop.DoAsync(() => call.Peer.Login.Dismiss(call.Id("id"))))),
-        Idempotent("login.signOut", call => Told.DoneAsync(call.Peer.Login.SignOutAsync(call.Flag("lose")))),
+        Idempotent("login.checkSignOut", call => CallResults.DoneAsync(call.Peer.Login.CheckSignOutAsync())),
+        Once("login.dismiss", call => CallResults.DoneAsync(call.Peer.Loop.InvokeAsync(() => call.Peer.Login.Dismiss(call.Id("id"))))),
+        Idempotent("login.signOut", call => CallResults.DoneAsync(call.Peer.Login.SignOutAsync(call.Flag("lose")))),
     ];
 
-    public static Literal Tell(SyncState state) => Literal.Map.Of(
-        ("access", Accesses[(int)state.Access]), ("status", Statuses[(int)state.Status]), ("trouble", Told.OrNothing(state.Trouble)),
+    public static Literal ToJson(SyncState state) => Literal.Map.Of(
+        ("access", AccessNames[(int)state.Access]), ("status", StatusNames[(int)state.Status]), ("trouble", CallResults.OrNull(state.Trouble)),
         ("unsaved", state.Unsaved),
-        ("rejected", Told.List(state.Rejected.Select(run => Told.List([Told.Version(run.Before), Told.Version(run.Version)])))));
+        ("rejected", CallResults.List(state.Rejected.Select(run => CallResults.List([CallResults.Version(run.Before), CallResults.Version(run.Version)])))));
 
     // The page has already asked the server for the logged-in user, and passes the result. The worker's script sends the token.
-    private static Literal Begin(Call call)
+    private static Literal Begin(CallArguments call)
     {
         if (call.Flag("isNew")) call.Peer.Login.Reconnect();
-        call.Peer.Login.Begin(new(call.Text("address")), call.Has("user") ? new LoginMessage.Welcome(call.Text("user"), call.Key("key")) : null);
+        call.Peer.Login.Start(new(call.Text("address")), call.Has("user") ? new LoginMessage.Welcome(call.Text("user"), call.Key("key")) : null);
         if (call.Flag("isExpired")) call.Peer.Login.Expire();
-        return Told.Nothing;
+        return CallResults.Null;
     }
 
-    private static readonly string[] Accesses = ["none", "read", "write"], Statuses = ["offline", "online", "expired", "otherServer"];
+    private static readonly string[] AccessNames = ["none", "read", "write"], StatusNames = ["offline", "online", "expired", "otherServer"];
 }

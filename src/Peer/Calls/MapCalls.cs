@@ -17,41 +17,42 @@ internal static class MapCalls
         Once("map.add", async call =>
         {
             string key = StoredItem.NewKey();
-            await WriteAsync(call, Item(call, key), isWhole: true).ConfigureAwait(false);
+            await WriteAsync(call, ParseItem(call, key), replacesItem: true).ConfigureAwait(false);
             return key;
         }),
-        Once("map.put", call => WriteAsync(call, Item(call, call.Text("key")), isWhole: true)),
+        Once("map.put", call => WriteAsync(call, ParseItem(call, call.Text("key")), replacesItem: true)),
         Once("map.update", async call =>
         {
-            if (await StoredAsync(call).ConfigureAwait(false) is not { } old) return false;
-            var changes = Item(call, call.Text("key"));
-            await WriteAsync(call, changes.InOwnSpelling(old), isWhole: IsNull(old) || IsNull(changes)).ConfigureAwait(false);
+            if (await ReadStoredItemAsync(call).ConfigureAwait(false) is not { } old) return false;
+            var changes = ParseItem(call, call.Text("key"));
+            await WriteAsync(call, changes.InOwnSpelling(old), replacesItem: IsNull(old) || IsNull(changes)).ConfigureAwait(false);
             return true;
         }),
         Once("map.increment", IncrementAsync),
         Once("map.save", SaveAsync),
         Once("map.remove", async call =>
         {
-            if (await StoredAsync(call).ConfigureAwait(false) is null) return false;
+            if (await ReadStoredItemAsync(call).ConfigureAwait(false) is null) return false;
             await call.ApplyAsync(new MapMessages.Remove(call.Text("key"))).ConfigureAwait(false);
             return true;
         }),
         Idempotent("map.get", GetAsync),
         Idempotent("map.all", AllAsync),
-        Idempotent("map.inOrder", call => TypeCalls.ShowAsync(call, async (list, at) =>
-            new PageItems(call).Tell(await list.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get(), at).ConfigureAwait(false)))),
+        Idempotent("map.inOrder", call => TypeCalls.ReadWithVersionAsync(call, async (list, at) =>
+            new PageItems(call).ToJson(await list.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get(), at).ConfigureAwait(false)))),
         Once("map.splice", SpliceAsync),
         Idempotent("map.find", FindAsync),
-        Idempotent("map.count", async call => await call.AskAsync<int>(new QueryMessages.Count(new PageQuery(call).Read())).ConfigureAwait(false)),
+        Idempotent("map.count", async call => await call.AskAsync<int>(new QueryMessages.Count(new PageQuery(call).Parse())).ConfigureAwait(false)),
     ];
 
     /// <summary>Builds the find request from the call's <c>query</c> argument.</summary>
-    public static QueryMessages.Find Find(Call call, bool isLive) =>
-        new(new PageQuery(call).Read(isLive)) { WithVersions = new PageItems(call).VersionIn is not null };
+    public static QueryMessages.Find ParseFind(CallArguments call, bool isLive) =>
+        new(new PageQuery(call).Parse(isLive)) { WithVersions = new PageItems(call).VersionProperty is not null };
 
-    private static async Task<Literal> IncrementAsync(Call call)
+    private static async Task<Literal> IncrementAsync(CallArguments call)
     {
-        var add = new AdditionMessages.Add(call.Text("key"), [.. call.Map("amounts").Entries.ToArray().Select(one => Amount(call, one.Key, one.Value))]);
+        var add = new AdditionMessages.Add(call.Text("key"),
+            [.. call.Map("amounts").Entries.ToArray().Select(entry => ParseAmount(call, entry.Key, entry.Value))]);
         try
         {
             await call.ApplyAsync(add).ConfigureAwait(false);
@@ -60,81 +61,85 @@ internal static class MapCalls
         {
             // The result shows a missing or unchanged item, so those cases are not errors.
             // A plain value needs an error, because the result would not show it.
-            if (await StoredAsync(call).ConfigureAwait(false) is { } item && (item.Itself is not Literal.Boolean { Value: true } || IsNull(item)))
-                throw Call.Wrong(Reject.Excerpt(add.Key), "is a plain value: only properties can be incremented, as in { count: 1 }");
+            if (await ReadStoredItemAsync(call).ConfigureAwait(false) is { } item && (item.Itself is not Literal.Boolean { Value: true } || IsNull(item)))
+                throw CallArguments.InvalidArgument(Reject.Excerpt(add.Key), "is a plain value: only properties can be incremented, as in { count: 1 }");
         }
         return await GetAsync(call).ConfigureAwait(false);
     }
 
-    private static (string Property, decimal Amount) Amount(Call call, string name, Literal amount)
+    private static (string Property, decimal Amount) ParseAmount(CallArguments call, string name, Literal amount)
     {
         PageItems.CheckName("amounts", name);
-        string place = $"amounts.{Reject.Excerpt(name)}";
-        if (name == new PageItems(call).VersionIn) throw Call.Wrong(place, "names the version, which is not stored");
+        string path = $"amounts.{Reject.Excerpt(name)}";
+        if (name == new PageItems(call).VersionProperty) throw CallArguments.InvalidArgument(path, "names the version, which is not stored");
         return ItemNumber.TryRead(amount, out decimal number)
             ? (name, number)
-            : throw Call.Wrong(place, $"is to be a number of at most {ItemNumber.LimitsText}");
+            : throw CallArguments.InvalidArgument(path, $"is to be a number of at most {ItemNumber.LimitsText}");
     }
 
-    private static async Task<Literal> SaveAsync(Call call)
+    private static async Task<Literal> SaveAsync(CallArguments call)
     {
         var items = new PageItems(call);
-        if (items.VersionIn is null) throw Call.Wrong("save", "needs the versions of items: open the map by hhs.map(name, { version: '_rev' })");
-        var form = items.Given(call.Text("key"));
-        if (items.GivenVersion() is { Length: > 0 } version)
-            return items.Tell(await ItemForms.SaveAsync(await call.ObjectAsync().ConfigureAwait(false), form, version).ConfigureAwait(false));
-        await WriteAsync(call, form, isWhole: true).ConfigureAwait(false);
+        if (items.VersionProperty is null)
+            throw CallArguments.InvalidArgument("save", "needs the versions of items: open the map by hhs.map(name, { version: '_rev' })");
+        var form = items.ParseItem(call.Text("key"));
+        if (items.ParseVersion() is { Length: > 0 } version)
+            return items.ToJson(await ItemForms.SaveAsync(await call.GetObjectAsync().ConfigureAwait(false), form, version).ConfigureAwait(false));
+        await WriteAsync(call, form, replacesItem: true).ConfigureAwait(false);
         return await GetAsync(call).ConfigureAwait(false);
     }
 
     // Edits a list in the format of a C# app. It removes 'count' items at 'index', or moves them 'before' another item, and inserts 'items'.
     // The indices refer to the keys in 'shown', or to the current keys if 'shown' is missing.
-    private static async Task<Literal> SpliceAsync(Call call)
+    private static async Task<Literal> SpliceAsync(CallArguments call)
     {
-        List<string> now = [.. (await call.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get()).ConfigureAwait(false)).Select(item => item.Key)];
-        var shown = call.Has("shown") ? call.Texts("shown") : [.. now];
+        List<string> currentKeys = [.. (await call.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get()).ConfigureAwait(false)).Select(item => item.Key)];
+        var shown = call.Has("shown") ? call.Texts("shown") : [.. currentKeys];
         int index = call.Number("index"), count = call.Number("count"), before = call.Number("before", index);
         if (index < 0 || count < 0 || count > shown.Count - index || before < 0 || before > shown.Count)
-            throw Call.Wrong("index", $"is out of range: the list has {shown.Count} items");
-        string[] taken = [.. shown.Skip(index).Take(count).Where(now.Remove)];
-        int place = shown.Skip(before).FirstOrDefault(now.ToHashSet(StringComparer.Ordinal).Contains) is { } next ? now.IndexOf(next) : int.MaxValue;
-        var added = call.Texts("keys").Zip(call.List("items"), (key, item) => Item(new(call.Peer, Literal.Map.Of(("item", item))), key));
-        var writes = taken.Select(IObjectCommand (key) => call.Has("before") ? new ListMessages.Move(key, place) : new MapMessages.Remove(key)).ToList();
-        writes.AddRange(call.Texts("keys").Chunk(SequencePayloads.ItemsMax).Select(keys => new ListMessages.Insert(place, keys)));
+            throw CallArguments.InvalidArgument("index", $"is out of range: the list has {shown.Count} items");
+        string[] removedKeys = [.. shown.Skip(index).Take(count).Where(currentKeys.Remove)];
+        int position = shown.Skip(before).FirstOrDefault(currentKeys.ToHashSet(StringComparer.Ordinal).Contains) is { } next
+            ? currentKeys.IndexOf(next)
+            : int.MaxValue;
+        var added = call.Texts("keys").Zip(call.List("items"), (key, item) => ParseItem(new(call.Peer, Literal.Map.Of(("item", item))), key));
+        var writes = removedKeys.Select(IObjectCommand (key) =>
+            call.Has("before") ? new ListMessages.Move(key, position) : new MapMessages.Remove(key)).ToList();
+        writes.AddRange(call.Texts("keys").Chunk(SequencePayloads.ItemsMax).Select(keys => new ListMessages.Insert(position, keys)));
         writes.AddRange(added.SelectMany(item => ItemBatches.Of([item])).Select(part => new MapMessages.Put(part)));
         if (writes.Count > 0 && !await call.AskAsync<bool>(new ListMessages.HasOrder()).ConfigureAwait(false)) writes.Insert(0, new ListMessages.Begin());
-        return await Told.DoneAsync((await call.ObjectAsync().ConfigureAwait(false)).ApplyAllAsync(writes)).ConfigureAwait(false);
+        return await CallResults.DoneAsync((await call.GetObjectAsync().ConfigureAwait(false)).ApplyAllAsync(writes)).ConfigureAwait(false);
     }
 
-    private static async Task<Literal> GetAsync(Call call)
+    private static async Task<Literal> GetAsync(CallArguments call)
     {
         var items = new PageItems(call);
-        var found = await call.AskAsync<IReadOnlyList<StoredItem>>(items.Versioned(new MapMessages.Get([call.Text("key")]))).ConfigureAwait(false);
-        return items.Tell(found.FirstOrDefault());
+        var found = await call.AskAsync<IReadOnlyList<StoredItem>>(items.WithVersions(new MapMessages.Get([call.Text("key")]))).ConfigureAwait(false);
+        return items.ToJson(found.FirstOrDefault());
     }
 
-    private static async Task<Literal> AllAsync(Call call)
+    private static async Task<Literal> AllAsync(CallArguments call)
     {
         var items = new PageItems(call);
-        return items.Tell(await call.AskAsync<IReadOnlyList<StoredItem>>(items.Versioned(new MapMessages.Get())).ConfigureAwait(false));
+        return items.ToJson(await call.AskAsync<IReadOnlyList<StoredItem>>(items.WithVersions(new MapMessages.Get())).ConfigureAwait(false));
     }
 
-    private static async Task<Literal> FindAsync(Call call) =>
-        new PageItems(call).Tell((await call.AskAsync<FoundItems>(Find(call, isLive: false)).ConfigureAwait(false)).Items);
+    private static async Task<Literal> FindAsync(CallArguments call) =>
+        new PageItems(call).ToJson((await call.AskAsync<FoundItems>(ParseFind(call, isLive: false)).ConfigureAwait(false)).Items);
 
     // Null is stored as an object with one marker property, which must not be merged with other properties.
     private static bool IsNull(StoredItem item) => item.Properties.Equals(ItemJson.Null);
 
-    private static StoredItem Item(Call call, string key) => new PageItems(call).Given(key);
+    private static StoredItem ParseItem(CallArguments call, string key) => new PageItems(call).ParseItem(key);
 
-    private static async Task<StoredItem?> StoredAsync(Call call) =>
+    private static async Task<StoredItem?> ReadStoredItemAsync(CallArguments call) =>
         (await call.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([call.Text("key")])).ConfigureAwait(false)).FirstOrDefault();
 
-    private static async Task<Literal> WriteAsync(Call call, StoredItem item, bool isWhole)
+    private static async Task<Literal> WriteAsync(CallArguments call, StoredItem item, bool replacesItem)
     {
-        var record = await call.ShownAsync().ConfigureAwait(false);
-        var changed = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New([item], isWhole)).ConfigureAwait(false);
+        var record = await call.GetObjectAtVersionAsync().ConfigureAwait(false);
+        var changed = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New([item], replacesItem)).ConfigureAwait(false);
         foreach (var part in ItemBatches.Of(changed)) await record.ApplyAsync(new MapMessages.Put(part)).ConfigureAwait(false);
-        return Told.Nothing;
+        return CallResults.Null;
     }
 }

@@ -12,91 +12,95 @@ internal static class MemberCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Idempotent("members.all", async call => Told.List(
-            (await (await call.ObjectAsync().ConfigureAwait(false)).MembersAsync().ConfigureAwait(false)).Select(Member))),
-        Idempotent("members.late", async call => Told.List(
-            (await (await call.ObjectAsync().ConfigureAwait(false)).LateGuestsAsync().ConfigureAwait(false)).Select(Member))),
+        Idempotent("members.all", async call => CallResults.List(
+            (await (await call.GetObjectAsync().ConfigureAwait(false)).MembersAsync().ConfigureAwait(false)).Select(MemberToJson))),
+        Idempotent("members.late", async call => CallResults.List(
+            (await (await call.GetObjectAsync().ConfigureAwait(false)).LateGuestsAsync().ConfigureAwait(false)).Select(MemberToJson))),
         // This call is idempotent, because adding an existing member changes nothing.
         Idempotent("members.add", async call =>
         {
-            var (obj, card) = (await call.ObjectAsync().ConfigureAwait(false), call.Text("card"));
+            var (obj, card) = (await call.GetObjectAsync().ConfigureAwait(false), call.Text("card"));
             var adding = KeyId.TryParse(card, out var key)
-                ? obj.AddKnownMemberAsync(key, call.Has("right") ? Right(call) : null)
-                : obj.AddMemberAsync(card, Right(call));
-            return await Told.EntryAsync(adding).ConfigureAwait(false);
+                ? obj.AddKnownMemberAsync(key, call.Has("right") ? ParseRight(call) : null)
+                : obj.AddMemberAsync(card, ParseRight(call));
+            return await CallResults.EntryAsync(adding).ConfigureAwait(false);
         }),
         Once("members.remove", async call =>
-            await Told.EntryAsync((await call.ObjectAsync().ConfigureAwait(false)).RemoveMemberAsync(call.Key("key"))).ConfigureAwait(false)),
+            await CallResults.EntryAsync((await call.GetObjectAsync().ConfigureAwait(false)).RemoveMemberAsync(call.Key("key"))).ConfigureAwait(false)),
         Once("members.invite", async call =>
         {
-            var right = Right(call);
-            if (right == MemberRight.Manage || !call.Has("right")) throw Call.Wrong("right", "is to be read or write");
+            var right = ParseRight(call);
+            if (right == MemberRight.Manage || !call.Has("right")) throw CallArguments.InvalidArgument("right", "is to be read or write");
             int uses = call.Number("uses", 1);
-            if (uses is < 1 or > Change.UsesMax) throw Call.Wrong("uses", $"is to be from 1 to {Change.UsesMax}");
-            string? name = call.TextOrNothing("for");
-            if (name is not null && uses > 1) throw Call.Wrong("for", "names one person, so 'uses' is to be 1");
+            if (uses is < 1 or > Change.UsesMax) throw CallArguments.InvalidArgument("uses", $"is to be from 1 to {Change.UsesMax}");
+            string? name = call.TextOrNull("for");
+            if (name is not null && uses > 1) throw CallArguments.InvalidArgument("for", "names one person, so 'uses' is to be 1");
             TimeSpan? expires = call.Has("expires") ? TimeSpan.FromSeconds(call.Number("expires")) : null;
-            if (expires <= TimeSpan.Zero) throw Call.Wrong("expires", "is to be a number of seconds over 0");
-            var obj = await call.ObjectAsync().ConfigureAwait(false);
+            if (expires <= TimeSpan.Zero) throw CallArguments.InvalidArgument("expires", "is to be a number of seconds over 0");
+            var obj = await call.GetObjectAsync().ConfigureAwait(false);
             return await (name is null ? obj.InviteAsync(right, uses, expires) : obj.InviteForAsync(name, right, expires)).ConfigureAwait(false);
         }),
-        Idempotent("members.links", async call => Told.List(
-            (await (await call.ObjectAsync().ConfigureAwait(false)).LinksAsync().ConfigureAwait(false)).Select(Link))),
+        Idempotent("members.links", async call => CallResults.List(
+            (await (await call.GetObjectAsync().ConfigureAwait(false)).LinksAsync().ConfigureAwait(false)).Select(LinkToJson))),
         Once("members.close", async call =>
-            await Told.EntryAsync((await call.ObjectAsync().ConfigureAwait(false)).CloseLinkAsync(call.Key("key"))).ConfigureAwait(false)),
-        Idempotent("members.changes", async call => Told.List((await UndoingAsync(call).ConfigureAwait(false)).All().Select(Undoable))),
+            await CallResults.EntryAsync((await call.GetObjectAsync().ConfigureAwait(false)).CloseLinkAsync(call.Key("key"))).ConfigureAwait(false)),
+        Idempotent("members.changes", async call => CallResults.List((await CreateUndoAsync(call).ConfigureAwait(false)).All().Select(UndoableToJson))),
         Once("members.undo", async call =>
         {
-            var undoing = await UndoingAsync(call).ConfigureAwait(false);
-            return Outcome(await undoing.UndoAsync(undoing.Of(call.Key("key")), isMeant: !call.Flag("preview")).ConfigureAwait(false));
+            var undo = await CreateUndoAsync(call).ConfigureAwait(false);
+            return OutcomeToJson(await undo.UndoAsync(undo.EntriesOf(call.Key("key")), commit: !call.Flag("preview")).ConfigureAwait(false));
         }),
         Once("members.restoreTexts", async call =>
         {
-            var undoing = await UndoingAsync(call).ConfigureAwait(false);
-            return Outcome(await undoing.RestoreTextsAsync([call.Id("entry")], isMeant: !call.Flag("preview")).ConfigureAwait(false));
+            var undo = await CreateUndoAsync(call).ConfigureAwait(false);
+            return OutcomeToJson(await undo.RestoreTextsAsync([call.Id("entry")], commit: !call.Flag("preview")).ConfigureAwait(false));
         }),
     ];
 
-    private static Literal Member(ObjectMember member) => Literal.Map.Of(
-        ("person", member.Person.ToString()), ("right", NameOf(member.Right)), ("devices", Told.Texts(member.Devices.Select(device => device.ToString()))),
-        ("name", Told.OrNothing(member.Name)), ("claimedName", Told.OrNothing(member.ClaimedName)), ("isExtra", member.IsExtra));
+    private static Literal MemberToJson(ObjectMember member) => Literal.Map.Of(
+        ("person", member.Person.ToString()), ("right", NameOf(member.Right)),
+        ("devices", CallResults.Texts(member.Devices.Select(device => device.ToString()))),
+        ("name", CallResults.OrNull(member.Name)), ("claimedName", CallResults.OrNull(member.ClaimedName)), ("isExtra", member.IsExtra));
 
-    private static Literal Outcome(MemberUndo comes) => Literal.Map.Of(
-        ("undone", Told.List(comes.Undone.Select(Told.Of))), ("before", Told.List(comes.Before.Select(Member))),
-        ("after", Told.List(comes.After.Select(Member))), ("back", comes.Back.Count), ("gone", comes.Gone.Count), ("entry", Told.OrNothing(comes.Entry)),
-        ("writers", Told.Texts(comes.Writers.Select(person => person.ToString()))), ("reopened", Told.Texts(comes.Reopened.Select(link => link.ToString()))));
+    private static Literal OutcomeToJson(MemberUndo outcome) => Literal.Map.Of(
+        ("undone", CallResults.List(outcome.Undone.Select(CallResults.Of))), ("before", CallResults.List(outcome.Before.Select(MemberToJson))),
+        ("after", CallResults.List(outcome.After.Select(MemberToJson))), ("back", outcome.Back.Count),
+        ("gone", outcome.Gone.Count), ("entry", CallResults.OrNull(outcome.Entry)),
+        ("writers", CallResults.Texts(outcome.Writers.Select(person => person.ToString()))),
+        ("reopened", CallResults.Texts(outcome.Reopened.Select(link => link.ToString()))));
 
-    private static Literal Link(ObjectLink link) => Literal.Map.Of(
+    private static Literal LinkToJson(ObjectLink link) => Literal.Map.Of(
         ("link", link.Link.ToString()), ("right", NameOf(link.Right)), ("uses", link.Uses), ("used", link.Used), ("openedBy", link.OpenedBy.ToString()));
 
     // Commits first, because the undo reads the store, which may still lack the page's latest writes.
-    private static async Task<MemberChangeUndo> UndoingAsync(Call call)
+    private static async Task<MemberChangeUndo> CreateUndoAsync(CallArguments call)
     {
-        await call.Peer.StoreAsync().ConfigureAwait(false);
-        return new(call.Peer.Journal, call.Peer.Identity, await call.ObjectAsync().ConfigureAwait(false)) { StoreAsync = call.Peer.StoreAsync };
+        await call.Peer.CommitAsync().ConfigureAwait(false);
+        return new(call.Peer.Journal, call.Peer.Identity, await call.GetObjectAsync().ConfigureAwait(false)) { FlushAsync = call.Peer.CommitAsync };
     }
 
-    private static Literal Undoable(MemberChangeUndo.Undoable one) => Literal.Map.Of(
-        ("entry", Told.Of(one.Entry)), ("person", one.Person), ("device", one.Author), ("changes", Told.List(one.Changes.Select(Said))));
+    private static Literal UndoableToJson(MemberChangeUndo.Undoable undoable) => Literal.Map.Of(
+        ("entry", CallResults.Of(undoable.Entry)), ("person", undoable.Person), ("device", undoable.Author),
+        ("changes", CallResults.List(undoable.Changes.Select(ChangeToJson))));
 
-    private static Literal Said(Change change) => change switch
+    private static Literal ChangeToJson(Change change) => change switch
     {
-        Change.Closes(var link) => Said("closes", link),
-        Change.Gives(var person, var right) => Said("gives", person, right),
-        Change.Opens opens => Said("opens", opens.Id, opens.Right),
-        Change.Strikes(var strike) => Said("removes", strike.Device),
-        Change.Takes(var person, var right) => Said("takes", person, right),
+        Change.Closes(var link) => ChangeToJson("closes", link),
+        Change.GrantRight(var person, var right) => ChangeToJson("gives", person, right),
+        Change.OpenLink opens => ChangeToJson("opens", opens.Id, opens.Right),
+        Change.Strikes(var strike) => ChangeToJson("removes", strike.Device),
+        Change.Takes(var person, var right) => ChangeToJson("takes", person, right),
         _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
 
-    private static Literal.Map Said(string what, string key, Right right = default) => Literal.Map.Of(
-        ("what", what), ("key", key), ("right", right == default ? Told.Nothing : Change.NameOf(right)));
+    private static Literal.Map ChangeToJson(string action, string key, Right right = default) => Literal.Map.Of(
+        ("what", action), ("key", key), ("right", right == default ? CallResults.Null : Change.NameOf(right)));
 
-    private static MemberRight Right(Call call) => call.TextOrNothing("right") is not { } name ? MemberRight.Write
-        : Given.FirstOrDefault(right => NameOf(right) == name) is > 0 and var right ? right
-        : throw Call.Wrong("right", $"is to be one of {string.Join(", ", Given.Select(NameOf))}");
+    private static MemberRight ParseRight(CallArguments call) => call.TextOrNull("right") is not { } name ? MemberRight.Write
+        : GrantableRights.FirstOrDefault(right => NameOf(right) == name) is > 0 and var right ? right
+        : throw CallArguments.InvalidArgument("right", $"is to be one of {string.Join(", ", GrantableRights.Select(NameOf))}");
 
     private static string NameOf(MemberRight right) => right.ToString().ToLowerInvariant();
 
-    private static readonly MemberRight[] Given = [MemberRight.Read, MemberRight.Write, MemberRight.Manage];
+    private static readonly MemberRight[] GrantableRights = [MemberRight.Read, MemberRight.Write, MemberRight.Manage];
 }

@@ -7,68 +7,69 @@ namespace Hhs.Peer.Calls;
 
 /// <summary>Converts the items of a map between their stored form and the JSON of a page.</summary>
 /// <remarks>The argument <c>versionIn</c> names a property for the version of each item. That property is added to results, and is never stored.</remarks>
-internal sealed class PageItems(Call call)
+internal sealed class PageItems(CallArguments call)
 {
     /// <summary>The name of the property that carries an item's version; null if the map was opened without versions.</summary>
-    public string? VersionIn { get; } = call.TextOrNothing("versionIn");
+    public string? VersionProperty { get; } = call.TextOrNull("versionIn");
 
     /// <summary>Returns the argument <c>item</c> in its stored form, without its version.</summary>
-    public StoredItem Given(string key)
+    public StoredItem ParseItem(string key)
     {
-        if (StoredItem.WhyNoKey(key) is { } why) throw Call.Wrong("key", why);
+        if (StoredItem.ValidateKey(key) is { } error) throw CallArguments.InvalidArgument("key", error);
         if (call.Value("item") is not Literal.Map item) return new(key, call.Value("item"), Literal.Map.Empty);
         foreach (var (name, value) in item.Entries)
         {
             CheckName("item", name);
             if (value.Equals(ItemJson.Absent))
-                throw Call.Wrong("item", $"has in '{Reject.Excerpt(name)}' an object with only the property 'absent', which is reserved for missing values");
+                throw CallArguments.InvalidArgument("item",
+                    $"has in '{Reject.Excerpt(name)}' an object with only the property 'absent', which is reserved for missing values");
         }
-        bool hasVersion = VersionIn is not null && item.Has(VersionIn);
-        return new(key, true, hasVersion ? Literal.Map.FromPairs([.. item.Entries.ToArray().Where(property => property.Key != VersionIn)]) : item);
+        bool hasVersion = VersionProperty is not null && item.Has(VersionProperty);
+        return new(key, true, hasVersion ? Literal.Map.FromPairs([.. item.Entries.ToArray().Where(property => property.Key != VersionProperty)]) : item);
     }
 
     /// <summary>Returns the version in the argument <c>item</c>; null if the item has no version.</summary>
-    public string? GivenVersion() =>
-        VersionIn is not null && call.Value("item") is Literal.Map item ? new Call(call.Peer, item).TextOrNothing(VersionIn) : null;
+    public string? ParseVersion() =>
+        VersionProperty is not null && call.Value("item") is Literal.Map item ? new CallArguments(call.Peer, item).TextOrNull(VersionProperty) : null;
 
     /// <summary>Wraps a query so that its items include their versions, if the page has asked for versions.</summary>
-    public IObjectQuery Versioned(IObjectQuery query) => VersionIn is null ? query : new FormMessages.WithVersions(query);
+    public IObjectQuery WithVersions(IObjectQuery query) => VersionProperty is null ? query : new FormMessages.WithVersions(query);
 
     /// <summary>Wraps a delta so that its items include their versions, if the page has asked for versions.</summary>
-    public IObjectDelta Versioned(IObjectDelta delta) => VersionIn is null ? delta : new FormMessages.ChangesWithVersions(delta);
+    public IObjectDelta WithVersions(IObjectDelta delta) => VersionProperty is null ? delta : new FormMessages.ChangesWithVersions(delta);
 
     /// <summary>Converts items into a JSON array of <c>{ item, key }</c>. A removed item becomes <c>{ key, removed: true }</c>.</summary>
     /// <remarks>The stored JSON is copied where possible, because parsing it would take most of the time.</remarks>
-    public Literal Tell(IReadOnlyList<StoredItem> items)
+    public Literal ToJson(IReadOnlyList<StoredItem> items)
     {
         var json = new JsonBuffer();
         json.Add((byte)'[');
         foreach (var item in items)
         {
             if (json.Length > 1) json.Add((byte)',');
-            bool isThere = item.Itself is not null, isAsStored = VersionIn is null && item.Itself is Literal.Boolean { Value: true };
-            if (isThere) json.Add("""{"item":"""u8);
-            if (isThere) json.Add(isAsStored ? item.Text : JsonText.Write(Tell(item)));
-            json.Add(isThere ? ""","key":"""u8 : """{"key":"""u8);
+            bool exists = item.Itself is not null, isAsStored = VersionProperty is null && item.Itself is Literal.Boolean { Value: true };
+            if (exists) json.Add("""{"item":"""u8);
+            if (exists) json.Add(isAsStored ? item.Text : JsonText.Write(ToJson(item)));
+            json.Add(exists ? ""","key":"""u8 : """{"key":"""u8);
             JsonText.WriteString(item.Key, json);
-            json.Add(isThere ? "}"u8 : ""","removed":true}"""u8);
+            json.Add(exists ? "}"u8 : ""","removed":true}"""u8);
         }
         json.Add((byte)']');
         return new Literal.Array(json);
     }
 
     /// <summary>Converts one item into JSON. A missing item becomes JSON null.</summary>
-    public Literal Tell(StoredItem? item)
+    public Literal ToJson(StoredItem? item)
     {
-        if (item?.Itself is not Literal.Boolean { Value: true }) return Told.OrNothing(item?.Itself);
+        if (item?.Itself is not Literal.Boolean { Value: true }) return CallResults.OrNull(item?.Itself);
         var properties = item.Properties;
-        return VersionIn is null || properties.Equals(ItemJson.Null) ? properties : properties.With(VersionIn, item.Version!);
+        return VersionProperty is null || properties.Equals(ItemJson.Null) ? properties : properties.With(VersionProperty, item.Version!);
     }
 
     /// <summary>Throws if a property name is empty or contains a slash.</summary>
     public static void CheckName(string argument, string name)
     {
         if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal))
-            throw Call.Wrong(argument, $"has a property '{Reject.Excerpt(name)}': a name is not empty, and has no '/'");
+            throw CallArguments.InvalidArgument(argument, $"has a property '{Reject.Excerpt(name)}': a name is not empty, and has no '/'");
     }
 }

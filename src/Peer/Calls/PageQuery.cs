@@ -7,94 +7,102 @@ namespace Hhs.Peer.Calls;
 
 /// <summary>Parses a page's query, such as <c>{ where: { owner: 'ann', due: { $lt: '2027' } }, orderBy: { due: 'desc' }, skip: 20, take: 20 }</c>.</summary>
 /// <remarks>Any unknown part throws an <see cref="HhsException"/>, because a mistyped query would otherwise find the wrong items.</remarks>
-internal sealed class PageQuery(Call call)
+internal sealed class PageQuery(CallArguments call)
 {
-    private readonly string? _versionIn = new PageItems(call).VersionIn;
+    private readonly string? _versionProperty = new PageItems(call).VersionProperty;
 
     /// <summary>Parses the call's <c>query</c> argument. A live query has stricter limits.</summary>
-    public ItemQuery Read(bool isLive = false)
+    public ItemQuery Parse(bool isLive = false)
     {
-        var given = call.Map("query");
-        foreach (var (name, _) in given.Entries)
+        var queryJson = call.Map("query");
+        foreach (var (name, _) in queryJson.Entries)
         {
             if (name is "where" or "orderBy" or "after" or "skip" or "take") continue;
-            throw Call.Wrong(Reject.Excerpt(name), "is not part of a query, which has where, orderBy, after, skip and take. Conditions go into where");
+            throw CallArguments.InvalidArgument(Reject.Excerpt(name),
+                "is not part of a query, which has where, orderBy, after, skip and take. Conditions go into where");
         }
-        var parts = new Call(call.Peer, given);
+        var parts = new CallArguments(call.Peer, queryJson);
         var query = new ItemQuery(
-            parts.Has("where") ? Conditions(parts.Map("where")) : [],
-            parts.Has("orderBy") ? Orders(parts.Value("orderBy")) : [],
-            Count(parts, "skip", 0),
-            Count(parts, "take", int.MaxValue));
-        if (parts.Has("after")) query = new NextItems(query, PlaceOf(parts.Value("after"), query));
+            parts.Has("where") ? ParseConditions(parts.Map("where")) : [],
+            parts.Has("orderBy") ? ParseOrders(parts.Value("orderBy")) : [],
+            ParseCount(parts, "skip", 0),
+            ParseCount(parts, "take", int.MaxValue));
+        if (parts.Has("after")) query = new NextItems(query, ParseAfter(parts.Value("after"), query));
         if (isLive && query.Take > ItemQuery.LiveItemsMax)
-            throw Call.Wrong("take", $"is to be at most {ItemQuery.LiveItemsMax} in a query that is watched. For all items there is watch() without a query");
-        return query.WhyNot(isLive) is { } why ? throw new HhsException(why) : query;
+            throw CallArguments.InvalidArgument("take",
+                $"is to be at most {ItemQuery.LiveItemsMax} in a query that is watched. For all items there is watch() without a query");
+        return query.WhyNot(isLive) is { } error ? throw new HhsException(error) : query;
     }
 
-    private static IndexRow PlaceOf(Literal last, ItemQuery query) => last is Literal.Array { Items: [Literal.String key, var item] }
+    private static IndexRow ParseAfter(Literal last, ItemQuery query) => last is Literal.Array { Items: [Literal.String key, var item] }
         ? query.RowOf(key.Value, (i, sort) => query.OrderBy[i].Field.TryAdd(JsonText.Write(item), sort))
-        : throw Call.Wrong("after", "is to be the key and the item that came last, such as [...page].at(-1)");
+        : throw CallArguments.InvalidArgument("after", "is to be the key and the item that came last, such as [...page].at(-1)");
 
-    private ItemCondition[] Conditions(Literal.Map where)
+    private ItemCondition[] ParseConditions(Literal.Map where)
     {
         var conditions = new List<ItemCondition>();
-        foreach (var (name, wanted) in where.Entries)
+        foreach (var (name, expected) in where.Entries)
         {
-            string place = $"where.{Reject.Excerpt(name)}";
-            if (name is "$and" or "$nor" or "$not" or "$or") throw Call.Wrong(place, $"is not known: all conditions have to hold. {UseIn}");
-            var field = Field(place, name);
-            if (wanted is not Literal.Map comparisons || wanted.Equals(ItemJson.Null))
-                conditions.Add(ItemCondition.Of(field, ItemTest.Equal, Scalar(place, wanted)));
-            else if (comparisons.Count == 0) throw Call.Wrong(place, $"is an empty object: give it a value, or some of {Comparisons}");
-            else foreach (var (test, value) in comparisons.Entries) conditions.Add(Comparison($"{place}.{Reject.Excerpt(test)}", field, test, value));
+            string argument = $"where.{Reject.Excerpt(name)}";
+            if (name is "$and" or "$nor" or "$not" or "$or")
+                throw CallArguments.InvalidArgument(argument, $"is not known: all conditions have to hold. {UseInHint}");
+            var field = ParseField(argument, name);
+            if (expected is not Literal.Map comparisons || expected.Equals(ItemJson.Null))
+                conditions.Add(ItemCondition.Of(field, ItemTest.Equal, ParseScalar(argument, expected)));
+            else if (comparisons.Count == 0) throw CallArguments.InvalidArgument(argument, $"is an empty object: give it a value, or some of {Comparisons}");
+            else foreach (var (test, value) in comparisons.Entries) conditions.Add(ParseComparison($"{argument}.{Reject.Excerpt(test)}", field, test, value));
         }
         return [.. conditions];
     }
 
-    private static ItemCondition Comparison(string place, ItemField field, string test, Literal value) => test switch
+    private static ItemCondition ParseComparison(string argument, ItemField field, string test, Literal value) => test switch
     {
-        "$ne" => ItemCondition.Of(field, ItemTest.NotEqual, Scalar(place, value)),
-        "$gt" => ItemCondition.Of(field, ItemTest.Greater, Bound(place, value)),
-        "$gte" => ItemCondition.Of(field, ItemTest.AtLeast, Bound(place, value)),
-        "$lt" => ItemCondition.Of(field, ItemTest.Less, Bound(place, value)),
-        "$lte" => ItemCondition.Of(field, ItemTest.AtMost, Bound(place, value)),
-        "$in" => ItemCondition.Of(field, ItemTest.In, Scalars(place, value)),
-        "$startsWith" => ItemCondition.Of(field, ItemTest.StartsWith, value as Literal.String ?? throw Call.Wrong(place, "is to be a text")),
-        _ => throw Call.Wrong(place, $"is not a comparison: use one of {Comparisons}. A nested property is written as 'address.city'"),
+        "$ne" => ItemCondition.Of(field, ItemTest.NotEqual, ParseScalar(argument, value)),
+        "$gt" => ItemCondition.Of(field, ItemTest.Greater, ParseBound(argument, value)),
+        "$gte" => ItemCondition.Of(field, ItemTest.AtLeast, ParseBound(argument, value)),
+        "$lt" => ItemCondition.Of(field, ItemTest.Less, ParseBound(argument, value)),
+        "$lte" => ItemCondition.Of(field, ItemTest.AtMost, ParseBound(argument, value)),
+        "$in" => ItemCondition.Of(field, ItemTest.In, ParseScalars(argument, value)),
+        "$startsWith" =>
+            ItemCondition.Of(field, ItemTest.StartsWith, value as Literal.String ?? throw CallArguments.InvalidArgument(argument, "is to be a text")),
+        _ => throw CallArguments.InvalidArgument(argument, $"is not a comparison: use one of {Comparisons}. A nested property is written as 'address.city'"),
     };
 
-    private static Literal Scalar(string place, Literal value) =>
-        IsScalar(value) ? value : throw Call.Wrong(place, $"is to be a text, a number, a boolean or null. {UseIn}");
+    private static Literal ParseScalar(string argument, Literal value) =>
+        IsScalar(value) ? value : throw CallArguments.InvalidArgument(argument, $"is to be a text, a number, a boolean or null. {UseInHint}");
 
-    private static Literal[] Scalars(string place, Literal values) => values is Literal.Array list && list.Items.ToArray() is var all && all.All(IsScalar)
+    private static Literal[] ParseScalars(string argument, Literal values) =>
+        values is Literal.Array list && list.Items.ToArray() is var all && all.All(IsScalar)
         ? all
-        : throw Call.Wrong(place, "is to be an array of texts, numbers, booleans or nulls");
+        : throw CallArguments.InvalidArgument(argument, "is to be an array of texts, numbers, booleans or nulls");
 
     private static bool IsScalar(Literal value) => value is not (Literal.Array or Literal.Map) || value.Equals(ItemJson.Null);
 
-    private static Literal Bound(string place, Literal value) =>
-        value is Literal.Array or Literal.Map ? throw Call.Wrong(place, "is to be a text, a number or a boolean") : value;
+    private static Literal ParseBound(string argument, Literal value) =>
+        value is Literal.Array or Literal.Map ? throw CallArguments.InvalidArgument(argument, "is to be a text, a number or a boolean") : value;
 
-    private ItemOrder[] Orders(Literal orderBy) => orderBy is Literal.Array several ? [.. several.Items.ToArray().Select(Order)] : [Order(orderBy)];
+    private ItemOrder[] ParseOrders(Literal orderBy) =>
+        orderBy is Literal.Array several ? [.. several.Items.ToArray().Select(ParseOrder)] : [ParseOrder(orderBy)];
 
-    private ItemOrder Order(Literal order) => order switch
+    private ItemOrder ParseOrder(Literal order) => order switch
     {
-        Literal.String name => new(Field("orderBy", name.Value)),
-        Literal.Map { Entries: [(var name, Literal.String { Value: "asc" or "desc" } way)] } => new(Field("orderBy", name), way.Value == "desc"),
-        _ => throw Call.Wrong("orderBy", "is to be the name of a property, or such as { due: 'desc' } with 'asc' or 'desc', or an array of these"),
+        Literal.String name => new(ParseField("orderBy", name.Value)),
+        Literal.Map { Entries: [(var name, Literal.String { Value: "asc" or "desc" } direction)] } =>
+            new(ParseField("orderBy", name), direction.Value == "desc"),
+        _ => throw CallArguments.InvalidArgument("orderBy",
+            "is to be the name of a property, or such as { due: 'desc' } with 'asc' or 'desc', or an array of these"),
     };
 
-    private ItemField Field(string place, string name)
+    private ItemField ParseField(string argument, string name)
     {
         string[] path = name.Split('.');
-        if (Array.IndexOf(path, "") >= 0) throw Call.Wrong(place, "is to name a property, such as 'due' or 'address.city'");
-        return path[0] == _versionIn ? throw Call.Wrong(place, "names the version, which is not stored") : new(path);
+        if (Array.IndexOf(path, "") >= 0) throw CallArguments.InvalidArgument(argument, "is to name a property, such as 'due' or 'address.city'");
+        return path[0] == _versionProperty ? throw CallArguments.InvalidArgument(argument, "names the version, which is not stored") : new(path);
     }
 
-    private static int Count(Call parts, string name, int otherwise) =>
-        parts.Number(name, otherwise) is >= 0 and var count ? count : throw Call.Wrong(name, "is to be 0 or more");
+    private static int ParseCount(CallArguments parts, string name, int defaultValue) =>
+        parts.Number(name, defaultValue) is >= 0 and var count ? count : throw CallArguments.InvalidArgument(name, "is to be 0 or more");
 
-    private const string UseIn = "For one of several values there is $in";
+    private const string UseInHint = "For one of several values there is $in";
     private const string Comparisons = "$ne, $gt, $gte, $lt, $lte, $in and $startsWith";
 }

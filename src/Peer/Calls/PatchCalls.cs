@@ -10,15 +10,16 @@ internal static class PatchCalls
     public static readonly IReadOnlyList<PageCall> All =
         [Once("object.undo", StepCalls.UndoAsync), Once("object.revert", RevertAsync), Once("object.restore", RestoreAsync)];
 
-    private static async Task<Literal> RevertAsync(Call call)
+    private static async Task<Literal> RevertAsync(CallArguments call)
     {
-        var handle = await call.ObjectAsync().ConfigureAwait(false);
-        return Told.List((await handle.RevertAsync(call.RequiredVersion("version"), call.RequiredVersion("before")).ConfigureAwait(false)).Select(Told.Of));
+        var handle = await call.GetObjectAsync().ConfigureAwait(false);
+        return CallResults.List((await handle.RevertAsync(call.RequiredVersion("version"), call.RequiredVersion("before")).ConfigureAwait(false))
+            .Select(CallResults.Of));
     }
 
-    private static async Task<Literal> RestoreAsync(Call call)
+    private static async Task<Literal> RestoreAsync(CallArguments call)
     {
-        var handle = await call.ObjectAsync().ConfigureAwait(false);
-        return Told.List((await handle.RestoreAsync(call.RequiredVersion("version")).ConfigureAwait(false)).Select(Told.Of));
+        var handle = await call.GetObjectAsync().ConfigureAwait(false);
+        return CallResults.List((await handle.RestoreAsync(call.RequiredVersion("version")).ConfigureAwait(false)).Select(CallResults.Of));
     }
 }

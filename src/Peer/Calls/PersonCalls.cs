@@ -11,47 +11,49 @@ internal static class PersonCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Idempotent("person.card", call => Task.FromResult<Literal>(CardText.Write(Person(call).Ensure().Card))),
-        Idempotent("person.words", call => Task.FromResult(Told.OrNothing(PersonWords.OfNew(Person(call))))),
+        Idempotent("person.card", call => Task.FromResult<Literal>(CardText.Write(Person(call).GetOrCreate().Card))),
+        Idempotent("person.words", call => Task.FromResult(CallResults.OrNull(RecoveryPhraseWords.OfDevice(Person(call))))),
         Idempotent("person.forget", call =>
         {
-            Person(call).Forget();
-            return Task.FromResult(Told.Nothing);
+            Person(call).ErasePhrase();
+            return Task.FromResult(CallResults.Null);
         }),
         Idempotent("person.addDevice", async call =>
-            Told.List((await OwnDevices.DoneAsync(Devices(call).AddAsync(Words(call))).ConfigureAwait(false)).Select(Told.Of))),
+            CallResults.List((await OwnDevices.SucceededIdsAsync(Devices(call).AddAsync(ParseRecoveryPhrase(call))).ConfigureAwait(false))
+                .Select(CallResults.Of))),
         Once("person.removeDevice", async call =>
         {
-            var removal = new DeviceRemoval(call.Peer, call.Peer.Keeper.Home, Words(call));
-            return Told.List((await removal.DoneAsync(call.Key("key")).ConfigureAwait(false)).Select(Told.Of));
+            var removal = new DeviceRemoval(call.Peer, call.Peer.PrivateIndex.Home, ParseRecoveryPhrase(call));
+            return CallResults.List((await removal.RunOrThrowAsync(call.Key("key")).ConfigureAwait(false)).Select(CallResults.Of));
         }),
-        Idempotent("person.devices", async call => Told.List((await Devices(call).ListAsync().ConfigureAwait(false)).Select(Device))),
+        Idempotent("person.devices", async call => CallResults.List((await Devices(call).ListAsync().ConfigureAwait(false)).Select(DeviceToJson))),
         Idempotent("person.nameDevice", async call =>
         {
             await Devices(call).NameAsync(call.Key("key"), call.Text("name")).ConfigureAwait(false);
-            return Told.Nothing;
+            return CallResults.Null;
         }),
-        Once("person.name", call => Told.DoneAsync(call.Peer.Owed.Notes.NameAsync(call.Key("key"), call.Text("name")))),
-        Idempotent("person.newWords", _ => Task.FromResult<Literal>(PersonWords.New())),
+        Once("person.name", call => CallResults.DoneAsync(call.Peer.KeyUpkeep.Notes.NameAsync(call.Key("key"), call.Text("name")))),
+        Idempotent("person.newWords", _ => Task.FromResult<Literal>(RecoveryPhraseWords.New())),
         Idempotent("person.useNewWords", async call =>
         {
             var members = call.Has("members") ? call.Keys("members") : [];
-            var change = new PhraseChange(call.Peer, call.Peer.Keeper.Home) { LetsIn = (member, _) => members.Contains(member.Person) };
-            return Told.List((await change.RunAsync(Words(call), call.Flag("move")).ConfigureAwait(false)).Select(Outcome));
+            var change = new PhraseChange(call.Peer, call.Peer.PrivateIndex.Home) { ShouldAddMember = (member, _) => members.Contains(member.Person) };
+            return CallResults.List((await change.RunAsync(ParseRecoveryPhrase(call), call.Flag("move")).ConfigureAwait(false)).Select(OutcomeToJson));
         }),
     ];
 
-    private static Literal Device(OwnDevice one) =>
-        Literal.Map.Of(("key", one.Key.ToString()), ("name", Told.OrNothing(one.Name)), ("isThis", one.IsThis), ("isRemoved", one.IsRemoved));
+    private static Literal DeviceToJson(OwnDevice device) =>
+        Literal.Map.Of(("key", device.Key.ToString()), ("name", CallResults.OrNull(device.Name)), ("isThis", device.IsThis), ("isRemoved", device.IsRemoved));
 
-    private static Literal Outcome(NewWordsOutcome one) => Literal.Map.Of(
-        ("id", Told.Of(one.Id)), ("name", Told.OrNothing(one.Name)), ("newWordsOpen", one.NewWordsOpen), ("oldWordsOpen", one.OldWordsOpen),
-        ("movedTo", Told.OrNothing(one.MovedTo?.ToString())), ("leftOut", Told.Texts(one.LeftOut.Select(person => person.ToString()))),
-        ("lateChanges", one.LateChanges), ("problem", Told.OrNothing(one.Problem)));
+    private static Literal OutcomeToJson(NewWordsOutcome outcome) => Literal.Map.Of(
+        ("id", CallResults.Of(outcome.Id)), ("name", CallResults.OrNull(outcome.Name)),
+        ("newWordsOpen", outcome.NewWordsOpen), ("oldWordsOpen", outcome.OldWordsOpen),
+        ("movedTo", CallResults.OrNull(outcome.MovedTo?.ToString())), ("leftOut", CallResults.Texts(outcome.LeftOut.Select(person => person.ToString()))),
+        ("lateChanges", outcome.LateChanges), ("problem", CallResults.OrNull(outcome.Problem)));
 
-    private static SecretKey Words(Call call) => OwnDevices.Read(call.Text("words"));
+    private static SecretKey ParseRecoveryPhrase(CallArguments call) => OwnDevices.ParsePhrase(call.Text("words"));
 
-    private static OwnPerson Person(Call call) => new(call.Peer.Journal, call.Peer.Identity);
+    private static DeviceUser Person(CallArguments call) => new(call.Peer.Journal, call.Peer.Identity);
 
-    private static OwnDevices Devices(Call call) => new(call.Peer, call.Peer.Keeper.Home);
+    private static OwnDevices Devices(CallArguments call) => new(call.Peer, call.Peer.PrivateIndex.Home);
 }

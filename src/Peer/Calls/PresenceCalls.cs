@@ -21,24 +21,25 @@ internal static class PresenceCalls
 
     /// <summary>Returns the changes of the people who are present.</summary>
     /// <remarks>The first update lists all people and sets <c>isWhole</c>. Each later update lists the people who joined, changed or left.</remarks>
-    public static async IAsyncEnumerable<Literal> ChangesAsync(Call call, ObjectHandle handle, [EnumeratorCancellation] CancellationToken cancel)
+    public static async IAsyncEnumerable<Literal> ChangesAsync(CallArguments call, ObjectHandle handle, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var (peer, name, presence) = (call.Peer, call.Text("session"), new ObjectPresence(handle, SessionOf(call)));
-        await peer.Loop.DoAsync(() =>
+        var (peer, name, presence) = (call.Peer, call.Text("session"), new ObjectPresence(handle, ParseSession(call)));
+        await peer.Loop.InvokeAsync(() =>
         {
-            if (peer.PresenceOfPages.Remove(name, out var before)) before.Leave();
-            peer.PresenceOfPages[name] = presence;
+            if (peer.PresenceByPage.Remove(name, out var replaced)) replaced.Leave();
+            peer.PresenceByPage[name] = presence;
         }).ConfigureAwait(false);
         try
         {
-            Dictionary<PresenceSession, Present>? told = null;
+            Dictionary<PresenceSession, PresentSession>? previous = null;
             await foreach (var people in presence.WatchAsync(cancel).ConfigureAwait(false))
             {
-                var now = people.ToDictionary(one => one.Session);
-                var changed = people.Where(one => !ReferenceEquals(one, told?.GetValueOrDefault(one.Session))).Select(presence.PersonOf);
-                var gone = told?.Keys.Where(session => !now.ContainsKey(session)).Select(session => session.ToString()) ?? [];
-                yield return Literal.Map.Of(("isWhole", told is null), ("changed", Told.List(changed.Select(Tell))), ("gone", Told.Texts(gone)));
-                told = now;
+                var current = people.ToDictionary(person => person.Session);
+                var changed = people.Where(person => !ReferenceEquals(person, previous?.GetValueOrDefault(person.Session))).Select(presence.PersonOf);
+                var gone = previous?.Keys.Where(session => !current.ContainsKey(session)).Select(session => session.ToString()) ?? [];
+                yield return Literal.Map.Of(("isWhole", previous is null), ("changed", CallResults.List(changed.Select(ToJson))),
+                    ("gone", CallResults.Texts(gone)));
+                previous = current;
             }
         }
         finally
@@ -46,27 +47,27 @@ internal static class PresenceCalls
             peer.Loop.Post(() =>
             {
                 // The page has started a new listener, which has replaced this one.
-                if (peer.PresenceOfPages.GetValueOrDefault(name) != presence) return;
-                peer.PresenceOfPages.Remove(name);
+                if (peer.PresenceByPage.GetValueOrDefault(name) != presence) return;
+                peer.PresenceByPage.Remove(name);
                 presence.Leave();
             });
         }
     }
 
     // The call is ignored if the page is not listening yet. The page sets its value again when it receives the first update.
-    private static async Task<Literal> SetAsync(Call call)
+    private static async Task<Literal> SetAsync(CallArguments call)
     {
         var value = call.Has("value") ? call.Map("value") : null;
-        if (!call.Peer.PresenceOfPages.TryGetValue(call.Text("session"), out var presence)) return Told.Nothing;
-        return await Told.DoneAsync(presence.ChangeAsync(_ => value, default)).ConfigureAwait(false);
+        if (!call.Peer.PresenceByPage.TryGetValue(call.Text("session"), out var presence)) return CallResults.Null;
+        return await CallResults.DoneAsync(presence.ChangeAsync(_ => value, default)).ConfigureAwait(false);
     }
 
-    private static PresenceSession SessionOf(Call call)
+    private static PresenceSession ParseSession(CallArguments call)
     {
         Span<byte> bytes = stackalloc byte[PresenceSession.Length];
         bool isRead = Convert.FromHexString(call.Text("session"), bytes, out _, out int length) == OperationStatus.Done && length == bytes.Length;
-        return isRead ? PresenceSession.Read(bytes) : throw Call.Wrong("session", "is to be 32 hexadecimal digits");
+        return isRead ? PresenceSession.Read(bytes) : throw CallArguments.InvalidArgument("session", "is to be 32 hexadecimal digits");
     }
 
-    private static Literal Tell(PresentPerson one) => Literal.Map.Of(("session", one.Session), ("isMe", one.IsMe), ("value", one.Value));
+    private static Literal ToJson(PresentPerson person) => Literal.Map.Of(("session", person.Session), ("isMe", person.IsMe), ("value", person.Value));
 }

@@ -15,31 +15,33 @@ internal static class ShownVersions
     /// <summary>Writes at the version that the page shows, or at the latest version if the call names none. Returns the resulting version.</summary>
     /// <param name="call">The call.</param>
     /// <param name="write">Performs the write, and returns the id of the new entry.</param>
-    public static async Task<Literal> WriteAsync(Call call, Func<ObjectHandle, Task<ContentHash>> write)
+    public static async Task<Literal> WriteAsync(CallArguments call, Func<ObjectHandle, Task<ContentHash>> write)
     {
-        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        var handle = await call.GetObjectAsync().ConfigureAwait(false);
         if (call.At is null)
         {
-            var made = await write(handle).ConfigureAwait(false);
-            return made == default ? Told.Version(Position.Empty) : Told.Version([made]);
+            var entry = await write(handle).ConfigureAwait(false);
+            return entry == default ? CallResults.Version(Position.Empty) : CallResults.Version([entry]);
         }
-        string by = call.Text("by");
-        var written = call.Peer.WrittenByPages;
-        handle = Shown(call, handle);
+        string pageId = call.Text("by");
+        var lastWrites = call.Peer.LastWriteByPage;
+        handle = AtShownVersion(call, handle);
         await write(handle).ConfigureAwait(false);
-        written.Remove(by);
-        written.Add(by, handle.Version!);
-        if (written.Count > PagesMax) written.RemoveAt(0);   // Forget the least recent writer, which has long since received its own writes.
-        return Told.Version(handle.Version!);
+        lastWrites.Remove(pageId);
+        lastWrites.Add(pageId, handle.Version!);
+        if (lastWrites.Count > PagesMax) lastWrites.RemoveAt(0);   // Forget the least recent writer, which has long since received its own writes.
+        return CallResults.Version(handle.Version!);
     }
 
     /// <summary>Returns a handle at the version that the page shows, or at the latest version if the call names none.</summary>
-    public static async Task<ObjectHandle> ShownAsync(Call call) => Shown(call, await call.ObjectAsync().ConfigureAwait(false));
+    public static async Task<ObjectHandle> GetObjectAsync(CallArguments call) => AtShownVersion(call, await call.GetObjectAsync().ConfigureAwait(false));
 
-    private static ObjectHandle Shown(Call call, ObjectHandle handle)
+    private static ObjectHandle AtShownVersion(CallArguments call, ObjectHandle handle)
     {
         if (call.At is not { } shown) return handle;
-        return handle.At(call.TextOrNothing("by") is { } by && call.Peer.WrittenByPages.TryGetValue(by, out var own) ? Position.Of([.. shown, .. own]) : shown);
+        return handle.At(call.TextOrNull("by") is { } pageId && call.Peer.LastWriteByPage.TryGetValue(pageId, out var ownWrite)
+            ? Position.Of([.. shown, .. ownWrite])
+            : shown);
     }
 
     private const int PagesMax = 1024;

@@ -11,31 +11,31 @@ namespace Hhs.Peer.Calls;
 internal static class StepCalls
 {
     /// <summary>Runs a call as one undo step. Returns the call's result in <c>answer</c>, and its undoable entries in <c>wrote</c>.</summary>
-    public static async Task<Literal> AsStepAsync(Func<Task<Literal>> call)
+    public static async Task<Literal> RunAsStepAsync(Func<Task<Literal>> call)
     {
-        var step = new OpenStep(null);
-        var answer = await step.RunAsync(call).ConfigureAwait(false);
+        var step = new ActiveUndoStep(null);
+        var result = await step.RunAsync(call).ConfigureAwait(false);
         var parts = await step.UndoableAsync().ConfigureAwait(false);
-        return Literal.Map.Of(("answer", answer), ("wrote", Told.List(parts.SelectMany(part => part.Entries).Select(Told.Of))));
+        return Literal.Map.Of(("answer", result), ("wrote", CallResults.List(parts.SelectMany(part => part.Entries).Select(CallResults.Of))));
     }
 
     /// <summary>Undoes the <c>entries</c>, and returns the new entries in <c>written</c>.</summary>
     /// <remarks>
     /// With <c>isRepeated</c>, it first searches for an earlier attempt with the same <c>stamp</c>, because a counter would undo the step twice.
     /// </remarks>
-    public static async Task<Literal> UndoAsync(Call call)
+    public static async Task<Literal> UndoAsync(CallArguments call)
     {
-        var root = (await call.ObjectAsync().ConfigureAwait(false)).RootHandle;
-        ContentHash[] entries = [.. call.Texts("entries").Select(Call.Parse)];
-        string? mark = call.TextOrNothing("stamp");
+        var root = (await call.GetObjectAsync().ConfigureAwait(false)).RootHandle;
+        ContentHash[] entries = [.. call.Texts("entries").Select(CallArguments.ParseId)];
+        string? mark = call.TextOrNull("stamp");
         IReadOnlyList<ContentHash> written = [];
-        if (call.Flag("isRepeated")) written = await root.AskAsync<ContentHash[]>(new Marked(call.Text("stamp"), entries)).ConfigureAwait(false);
+        if (call.Flag("isRepeated")) written = await root.AskAsync<ContentHash[]>(new EntriesWithMark(call.Text("stamp"), entries)).ConfigureAwait(false);
         if (written.Count == 0) written = await root.ApplyAllAsync([new PatchMessages.Undo(entries)], new Byline(Mark: mark)).ConfigureAwait(false);
-        return Literal.Map.Of(("written", Told.List(written.Select(Told.Of))));
+        return Literal.Map.Of(("written", CallResults.List(written.Select(CallResults.Of))));
     }
 
     // Finds the entries that have the mark and follow the given entries in the log.
-    private sealed record Marked(string Mark, IReadOnlyList<ContentHash> After) : IObjectQuery
+    private sealed record EntriesWithMark(string Mark, IReadOnlyList<ContentHash> After) : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at)
         {

@@ -18,54 +18,58 @@ internal static class TypeCalls
             (await call.AskAsync<IReadOnlyList<bool>>(new SetMessages.ContainsAll([call.Value("element")])).ConfigureAwait(false))[0]),
         Idempotent("set.all", call => call.ValueAsync()),
         Once("growset.add", async call =>
-            await Told.EntryAsync(new GrowSetHandle(await call.ObjectAsync().ConfigureAwait(false)).AddAsync(call.List("elements"))).ConfigureAwait(false)),
+            await CallResults.EntryAsync(new GrowSetHandle(await call.GetObjectAsync().ConfigureAwait(false)).AddAsync(call.List("elements")))
+                .ConfigureAwait(false)),
         Idempotent("growset.all", call => call.ValueAsync()),
-        Once("register.set", call => call.DoAsync("set", call.Value("value"))),
-        Once("register.clear", call => call.DoAsync("clear")),
+        Once("register.set", call => call.ApplyOperationAsync("set", call.Value("value"))),
+        Once("register.clear", call => call.ApplyOperationAsync("clear")),
         Idempotent("register.value", call => call.ValueAsync()),
-        Once("counter.add", call => call.DoAsync("add", call.Number("amount", 1))),
+        Once("counter.add", call => call.ApplyOperationAsync("add", call.Number("amount", 1))),
         Idempotent("counter.value", call => call.ValueAsync()),
         Once("record.set", call =>
             call.ApplyAsync(new RecordMessages.Set([.. call.Map("fields").Entries.ToArray().Select(field => (field.Key, field.Value))]))),
         Once("record.remove", call => call.ApplyAsync(new RecordMessages.Remove([.. call.Texts("fields")]))),
-        Idempotent("record.all", async call => Told.List((await call.AskAsync<IReadOnlyList<RecordField>>(new RecordMessages.GetFields()).ConfigureAwait(false))
+        Idempotent("record.all", async call =>
+            CallResults.List((await call.AskAsync<IReadOnlyList<RecordField>>(new RecordMessages.GetFields()).ConfigureAwait(false))
             .Select(field => (Literal)Literal.Map.Of(
-                ("name", field.Name), ("value", Told.OrNothing(field.Value)), ("child", Told.OrNothing(field.Child)), ("isDisputed", field.IsDisputed))))),
+                ("name", field.Name), ("value", CallResults.OrNull(field.Value)), ("child", CallResults.OrNull(field.Child)),
+                ("isDisputed", field.IsDisputed))))),
         Once("text.insert", call => ShownVersions.WriteAsync(call, text => new TextHandle(text).InsertAsync(call.Number("index"), call.Text("text")))),
         Once("text.delete", call =>
-            ShownVersions.WriteAsync(call, text => DoneAsync(new TextHandle(text).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
-        Idempotent("text.all", call => ShowAsync(call, async (text, at) => await new TextHandle(text).TextAsync(at).ConfigureAwait(false))),
+            ShownVersions.WriteAsync(call, text => WithoutEntryAsync(new TextHandle(text).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
+        Idempotent("text.all", call => ReadWithVersionAsync(call, async (text, at) => await new TextHandle(text).TextAsync(at).ConfigureAwait(false))),
         Once("list.insert", call => ShownVersions.WriteAsync(call, list => new SequenceHandle(list).InsertAsync(call.Number("index"), call.List("items")))),
         Once("list.delete", call =>
-            ShownVersions.WriteAsync(call, list => DoneAsync(new SequenceHandle(list).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
+            ShownVersions.WriteAsync(call, list => WithoutEntryAsync(new SequenceHandle(list).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
         Once("list.move", call => ShownVersions.WriteAsync(call, list => new SequenceHandle(list).MoveAsync(call.Number("from"), call.Number("before")))),
-        Idempotent("list.all", call => ShowAsync(call, async (list, at) => Told.List(await new SequenceHandle(list).ItemsAsync(at).ConfigureAwait(false)))),
-        Once("log.append", call => call.DoAsync("append", call.Value("value"))),
+        Idempotent("list.all", call =>
+            ReadWithVersionAsync(call, async (list, at) => CallResults.List(await new SequenceHandle(list).ItemsAsync(at).ConfigureAwait(false)))),
+        Once("log.append", call => call.ApplyOperationAsync("append", call.Value("value"))),
         Idempotent("log.all", RecordsAsync),
     ];
 
-    private static async Task<Literal> RecordsAsync(Call call)
+    private static async Task<Literal> RecordsAsync(CallArguments call)
     {
-        var log = new LogHandle(await call.ObjectAsync().ConfigureAwait(false));
+        var log = new LogHandle(await call.GetObjectAsync().ConfigureAwait(false));
         var records = await log.RecordsAsync(call.Number("skip", 0), call.Number("take", int.MaxValue), call.At).ConfigureAwait(false);
-        return Told.List(records.Select(record => (Literal)Literal.Map.Of(
-            ("entry", Told.Of(record.Entry)),
-            ("author", Told.OrNothing(record.Author)),
+        return CallResults.List(records.Select(record => (Literal)Literal.Map.Of(
+            ("entry", CallResults.Of(record.Entry)),
+            ("author", CallResults.OrNull(record.Author)),
             ("value", record.Value))));
     }
 
     // A deletion can write several entries, so no entry id is returned to the page.
-    private static async Task<ContentHash> DoneAsync(Task deleted)
+    private static async Task<ContentHash> WithoutEntryAsync(Task deleted)
     {
         await deleted.ConfigureAwait(false);
         return default;
     }
 
     /// <summary>Returns a value together with the version at which it was read. The page makes its next writes at that version.</summary>
-    public static async Task<Literal> ShowAsync(Call call, Func<ObjectHandle, Position, Task<Literal>> read)
+    public static async Task<Literal> ReadWithVersionAsync(CallArguments call, Func<ObjectHandle, Position, Task<Literal>> read)
     {
-        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        var handle = await call.GetObjectAsync().ConfigureAwait(false);
         var at = call.At ?? (await handle.StatusAsync().ConfigureAwait(false)).Frontier;
-        return Literal.Map.Of(("value", await read(handle, at).ConfigureAwait(false)), ("version", Told.Version(at)));
+        return Literal.Map.Of(("value", await read(handle, at).ConfigureAwait(false)), ("version", CallResults.Version(at)));
     }
 }

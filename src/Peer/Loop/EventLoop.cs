@@ -6,12 +6,12 @@ namespace Hhs.Peer;
 /// <remarks>A browser's worker has one thread. Elsewhere, any thread may run the next work item, but two items never run at once.</remarks>
 internal sealed class EventLoop
 {
-    private readonly Channel<Action> _work = Channel.CreateUnbounded<Action>(new() { SingleReader = true });
+    private readonly Channel<Action> _queue = Channel.CreateUnbounded<Action>(new() { SingleReader = true });
     private readonly PeerEnvironment _environment;
     private readonly long _started;
     private readonly Action _onIdle;
     private readonly Action<Exception> _onFailure;
-    private readonly Lock _turn = new();   // In serial mode, this lock lets only one posting thread at a time run the queue.
+    private readonly Lock _serialLock = new();   // In serial mode, this lock lets only one posting thread at a time run the queue.
     private int _thread;
     private Action? _last;
 
@@ -30,7 +30,7 @@ internal sealed class EventLoop
     public TimeSpan Now => _environment.Time.GetElapsedTime(_started);
 
     /// <summary>The current date and time in UTC.</summary>
-    public DateTimeOffset Date => _environment.Time.GetUtcNow();
+    public DateTimeOffset UtcNow => _environment.Time.GetUtcNow();
 
     /// <summary>The clock, for waits outside the loop.</summary>
     public TimeProvider Time => _environment.Time;
@@ -39,10 +39,10 @@ internal sealed class EventLoop
     public bool IsSerial => _environment.IsSerial;
 
     /// <summary>Whether the calling code runs inside a work item of this loop.</summary>
-    public bool IsHere => _thread == Environment.CurrentManagedThreadId;
+    public bool IsOnLoop => _thread == Environment.CurrentManagedThreadId;
 
     /// <summary>Whether work items are waiting for <see cref="Step"/>.</summary>
-    public bool HasWork => _work.Reader.TryPeek(out _);
+    public bool HasWork => _queue.Reader.TryPeek(out _);
 
     /// <summary>Completes when the loop has run its last work item after <see cref="End()"/>. In stepped and serial mode, it is always complete.</summary>
     public Task Ended { get; }
@@ -50,13 +50,13 @@ internal sealed class EventLoop
     /// <summary>Queues a work item. Returns false, without running the item, if the loop has ended.</summary>
     public bool Post(Action work)
     {
-        if (!_work.Writer.TryWrite(work)) return false;
-        if (IsSerial && !IsHere) lock (_turn) Step();
+        if (!_queue.Writer.TryWrite(work)) return false;
+        if (IsSerial && !IsOnLoop) lock (_serialLock) Step();
         return true;
     }
 
     /// <summary>Queues a work item after a delay. Dispose of the result to stop the timer.</summary>
-    public IDisposable After(TimeSpan pause, Action work)
+    public IDisposable Schedule(TimeSpan delay, Action work)
     {
         ITimer? timer = null;
         timer = _environment.Time.CreateTimer(_ =>
@@ -64,36 +64,36 @@ internal sealed class EventLoop
             Post(work);
             timer?.Dispose();
         }, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        timer.Change(pause, Timeout.InfiniteTimeSpan);
+        timer.Change(delay, Timeout.InfiniteTimeSpan);
         return timer;
     }
 
     /// <summary>Runs an action on the loop, and completes when the action has run. If the caller is already on the loop, the action runs at once.</summary>
-    public Task DoAsync(Action work)
+    public Task InvokeAsync(Action work)
     {
-        var done = NewDone();
-        if (IsHere) Complete(work, done);
-        else if (!Post(() => Complete(work, done))) return TooLate<bool>();
-        return done.Task;
+        var completion = NewCompletion();
+        if (IsOnLoop) Complete(work, completion);
+        else if (!Post(() => Complete(work, completion))) return EndedResult<bool>();
+        return completion.Task;
     }
 
-    /// <summary>Runs a function like <see cref="DoAsync"/>, and returns its result.</summary>
+    /// <summary>Runs a function like <see cref="InvokeAsync"/>, and returns its result.</summary>
     public async Task<T> GetAsync<T>(Func<T> work)
     {
         T result = default!;
-        await DoAsync(() => result = work()).ConfigureAwait(false);
+        await InvokeAsync(() => result = work()).ConfigureAwait(false);
         return result;
     }
 
     /// <summary>Returns a task that completes after the work items that are queued now have run.</summary>
-    public Task NextAsync()
+    public Task YieldAsync()
     {
-        var done = NewDone();
-        if (!Post(done.SetResult)) done.SetCanceled();
-        return done.Task;
+        var completion = NewCompletion();
+        if (!Post(completion.SetResult)) completion.SetCanceled();
+        return completion.Task;
     }
 
-    public void End() => _work.Writer.TryComplete();
+    public void End() => _queue.Writer.TryComplete();
 
     /// <summary>Stops accepting work, and runs <paramref name="last"/> after all queued work items.</summary>
     public void End(Action last)
@@ -109,46 +109,46 @@ internal sealed class EventLoop
     public ObjectDisposedException? DisposedError() => _environment.DisposedName is { } name ? new(name) : null;
 
     /// <summary>Returns the failed or cancelled task for a call that is made after the loop has ended.</summary>
-    public Task<T> TooLate<T>() => DisposedError() is { } error ? Task.FromException<T>(error) : Task.FromCanceled<T>(new(canceled: true));
+    public Task<T> EndedResult<T>() => DisposedError() is { } error ? Task.FromException<T>(error) : Task.FromCanceled<T>(new(canceled: true));
 
     /// <summary>Runs all queued work items and then the idle callback, in stepped or serial mode. Returns false if the queue was empty.</summary>
     public bool Step()
     {
-        if (!_work.Reader.TryRead(out var next)) return false;
-        do Do(next); while (_work.Reader.TryRead(out next));
-        Do(_onIdle);
+        if (!_queue.Reader.TryRead(out var next)) return false;
+        do Execute(next); while (_queue.Reader.TryRead(out next));
+        Execute(_onIdle);
         return true;
     }
 
     // In stepped mode, continuations run inline, because a simulation must stay on its single thread.
-    private TaskCompletionSource NewDone() => new(_environment.IsStepped ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource NewCompletion() => new(_environment.IsStepped ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private static void Complete(Action work, TaskCompletionSource done)
+    private static void Complete(Action work, TaskCompletionSource completion)
     {
         try
         {
             work();
-            done.SetResult();
+            completion.SetResult();
         }
         catch (Exception failure)
         {
-            done.SetException(failure);
+            completion.SetException(failure);
         }
     }
 
     private async Task RunAsync()
     {
         await Task.Yield();   // Yield first, so that the owner can finish its constructor.
-        while (await _work.Reader.WaitToReadAsync().ConfigureAwait(false))
+        while (await _queue.Reader.WaitToReadAsync().ConfigureAwait(false))
         {
-            while (_work.Reader.TryRead(out var next)) Do(next);
-            Do(_onIdle);
+            while (_queue.Reader.TryRead(out var next)) Execute(next);
+            Execute(_onIdle);
         }
-        if (_last is not null) Do(_last);
-        Do(_onIdle);
+        if (_last is not null) Execute(_last);
+        Execute(_onIdle);
     }
 
-    private void Do(Action work)
+    private void Execute(Action work)
     {
         _thread = Environment.CurrentManagedThreadId;
         try

@@ -24,13 +24,13 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     public DialSettings Dialling { get; init; } = new MeshSettings().Dialling;
 
     /// <summary>Whether the peer never connects to other peers, so that it can skip all preparation for sync.</summary>
-    public bool IsAlone { get; init; }
+    public bool IsOffline { get; init; }
 
     /// <summary>Whether the thread that posts a work item also runs it. This mode starts no thread, but needs one commit for each write.</summary>
     public bool IsSerial { get; init; }
 
     /// <summary>The delay before a call completes, for a simulation on one thread. If it is null, calls complete on the thread pool.</summary>
-    public TimeSpan? AnswerAfter { get; init; }
+    public TimeSpan? ResultDelay { get; init; }
 
     /// <summary>The key that signs writes; null to use the key in the journal.</summary>
     public SecretKey? Identity { get; init; }
@@ -42,15 +42,15 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     public AttachmentSettings Attachments { get; init; } = new();
 
     /// <summary>The maximum time that a reader of an attachment waits for the next piece.</summary>
-    public TimeSpan PieceWithin { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan PieceTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <inheritdoc cref="KeeperSetup.FreeBytes"/>
+    /// <inheritdoc cref="AttachmentManagerSetup.FreeBytes"/>
     public Func<long?> FreeBytes { get; init; } = () => null;
 
     /// <summary>The rank of this peer's copies of attachments. A simulated hub gets the rank of a listening node.</summary>
     public CopyRank Rank { get; init; }
 
-    /// <inheritdoc cref="KeeperSetup.IsShared"/>
+    /// <inheritdoc cref="AttachmentManagerSetup.IsShared"/>
     public bool IsStoreShared { get; init; }
 
     /// <summary>Wakes the background work after an event, so that an idle app needs no polling; null to poll at intervals.</summary>
@@ -62,5 +62,5 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     public string? DisposedName { get; init; }
 
     /// <summary>The default environment: the system's clock and randomness, and the dial settings of a page.</summary>
-    public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };
+    public static readonly PeerEnvironment Default = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };
 }

@@ -9,10 +9,10 @@ namespace Hhs.Peer.Objects;
 /// <summary>Runs calls on the event loop, and holds back each result until the entries that the call wrote or read are stored.</summary>
 /// <param name="loop">The event loop.</param>
 /// <param name="objects">The open objects, whose commit a call waits for.</param>
-/// <param name="answerAfter">A delay before each result; null for none.</param>
-internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? answerAfter)
+/// <param name="resultDelay">A delay before each result; null for none.</param>
+internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? resultDelay)
 {
-    private readonly AsyncLocal<CallWrites?> _call = new();   // The writes of the call that is currently running.
+    private readonly AsyncLocal<CallWrites?> _currentWrites = new();   // The writes of the call that is currently running.
     private readonly CancellationTokenSource _ended = new();   // This is cancelled in the last step of the loop, after the last commit.
 
     /// <summary>Cancelled by <see cref="End"/>.</summary>
@@ -23,24 +23,24 @@ internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? 
     /// <param name="stamps">The author name and time settings for its writes; null for those of the outer call or the peer.</param>
     public Task<T> RunAsync<T>(Func<Task<T>> work, StampSettings? stamps)
     {
-        if (loop.IsHere) return work();   // The outer call waits for the commit.
-        var answer = new TaskCompletionSource<T>(loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
-        var writes = new CallWrites(_call.Value) { Stamps = stamps };
-        return loop.Post(() => _ = DoInOneGoAsync(work, writes, answer)) ? answer.Task : loop.TooLate<T>();
+        if (loop.IsOnLoop) return work();   // The outer call waits for the commit.
+        var response = new TaskCompletionSource<T>(loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
+        var writes = new CallWrites(_currentWrites.Value) { Stamps = stamps };
+        return loop.Post(() => _ = RunUntilStoredAsync(work, writes, response)) ? response.Task : loop.EndedResult<T>();
     }
 
     /// <summary>Sends a request to an object and waits for the response. Call it on the event loop.</summary>
     /// <remarks>The caller continues inline, before the next waiting request is answered, because that request may read the caller's writes.</remarks>
-    public async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
+    public async Task<T> RequestAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> send, TimeSpan timeout, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
         if (_ended.IsCancellationRequested) throw ClosedError();
-        var answer = new TaskCompletionSource<object>(_call.Value ?? new CallWrites(outer: null));
-        say(answer);
-        using var ending = answer.Task.IsCompleted ? default : _ended.Token.Register(() => answer.TrySetException(ClosedError()));
+        var response = new TaskCompletionSource<object>(_currentWrites.Value ?? new CallWrites(outer: null));
+        send(response);
+        using var registration = response.Task.IsCompleted ? default : _ended.Token.Register(() => response.TrySetException(ClosedError()));
         try
         {
-            return Expect<T>(id, await answer.Task.WaitAsync(within, cancel).ConfigureAwait(false));
+            return Expect<T>(id, await response.Task.WaitAsync(timeout, cancel).ConfigureAwait(false));
         }
         catch (TimeoutException)
         {
@@ -49,7 +49,7 @@ internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? 
         finally
         {
             // An object that still holds the request can then see that the caller has stopped waiting.
-            answer.TrySetCanceled(CancellationToken.None);
+            response.TrySetCanceled(CancellationToken.None);
         }
     }
 
@@ -59,39 +59,39 @@ internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? 
     /// <summary>Returns the exception for a call that the disposal of the peer interrupts.</summary>
     public Exception ClosedError() => (Exception?)loop.DisposedError() ?? new HhsException(StoreClosed);
 
-    private async Task DoInOneGoAsync<T>(Func<Task<T>> work, CallWrites writes, TaskCompletionSource<T> answer)
+    private async Task RunUntilStoredAsync<T>(Func<Task<T>> work, CallWrites writes, TaskCompletionSource<T> response)
     {
-        _call.Value = writes;
+        _currentWrites.Value = writes;
         try
         {
             while (true)
             {
-                var done = work();
-                await ((Task)done).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                var task = work();
+                await ((Task)task).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 var stored = Task.FromResult<Reject?>(null);
-                await loop.DoAsync(() => stored = objects.StoredAsync()).ConfigureAwait(false);
-                var why = await stored.ConfigureAwait(false);
+                await loop.InvokeAsync(() => stored = objects.WhenStoredAsync()).ConfigureAwait(false);
+                var error = await stored.ConfigureAwait(false);
                 // Run the call again, because it may have read entries that the failed commit discarded.
-                if (why is not null && !writes.HasWritten) continue;
-                if (answerAfter is { } pause) await Task.Delay(pause, loop.Time).ConfigureAwait(false);
+                if (error is not null && !writes.HasWritten) continue;
+                if (resultDelay is { } delay) await Task.Delay(delay, loop.Time).ConfigureAwait(false);
                 else if (!loop.IsSerial) await Task.Yield();   // Complete the calls outside the loop, one after another.
-                if (writes.NotStored is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
-                else answer.SetFromTask(done);
+                if (writes.StoreError is { } refused && task.IsCompletedSuccessfully) response.SetException(new HhsException(refused));
+                else response.SetFromTask(task);
                 return;
             }
         }
         catch (Exception failure)
         {
-            if (loop.IsHere && answerAfter is null && !loop.IsSerial) await Task.Yield();   // The caller must not continue on the loop.
-            answer.TrySetException(failure);
+            if (loop.IsOnLoop && resultDelay is null && !loop.IsSerial) await Task.Yield();   // The caller must not continue on the loop.
+            response.TrySetException(failure);
         }
     }
 
-    private static T Expect<T>(ContentHash id, object answer) => answer switch
+    private static T Expect<T>(ContentHash id, object response) => response switch
     {
         T expected => expected,
         ObjectProtocol.Refused refused => throw Refusals.ExceptionOf(refused, id),
-        _ => throw new InvalidOperationException($"unexpected answer {answer}"),
+        _ => throw new InvalidOperationException($"unexpected answer {response}"),
     };
 
     public static readonly Reject StoreClosed = new(RejectCode.Declined, "the store was closed");

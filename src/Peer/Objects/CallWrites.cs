@@ -15,14 +15,14 @@ internal sealed class CallWrites(CallWrites? outer)
     public StampSettings? Stamps { get => field ?? outer?.Stamps; init; }
 
     /// <summary>The reason why the store refused an entry of this call; null if no entry was refused.</summary>
-    public Reject? NotStored { get; set; }
+    public Reject? StoreError { get; set; }
 
     /// <summary>Returns the tracker of a request's sender; null if the sender is not a call.</summary>
-    public static CallWrites? Of(object? asker) => (asker as TaskCompletionSource<object>)?.Task.AsyncState as CallWrites;
+    public static CallWrites? Of(object? sender) => (sender as TaskCompletionSource<object>)?.Task.AsyncState as CallWrites;
 
-    public void Wrote()
+    public void MarkWritten()
     {
         HasWritten = true;
-        outer?.Wrote();
+        outer?.MarkWritten();
     }
 }

@@ -12,7 +12,7 @@ using Hhs.Protocols.Session;
 namespace Hhs.Peer.Sessions;
 
 /// <summary>Opens a connection to an address.</summary>
-internal delegate Task<IFrames> Connect(Uri address);
+internal delegate Task<IFrameTransport> Connect(Uri address);
 
 /// <summary>The state of the connection to a peer that this device stays connected to.</summary>
 /// <param name="Address">The peer's address, with the id of the key that the peer must prove to have.</param>
@@ -26,42 +26,42 @@ public sealed record PeerState(string Address, bool IsConnected, string? Trouble
 internal sealed class Connections
 {
     private readonly EventLoop _loop;
-    private readonly LoopObjects _objects;
+    private readonly OpenObjects _objects;
     private readonly Connect _connect;
-    private readonly Action _changed;
+    private readonly Action _onChanged;
     private readonly DialSettings _settings;
     private readonly LoopDialler _dialler;
-    private readonly List<Session> _sessions = [];
-    private int _made;
+    private readonly List<SessionDriver> _sessions = [];
+    private int _sessionCount;
 
     /// <summary>Creates the dialler, and starts peer exchange if there is a clock.</summary>
     /// <param name="objects">The objects to sync.</param>
     /// <param name="connect">Opens a connection to an address.</param>
     /// <param name="settings">The limits and intervals of dialling.</param>
     /// <param name="clock">The wall clock for peer exchange; null to turn peer exchange off.</param>
-    /// <param name="changed">Called when a connection has opened or closed, or its status has changed.</param>
-    public Connections(LoopObjects objects, Connect connect, DialSettings settings, TimeProvider? clock, Action changed)
+    /// <param name="onChanged">Called when a connection has opened or closed, or its status has changed.</param>
+    public Connections(OpenObjects objects, Connect connect, DialSettings settings, TimeProvider? clock, Action onChanged)
     {
-        (_loop, _objects, _connect, _changed, Instance) = (objects.Loop, objects, connect, changed, NodeInstance.Make(objects.Random));
+        (_loop, _objects, _connect, _onChanged, Instance) = (objects.Loop, objects, connect, onChanged, NodeInstance.Make(objects.Random));
         _settings = settings;
         _dialler = NewDialler(Dial, id => _sessions.Find(session => session.Peer == id));
-        if (clock is not null) Introductions = new(objects, clock, Call);
+        if (clock is not null) PeerExchange = new(objects, clock, DialIntroduced);
     }
 
     /// <summary>See <see cref="Actors.Attachments.IAttachmentPeers.PeerJoined"/>.</summary>
     public event Action<KeyId>? PeerJoined;
 
-    /// <summary>See <see cref="SessionEffect.Sought"/>.</summary>
+    /// <summary>See <see cref="SessionEffect.AttachmentRequested"/>.</summary>
     public Action<KeyId, ContentHash>? Sought { get; set; }
 
     public EventLoop Loop => _loop;
 
-    public LoopObjects Objects => _objects;
+    public OpenObjects Objects => _objects;
 
     /// <summary>A random id that distinguishes this peer from other running peers with the same key.</summary>
     public NodeInstance Instance { get; }
 
-    public LoopPeerExchange? Introductions { get; }
+    public LoopPeerExchange? PeerExchange { get; }
 
     /// <summary>The presence driver; null until this peer or a remote peer uses presence.</summary>
     public LoopPresence? Presence { get; private set; }
@@ -69,28 +69,28 @@ internal sealed class Connections
     /// <summary>Whether connections are allowed. It is false after the app or page has switched to offline.</summary>
     public bool IsOnline => _dialler.Machine.IsOnline;
 
-    public IReadOnlyList<Session> Sessions => _sessions;
+    public IReadOnlyList<SessionDriver> Sessions => _sessions;
 
     /// <summary>The connection state of each peer that this peer stays connected to. Any thread may read it.</summary>
     public IReadOnlyList<PeerState> States { get; private set; } = [];
 
     public LoopPresence UsePresence() => Presence ??= new(this);
 
-    public LoopDialler NewDialler(Action<Destination> dial, Func<PeerId, ILink?> find) =>
+    public LoopDialler NewDialler(Action<Destination> dial, Func<PeerId, IDialledConnection?> find) =>
         new(_loop, new(_objects.Identity.KeyId, Instance, _settings, _objects.Random), dial, find);
 
     /// <summary>Returns the addresses of the permanent peers that are connected and sync an object.</summary>
-    public IReadOnlyList<PeerAddress> WhoHas(ContentHash id) =>
-        [.. Kept.Where(target => SessionWith(target)?.Has(id.ToString()) == true).Select(target => PeerAddress.Of(target.Where))];
+    public IReadOnlyList<PeerAddress> PeersWith(ContentHash id) =>
+        [.. PermanentTargets.Where(target => SessionWith(target)?.HasJoined(id.ToString()) == true).Select(target => PeerAddress.Of(target.Where))];
 
     /// <summary>Stays connected to a peer from now on.</summary>
-    public void Add(PeerAddress address) => Change((dialler, now) => dialler.Keep(address.ToDestination(), now));
+    public void Add(PeerAddress address) => UpdateDialler((dialler, now) => dialler.AddPersistent(address.ToDestination(), now));
 
     /// <summary>Stops dialling a peer.</summary>
-    public void Remove(PeerAddress address) => Change((dialler, _) => dialler.Forget(address.ToDestination()));
+    public void Remove(PeerAddress address) => UpdateDialler((dialler, _) => dialler.RemovePersistent(address.ToDestination()));
 
     /// <summary>Starts a session on a connection that the dialler did not open. While offline, it closes the connection.</summary>
-    public void Take(IFrames frames, Way way)
+    public void Accept(IFrameTransport frames, ConnectionOrigin origin)
     {
         if (!IsOnline)
         {
@@ -99,97 +99,97 @@ internal sealed class Connections
         }
         var id = NextId();
         _dialler.Do((dialler, _) => dialler.Accepted(id));
-        Begin(id, frames, way, []);
+        StartSession(id, frames, origin, []);
     }
 
     /// <summary>
     /// Starts a session with a caller from a blind relay. The caller may be a stranger, so it is asked only for the objects that this peer is missing.
     /// </summary>
-    public void TakeCaller(IFrames frames) =>
-        Take(frames, new(null) { IsThroughDoor = true, Wanted = [.. _objects.Open.Where(open => open.IsSought).Select(open => open.Topic)] });
+    public void AcceptRelayed(IFrameTransport frames) =>
+        Accept(frames, new(null) { IsRelayed = true, RequestedTopics = [.. _objects.Open.Where(open => open.IsRequested).Select(open => open.Topic)] });
 
     /// <summary>Reports that the remote peer of a session has proved its key. The dialler then admits or closes the session.</summary>
-    public void Identified(Session made, NodeInstance? instance, bool takesIntroductions) =>
-        _dialler.Do((dialler, now) => dialler.Identified(made.Peer, made.Remote!.KeyId, instance, made.Way.IsThroughDoor && takesIntroductions, now));
+    public void OnIdentified(SessionDriver session, NodeInstance? instance, bool takesIntroductions) =>
+        _dialler.Do((dialler, now) => dialler.Identified(session.Peer, session.Remote!.KeyId, instance, session.Origin.IsRelayed && takesIntroductions, now));
 
     /// <summary>Reports that a session has opened, or that its remote peer has joined another object.</summary>
-    public void Joined(Session session)
+    public void OnJoined(SessionDriver session)
     {
         if (session.TakesVisits) PeerJoined?.Invoke(session.Remote!.KeyId);
     }
 
-    public void Ended(Session session, SessionEnd end)
+    public void OnEnded(SessionDriver session, SessionEnd end)
     {
         _sessions.Remove(session);
-        Change((dialler, now) => dialler.Ended(session.Peer, end, now));
+        UpdateDialler((dialler, now) => dialler.Ended(session.Peer, end, now));
     }
 
     public void SetOnline(bool isOnline)
     {
         if (IsOnline == isOnline) return;
-        Change(isOnline ? (dialler, now) => dialler.GoOnline(now) : (dialler, _) => dialler.GoOffline(Offline));
-        if (isOnline) Introductions?.DialNow();
+        UpdateDialler(isOnline ? (dialler, now) => dialler.GoOnline(now) : (dialler, _) => dialler.GoOffline(Offline));
+        if (isOnline) PeerExchange?.DialNow();
     }
 
     /// <summary>Whether a connection attempt to a permanent peer is still in progress.</summary>
-    public bool IsDialling => Kept.Any(target => target.IsUnderWay && !_sessions.Exists(session => session.Peer == target.Session && session.IsOpen));
+    public bool IsDialling => PermanentTargets.Any(target => target.IsActive && !_sessions.Exists(session => session.Peer == target.Session && session.IsOpen));
 
     /// <summary>Dials without waiting for the back-off. Call it when the network may be available again.</summary>
     public void DialNow()
     {
         _dialler.Do((dialler, now) => dialler.Woken(now));
-        Introductions?.DialNow();
+        PeerExchange?.DialNow();
     }
 
     /// <summary>Updates all sessions after an object was opened or deleted, or its allow list has changed.</summary>
-    public void Offer(ContentHash id)
+    public void OnObjectChanged(ContentHash id)
     {
         foreach (var session in _sessions.ToArray())
         {
             session.Offer(id.ToString());
-            bool isAskedForAll = session.Way.Wanted is null;
-            if (!isAskedForAll && IsSought(id)) session.Want([id.ToString()]);
+            bool wantsAllTopics = session.Origin.RequestedTopics is null;
+            if (!wantsAllTopics && IsRequested(id)) session.RequestTopics([id.ToString()]);
         }
         if (_objects.IsQuiet(id)) return;
-        Introductions?.Changed(id);
+        PeerExchange?.OnObjectChanged(id);
         _dialler.Do((dialler, now) => dialler.TopicsOpened(areFirst: false, now));
     }
 
-    /// <summary>See <see cref="Dialler.Rest"/>.</summary>
-    public void Rest(Reject why) => _dialler.Do((dialler, now) => dialler.Rest(why, now));
+    /// <summary>See <see cref="Dialler.Suspend"/>.</summary>
+    public void Pause(Reject why) => _dialler.Do((dialler, now) => dialler.Suspend(why, now));
 
     /// <summary>Rebuilds <see cref="States"/> and notifies the owner, after a connection has opened or closed, or its status has changed.</summary>
-    public void Changed()
+    public void PublishStates()
     {
-        States = [.. from target in Kept
+        States = [.. from target in PermanentTargets
                      // Match by session and not by key, because another address with the same key may work.
                      let open = _sessions.Find(session => session.IsOpen && session.Peer == target.Session)
-                     select new PeerState($"{PeerAddress.Of(target.Where)}", open is not null, open is null ? target.Trouble : open.Note)];
-        _changed();
+                     select new PeerState($"{PeerAddress.Of(target.Where)}", open is not null, open is null ? target.LastError : open.Warning)];
+        _onChanged();
     }
 
-    private IReadOnlyList<DialTarget> Kept => _dialler.Machine.Kept;
+    private IReadOnlyList<DialTarget> PermanentTargets => _dialler.Machine.PersistentTargets;
 
     // Finds an open session with the target's key, regardless of which side dialled.
-    private Session? SessionWith(DialTarget target) => _sessions.Find(session => session.IsOpen && session.Remote!.KeyId == target.Where.KeyId);
+    private SessionDriver? SessionWith(DialTarget target) => _sessions.Find(session => session.IsOpen && session.Remote!.KeyId == target.Where.KeyId);
 
-    private bool IsSought(ContentHash id) => !_objects.IsQuiet(id) && _objects.Open.Any(open => open.Id == id && open.IsSought);
+    private bool IsRequested(ContentHash id) => !_objects.IsQuiet(id) && _objects.Open.Any(open => open.Id == id && open.IsRequested);
 
-    private void Change(Action<Dialler, TimeSpan> input)
+    private void UpdateDialler(Action<Dialler, TimeSpan> input)
     {
         _dialler.Do(input);
-        Changed();
+        PublishStates();
     }
 
-    private void Call(AcquaintanceDial call)
+    private void DialIntroduced(MemberDial dial)
     {
-        var where = new Destination(call.Candidate.KeyId, new(call.Candidate.Address));
-        _dialler.Do((dialler, now) => dialler.Want(where, call.Object.ToString(), isFresh: call.IsForDirect, isQuiet: true, now));
+        var where = new Destination(dial.Candidate.KeyId, new(dial.Candidate.Address));
+        _dialler.Do((dialler, now) => dialler.RequestTopic(where, dial.Object.ToString(), isFresh: dial.IsForDirect, isQuiet: true, now));
     }
 
     private void Dial(Destination where) => _ = _connect.DialAsync(_loop, where.Endpoint, frames => OnConnected(where, frames), why => OnFailed(where, why));
 
-    private void OnConnected(Destination where, IFrames frames) => _dialler.Do((dialler, now) =>
+    private void OnConnected(Destination where, IFrameTransport frames) => _dialler.Do((dialler, now) =>
     {
         var id = NextId();
         if (dialler.Connected(where, id, now) is not { } target)
@@ -197,13 +197,13 @@ internal sealed class Connections
             frames.Close("not needed any more");
             return;
         }
-        var way = new Way(where.KeyId)
+        var origin = new ConnectionOrigin(where.KeyId)
         {
             Address = where.Endpoint.OriginalString,
-            IsThroughDoor = RelayedAddress.IsDoor(where.Endpoint),
-            Wanted = target.IsKept ? null : [.. target.Topics],
+            IsRelayed = RelayedAddress.IsDoor(where.Endpoint),
+            RequestedTopics = target.IsPersistent ? null : [.. target.Topics],
         };
-        Begin(id, frames, way, target.Declined);
+        StartSession(id, frames, origin, target.DeclinedTopics);
     });
 
     private void OnFailed(Destination where, string why)
@@ -211,14 +211,14 @@ internal sealed class Connections
         // A browser does not reveal the relay's response, so the message names both possible causes.
         if (RelayedAddress.IsDoor(where.Endpoint)) why = "the peer behind this relay is offline, or the relay does not answer";
         _dialler.Do((dialler, now) => dialler.Failed(where, $"{where.Endpoint} cannot be reached: {why}", now));
-        if (Kept.Any(target => target.Where == where)) Changed();
+        if (PermanentTargets.Any(target => target.Where == where)) PublishStates();
     }
 
-    private PeerId NextId() => new($"session-{++_made}");
+    private PeerId NextId() => new($"session-{++_sessionCount}");
 
-    private void Begin(PeerId id, IFrames frames, Way way, HashSet<string> declined)
+    private void StartSession(PeerId id, IFrameTransport frames, ConnectionOrigin origin, HashSet<string> declined)
     {
-        var session = new Session(this, id, frames, way, declined);
+        var session = new SessionDriver(this, id, frames, origin, declined);
         _sessions.Add(session);
         session.Start();
     }

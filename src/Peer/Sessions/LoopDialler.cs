@@ -6,7 +6,7 @@ using Hhs.Protocols.Pool;
 namespace Hhs.Peer.Sessions;
 
 /// <summary>A connection that a <see cref="Dialler"/> controls: a session with a peer, or a waiting connection to a blind relay.</summary>
-internal interface ILink
+internal interface IDialledConnection
 {
     void Probe();
 
@@ -18,7 +18,7 @@ internal interface ILink
 /// <param name="machine">The dialler.</param>
 /// <param name="dial">Starts a connection attempt.</param>
 /// <param name="find">Finds a connection by its id; returns null if the connection has closed.</param>
-internal sealed class LoopDialler(EventLoop loop, Dialler machine, Action<Destination> dial, Func<PeerId, ILink?> find)
+internal sealed class LoopDialler(EventLoop loop, Dialler machine, Action<Destination> dial, Func<PeerId, IDialledConnection?> find)
 {
     private IDisposable? _timer;
     private EffectPump<DialEffect>? _pump;
@@ -30,23 +30,23 @@ internal sealed class LoopDialler(EventLoop loop, Dialler machine, Action<Destin
     /// Gives the dialler an input with the current time, and executes the effects. The effects of a nested input run after those already queued.
     /// </summary>
     public void Do(Action<Dialler, TimeSpan> input) =>
-        (_pump ??= new(() => machine.TryTake(out var effect) ? effect : null, CarryOut)).Do(() => input(machine, loop.Now));
+        (_pump ??= new(() => machine.TryTake(out var effect) ? effect : null, Execute)).Apply(() => input(machine, loop.Now));
 
-    private void CarryOut(DialEffect effect)
+    private void Execute(DialEffect effect)
     {
         switch (effect)
         {
-            case DialEffect.Admit(var id): (find(id) as Session)?.Admit(); break;
+            case DialEffect.Admit(var id): (find(id) as SessionDriver)?.Admit(); break;
             case DialEffect.ArmTimer(var after):
                 _timer?.Dispose();
-                _timer = loop.After(after, () => Do((dialler, now) => dialler.TimerFired(now)));
+                _timer = loop.Schedule(after, () => Do((dialler, now) => dialler.TimerFired(now)));
                 break;
             case DialEffect.Close(var id, var why): find(id)?.Close(why); break;
             case DialEffect.Dial(var where): dial(where); break;
-            case DialEffect.Offer(var id, var topics): (find(id) as Session)?.Want(topics); break;
+            case DialEffect.Offer(var id, var topics): (find(id) as SessionDriver)?.RequestTopics(topics); break;
             case DialEffect.Probe(var id): find(id)?.Probe(); break;
             // A page has no discovery to inform, and its status already shows the errors.
-            case DialEffect.Reachable or DialEffect.Trouble or DialEffect.Unreached: break;
+            case DialEffect.Reachable or DialEffect.ReportFailure or DialEffect.TopicUnreachable: break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }

@@ -19,45 +19,45 @@ namespace Hhs.Peer.Store;
 /// The class is thread-safe. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
 /// </para>
 /// </remarks>
-internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuarantine
+internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICountsQuarantine
 {
     private readonly Lock _lock = new();
     private readonly IStoreFile _file;
     private readonly MemoryJournal _memory = new();
     private readonly MissingEntries _missing;
     private readonly PieceStore _pieces;
-    private FileRecord _format = null!;
-    private long _end, _forgotten;
+    private RecordFraming _format = null!;
+    private long _end, _garbageBytes;
     private bool _isDisposed;
 
     /// <summary>Opens a store, or creates a store in an empty file.</summary>
     /// <param name="file">The file of records.</param>
     /// <param name="pieces">The file for pieces of attachments; null to store pieces like all other entries.</param>
-    /// <param name="spareBytes">The free space that pieces must leave for other objects.</param>
+    /// <param name="reservedBytes">The free space that pieces must leave for other objects.</param>
     /// <exception cref="JournalException">The file cannot be read.</exception>
-    public FileJournal(IStoreFile file, IStoreFile? pieces = null, long spareBytes = 0)
+    public FileJournal(IStoreFile file, IStoreFile? pieces = null, long reservedBytes = 0)
     {
         _file = file;
         _missing = new(_memory);
-        _pieces = new(this, _memory, _missing, pieces is null ? null : new(pieces, file, spareBytes));
-        Guard(() => Load(file));
-        _pieces.TakeCopiedPlaces();
-        Guard(_pieces.HoldSlots);
+        _pieces = new(this, _memory, _missing, pieces is null ? null : new(pieces, file, reservedBytes));
+        TranslateIoErrors(() => Load(file));
+        _pieces.RestoreSlotBackups();
+        TranslateIoErrors(_pieces.ReserveSlots);
         Opening = new(Version, null, Quarantine);
     }
 
     /// <summary>The size of the live records, in bytes, above which new entries are refused. Objects can still be deleted then.</summary>
     public long BytesMax { get; init; } = long.MaxValue;
 
-    /// <inheritdoc cref="PieceStore.CutOff"/>
-    public event Action<ContentHash>? CutOff
+    /// <inheritdoc cref="PieceStore.Truncated"/>
+    public event Action<ContentHash>? AttachmentTruncated
     {
-        add => _pieces.CutOff += value;
-        remove => _pieces.CutOff -= value;
+        add => _pieces.Truncated += value;
+        remove => _pieces.Truncated -= value;
     }
 
     /// <summary>The record format of this file.</summary>
-    public FileRecord Format => _format;
+    public RecordFraming Format => _format;
 
     /// <inheritdoc/>
     public JournalOpening Opening { get; }
@@ -90,15 +90,15 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
         using var locked = _lock.EnterScope();
-        if (_end - _forgotten > BytesMax) throw new JournalException(JournalFault.Full, $"it has {BytesMax >> 20} MiB, the most for an app: drop an object");
+        if (_end - _garbageBytes > BytesMax) throw new JournalException(JournalFault.Full, $"it has {BytesMax >> 20} MiB, the most for an app: drop an object");
         long before = _end;
         var runs = new List<PieceRun>();
         try
         {
             if (batches.Any(_pieces.IsAttachment))
             {
-                foreach (var its in batches.GroupBy(batch => batch.ObjectId).Where(its => its.Any(_pieces.IsAttachment)))
-                    runs.Add(_pieces.WritePieces(its.Key, its.SelectMany(batch => batch.Entries)));
+                foreach (var group in batches.GroupBy(batch => batch.ObjectId).Where(group => group.Any(_pieces.IsAttachment)))
+                    runs.Add(_pieces.WritePieces(group.Key, group.SelectMany(batch => batch.Entries)));
                 batches = [.. batches.Where(batch => !runs.Exists(run => run.Id == batch.ObjectId))];
             }
             Write(new StoredChange.Entries(batches) { Runs = runs });
@@ -106,14 +106,14 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         }
         catch (JournalException)
         {
-            if (_end > before) Guard(() => _file.Truncate(before));
+            if (_end > before) TranslateIoErrors(() => _file.Truncate(before));
             _end = before;
             if (runs.Count > 0) _pieces.Abandon(runs);
             throw;
         }
-        foreach (var run in runs) _pieces.Take(run);
-        foreach (var run in runs) _pieces.CopyPlaces(_pieces.Chains[run.Id]);
-        foreach (var batch in batches) ReleaseSupplied(batch);
+        foreach (var run in runs) _pieces.Apply(run);
+        foreach (var run in runs) _pieces.BackUpSlots(_pieces.Chains[run.Id]);
+        foreach (var batch in batches) ClearMissing(batch);
     }
 
     /// <inheritdoc/>
@@ -121,13 +121,13 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     {
         using var locked = _lock.EnterScope();
         if (!_memory.Contains(objectId, objectId) && _memory.BytesOf(objectId) == 0 && _missing.CountOf(objectId) == 0) return;
-        _pieces.ForgetCopiedPlaces(objectId);
+        _pieces.DeleteSlotBackup(objectId);
         Write(new StoredChange.Dropped(objectId));
-        _forgotten += _memory.BytesOf(objectId);
+        _garbageBytes += _memory.BytesOf(objectId);
         _memory.Drop(objectId);
         _missing.RemoveObject(objectId);
         _pieces.Drop(objectId);
-        ShrinkIfWorthIt();
+        CompactIfNeeded();
     }
 
     /// <inheritdoc/>
@@ -138,19 +138,19 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         // Skip an unchanged value, because a full disk would refuse even that write.
         if (value is { } bytes ? isSet && before.Span.SequenceEqual(bytes.Span) : !isSet) return;
         Write(new StoredChange.Setting(name, value));
-        Take(new StoredChange.Setting(name, value));
-        ShrinkIfWorthIt();
+        Apply(new StoredChange.Setting(name, value));
+        CompactIfNeeded();
     }
 
     /// <inheritdoc/>
     public IKeyFile? RecoveryKey { get; set; }
 
     /// <inheritdoc/>
-    public void EraseOldValues() => Guard(() =>
+    public void EraseOldValues() => TranslateIoErrors(() =>
     {
         using var locked = _lock.EnterScope();
         if (_file.Length > _end) _file.Truncate(_end);
-        OldValues.Erase(_file, _format, StoreKeys.Person);
+        SettingEraser.EraseOldValues(_file, _format, StoreKeys.Person);
     });
 
     /// <inheritdoc/>
@@ -158,7 +158,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     {
         using var locked = _lock.EnterScope();
         _missing.Clear();
-        _pieces.ForgetQuarantine();
+        _pieces.ClearQuarantine();
     }
 
     /// <inheritdoc/>
@@ -176,7 +176,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     /// <inheritdoc/>
     public bool Contains(ContentHash objectId, ContentHash entry)
     {
-        lock (_lock) return _memory.Contains(objectId, entry) || _pieces.Chains.GetValueOrDefault(objectId)?.NumberOf(entry) >= 0;
+        lock (_lock) return _memory.Contains(objectId, entry) || _pieces.Chains.GetValueOrDefault(objectId)?.IndexOf(entry) >= 0;
     }
 
     /// <inheritdoc/>
@@ -192,11 +192,11 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     {
         using var locked = _lock.EnterScope();
         if (_memory.TryReadPayload(objectId, entry, out payload)) return true;
-        return _pieces.Chains.TryGetValue(objectId, out var chain) && _pieces.TryRead(chain, chain.NumberOf(entry), out payload);
+        return _pieces.Chains.TryGetValue(objectId, out var chain) && _pieces.TryRead(chain, chain.IndexOf(entry), out payload);
     }
 
     /// <inheritdoc/>
-    public StoredLog ReadLog(ContentHash objectId) => new(LogStart.Empty, ReadIndex(objectId));
+    public StoredLog ReadLog(ContentHash objectId) => new(StoredLogData.Empty, ReadIndex(objectId));
 
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
@@ -209,7 +209,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     /// <inheritdoc/>
     public long BytesOf(ContentHash objectId)
     {
-        lock (_lock) return _memory.BytesOf(objectId) + ((_pieces.Chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * Pieces.SealedBytes);
+        lock (_lock) return _memory.BytesOf(objectId) + ((_pieces.Chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * PieceCodec.EncryptedBytes);
     }
 
     /// <inheritdoc/>
@@ -237,7 +237,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     }
 
     /// <summary>Appends one record to the file, without applying it in memory. Only for the journal and its <see cref="PieceStore"/>.</summary>
-    public void Write(StoredChange change) => Guard(() =>
+    public void Write(StoredChange change) => TranslateIoErrors(() =>
     {
         byte[] record = change.ToRecord(_format);
         if (_file.Length > _end) _file.Truncate(_end);   // Remove the remains of a failed write, which would otherwise be read after this record.
@@ -246,7 +246,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     });
 
     /// <summary>Runs a file operation, and reports an I/O error as a full store.</summary>
-    public static void Guard(Action io)
+    public static void TranslateIoErrors(Action io)
     {
         try
         {
@@ -266,41 +266,41 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         if (file.Length > Array.MaxLength) throw new JournalException(JournalFault.ForeignSchema, "the file is larger than any store of this program");
         byte[] all = new byte[file.Length];
         file.Read(0, all);
-        if (all.Length < FileRecord.FileHeadBytes)   // The file is new, or a crash interrupted its creation.
+        if (all.Length < RecordFraming.FileHeaderBytes)   // The file is new, or a crash interrupted its creation.
         {
-            _format = FileRecord.New();
+            _format = RecordFraming.New();
             file.Truncate(0);
-            file.Write(0, _format.FileHead);
-            _end = FileRecord.FileHeadBytes;
+            file.Write(0, _format.FileHeader);
+            _end = RecordFraming.FileHeaderBytes;
             return;
         }
-        _format = FileRecord.Of(all) ?? throw new JournalException(JournalFault.ForeignSchema, "the file is not a store of this program");
-        int at = FileRecord.FileHeadBytes;
-        for (int from = at; _format.TryTake(all, ref at, out var body, out bool isDamaged); from = at)
+        _format = RecordFraming.FromFile(all) ?? throw new JournalException(JournalFault.ForeignSchema, "the file is not a store of this program");
+        int offset = RecordFraming.FileHeaderBytes;
+        for (int from = offset; _format.TryReadNext(all, ref offset, out var body, out bool isDamaged); from = offset)
         {
-            int start = at - body.Length - FileRecord.HeadBytes;
+            int start = offset - body.Length - RecordFraming.HeaderBytes;
             if (isDamaged) foreach (var damaged in _format.BodiesIn(all.AsMemory(from..start))) _missing.AddDamaged(damaged);
-            Take(StoredChange.Read(body));
+            Apply(StoredChange.Read(body));
         }
-        _end = at;
+        _end = offset;
         if (_end < all.Length) file.Truncate(_end);   // Discard a commit that a crash has cut off.
     }
 
-    private void Take(StoredChange? change)
+    private void Apply(StoredChange? change)
     {
         switch (change)
         {
             case StoredChange.Entries(var batches) { Runs: var runs }:
-                foreach (var batch in batches) if (!_pieces.Chains.ContainsKey(batch.ObjectId)) Take(batch);
+                foreach (var batch in batches) if (!_pieces.Chains.ContainsKey(batch.ObjectId)) Apply(batch);
                 _pieces.Replay(runs);
                 break;
             case StoredChange.Setting(var name, var value):
-                _forgotten += name.Length + (_memory.TryGetSetting(name, out var before) ? before.Length : 0);
+                _garbageBytes += name.Length + (_memory.TryGetSetting(name, out var before) ? before.Length : 0);
                 _memory.PutSetting(name, value);
                 _missing.RemoveSetting(name);
                 break;
             case StoredChange.Dropped(var id):
-                _forgotten += _memory.BytesOf(id);   // The space of a deleted object still counts as free after a restart.
+                _garbageBytes += _memory.BytesOf(id);   // The space of a deleted object still counts as free after a restart.
                 _memory.Drop(id);
                 _pieces.ReplayDrop(id);
                 _missing.RemoveObject(id);
@@ -311,9 +311,9 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         }
     }
 
-    private void Take(ObjectBatch batch)
+    private void Apply(ObjectBatch batch)
     {
-        if (IsFirstLost(batch))
+        if (IsCreateEntryLost(batch))
         {
             foreach (var entry in batch.Entries) _missing.Add(batch.ObjectId, entry.Header);
             return;
@@ -330,10 +330,10 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
                 else _missing.Add(batch.ObjectId, entry.Header);
             }
         }
-        ReleaseSupplied(batch);
+        ClearMissing(batch);
     }
 
-    private void ReleaseSupplied(ObjectBatch batch)
+    private void ClearMissing(ObjectBatch batch)
     {
         if (_missing.IsEmpty) return;
         foreach (var entry in batch.Entries) if (_memory.Contains(batch.ObjectId, entry.Entry)) _missing.Remove(entry.Entry);
@@ -341,7 +341,7 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
 
     // Returns whether the create entry of the batch's object was lost, which is always stored first.
     // Checking predecessors is not enough, because the data types of the TypeScript version allow other entries without predecessors.
-    private bool IsFirstLost(ObjectBatch batch)
+    private bool IsCreateEntryLost(ObjectBatch batch)
     {
         if (_missing.IsEmpty || _memory.BytesOf(batch.ObjectId) > 0) return false;
         return batch.Entries is [var first, ..] && first.Entry != batch.ObjectId;
@@ -349,23 +349,23 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
 
     // Compacts the file. The live records are first appended, then copied to the start, and then the file is truncated.
     // A crash or failure in between leaves the old records, or both the old and the new records, and loading either gives the same contents.
-    private void ShrinkIfWorthIt()
+    private void CompactIfNeeded()
     {
-        if (_forgotten < ShrinkBytesMin || _forgotten < _end / 2) return;
+        if (_garbageBytes < CompactBytesMin || _garbageBytes < _end / 2) return;
         var live = new List<byte[]>();
         foreach (var (name, value) in _memory.Settings("")) live.Add(new StoredChange.Setting(name, value).ToRecord(_format));
-        foreach (var stored in _memory.Objects) live.Add(AllOf(stored.ObjectId).ToRecord(_format));
-        if (!_missing.IsEmpty) live.Add(_missing.Known.ToRecord(_format));
+        foreach (var stored in _memory.Objects) live.Add(RecordOfObject(stored.ObjectId).ToRecord(_format));
+        if (!_missing.IsEmpty) live.Add(_missing.KnownIds.ToRecord(_format));
         byte[] all = [.. live.SelectMany(record => record)];
-        if (FileRecord.FileHeadBytes + all.Length > _end) return;   // The copy at the start would overwrite the appended copy.
-        _forgotten = 0;   // If the disk has no space for the copy, the next attempt waits until more data is deleted.
+        if (RecordFraming.FileHeaderBytes + all.Length > _end) return;   // The copy at the start would overwrite the appended copy.
+        _garbageBytes = 0;   // If the disk has no space for the copy, the next attempt waits until more data is deleted.
         try
         {
             _file.Write(_end, all);
             _end += all.Length;
-            _file.Write(FileRecord.FileHeadBytes, all);
-            _file.Truncate(FileRecord.FileHeadBytes + all.Length);
-            _end = FileRecord.FileHeadBytes + all.Length;
+            _file.Write(RecordFraming.FileHeaderBytes, all);
+            _file.Truncate(RecordFraming.FileHeaderBytes + all.Length);
+            _end = RecordFraming.FileHeaderBytes + all.Length;
         }
         catch (IOException)
         {
@@ -373,8 +373,8 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
         }
     }
 
-    private StoredChange.Entries AllOf(ContentHash id) =>
-        _pieces.Chains.TryGetValue(id, out var chain) ? PieceStore.RecordOf(chain.Whole) : new([new(id, [.. EntriesOf(id)])]);
+    private StoredChange.Entries RecordOfObject(ContentHash id) =>
+        _pieces.Chains.TryGetValue(id, out var chain) ? PieceStore.RecordOf(chain.AsRun) : new([new(id, [.. EntriesOf(id)])]);
 
     private IEnumerable<JournalEntry> EntriesOf(ContentHash id)
     {
@@ -386,5 +386,5 @@ internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuaranti
     }
 
     private const int Version = 1;
-    private const long ShrinkBytesMin = 1 << 20;
+    private const long CompactBytesMin = 1 << 20;
 }

@@ -6,10 +6,10 @@ internal interface IStoreFile : IDisposable
     long Length { get; }
 
     /// <summary>Fills the buffer with the bytes that start at the offset.</summary>
-    void Read(long at, Span<byte> to);
+    void Read(long offset, Span<byte> buffer);
 
     /// <summary>Writes bytes at an offset. They are durable when the call returns.</summary>
-    void Write(long at, ReadOnlySpan<byte> bytes);
+    void Write(long offset, ReadOnlySpan<byte> bytes);
 
     /// <summary>Shortens the file to the given length.</summary>
     void Truncate(long length);

@@ -26,7 +26,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
             .Concat(_objectByEntry.Select(pair => new QuarantinedRecord(pair.Value, pair.Key, "the entry is damaged, or depends on a damaged entry")));
 
     /// <summary>The missing entries whose ids are known, for a file that is rewritten without its damaged records.</summary>
-    public StoredChange.Missing Known => new([.. _objectByEntry.Select(pair => (pair.Value, pair.Key))]);
+    public StoredChange.Missing KnownIds => new([.. _objectByEntry.Select(pair => (pair.Value, pair.Key))]);
 
     public int CountOf(ContentHash objectId) => _objectByEntry.Values.Count(id => id == objectId) + _gaps.Count(gap => gap.ObjectId == objectId);
 
@@ -103,7 +103,7 @@ internal sealed class MissingEntries(MemoryJournal stored)
     {
         if (stored.BytesOf(batch.ObjectId) > 0 || batch.Entries is not [{ Header.PrevEntryHashes: [var prev, ..] }, ..]) return batch.ObjectId;
         if (_objectByEntry.TryGetValue(prev, out var known)) return known;
-        return stored.Objects.Select(one => one.ObjectId).FirstOrDefault(id => stored.Contains(id, prev), batch.ObjectId);
+        return stored.Objects.Select(summary => summary.ObjectId).FirstOrDefault(id => stored.Contains(id, prev), batch.ObjectId);
     }
 
     private void RemoveGapsWith(ContentHash entry) => _gaps.RemoveAll(gap => gap.PossibleIds.Contains(entry));
@@ -111,11 +111,11 @@ internal sealed class MissingEntries(MemoryJournal stored)
     // A newly discovered lost predecessor must have been in an earlier gap. Its id replaces that gap, so that the loss is not counted twice.
     private void RemoveGapOf(ContentHash objectId, List<ContentHash> lost)
     {
-        int at = _gaps.FindLastIndex(gap => gap.PossibleIds.Any(lost.Contains));
-        if (at < 0) at = _gaps.FindLastIndex(gap => gap.ObjectId == objectId);
-        if (at < 0) at = _gaps.FindLastIndex(gap => gap.ObjectId == default && gap.Setting is null);
-        if (at < 0) at = _gaps.FindLastIndex(gap => gap.ObjectId == default);
-        if (at >= 0) _gaps.RemoveAt(at);
+        int index = _gaps.FindLastIndex(gap => gap.PossibleIds.Any(lost.Contains));
+        if (index < 0) index = _gaps.FindLastIndex(gap => gap.ObjectId == objectId);
+        if (index < 0) index = _gaps.FindLastIndex(gap => gap.ObjectId == default && gap.Setting is null);
+        if (index < 0) index = _gaps.FindLastIndex(gap => gap.ObjectId == default);
+        if (index >= 0) _gaps.RemoveAt(index);
     }
 
     private static StoredChange? TryRead(ReadOnlyMemory<byte> body)

@@ -30,44 +30,44 @@ internal abstract record StoredChange
     public sealed record Missing(IReadOnlyList<(ContentHash ObjectId, ContentHash Entry)> Ids) : StoredChange;
 
     /// <summary>Serializes the change as a complete record, including its header.</summary>
-    public byte[] ToRecord(FileRecord format)
+    public byte[] ToRecord(RecordFraming format)
     {
-        var to = new JsonBuffer();
-        to.Add(new byte[FileRecord.HeadBytes]);
+        var buffer = new JsonBuffer();
+        buffer.Add(new byte[RecordFraming.HeaderBytes]);
         switch (this)
         {
             case Entries(var batches) { Runs: var runs }:
-                to.Add(EntriesKind);
-                Varint.Write(batches.Count, to);
+                buffer.Add(EntriesKind);
+                Varint.Write(batches.Count, buffer);
                 foreach (var batch in batches)
                 {
-                    to.AddHash(batch.ObjectId);
-                    Varint.Write(batch.Entries.Count, to);
-                    foreach (var entry in batch.Entries) Put(entry, to);
+                    buffer.AddHash(batch.ObjectId);
+                    Varint.Write(batch.Entries.Count, buffer);
+                    foreach (var entry in batch.Entries) Write(entry, buffer);
                 }
-                foreach (var run in runs) Put(run, to);
+                foreach (var run in runs) Write(run, buffer);
                 break;
             case Setting(var name, var value):
-                to.Add(value is null ? RemovedKind : SettingKind);
-                to.AddCounted(Encoding.UTF8.GetBytes(name));
-                if (value is { } bytes) to.AddCounted(bytes.Span);
+                buffer.Add(value is null ? RemovedKind : SettingKind);
+                buffer.AddLengthPrefixed(Encoding.UTF8.GetBytes(name));
+                if (value is { } bytes) buffer.AddLengthPrefixed(bytes.Span);
                 break;
             case Dropped(var id):
-                to.Add(DroppedKind);
-                to.AddHash(id);
+                buffer.Add(DroppedKind);
+                buffer.AddHash(id);
                 break;
             case Missing(var ids):
-                to.Add(MissingKind);
-                Varint.Write(ids.Count, to);
+                buffer.Add(MissingKind);
+                Varint.Write(ids.Count, buffer);
                 foreach (var (objectId, entry) in ids)
                 {
-                    to.AddHash(objectId);
-                    to.AddHash(entry);
+                    buffer.AddHash(objectId);
+                    buffer.AddHash(entry);
                 }
                 break;
         }
-        byte[] record = to.Written.ToArray();
-        format.Seal(record);
+        byte[] record = buffer.Written.ToArray();
+        format.WriteHeader(record);
         return record;
     }
 
@@ -101,31 +101,31 @@ internal abstract record StoredChange
         }
     }
 
-    private static void Put(JournalEntry entry, JsonBuffer to)
+    private static void Write(JournalEntry entry, JsonBuffer buffer)
     {
-        to.AddHash(entry.Entry);
-        to.AddHash(entry.Header.PayloadHash);
-        Varint.Write(entry.Header.PrevEntryHashes.Count, to);
-        foreach (var prev in entry.Header.PrevEntryHashes) to.AddHash(prev);
-        to.AddCounted(entry.Tags.Span);
-        to.AddCounted(entry.Payload.Span);
+        buffer.AddHash(entry.Entry);
+        buffer.AddHash(entry.Header.PayloadHash);
+        Varint.Write(entry.Header.PrevEntryHashes.Count, buffer);
+        foreach (var prev in entry.Header.PrevEntryHashes) buffer.AddHash(prev);
+        buffer.AddLengthPrefixed(entry.Tags.Span);
+        buffer.AddLengthPrefixed(entry.Payload.Span);
     }
 
     // The layout: the id; 1 and the create entry, or 0; the index of the first piece; the number of pieces;
     // the slot and length of each piece; the hash of the last entry.
-    private static void Put(PieceRun run, JsonBuffer to)
+    private static void Write(PieceRun run, JsonBuffer buffer)
     {
-        to.AddHash(run.Id);
-        to.Add((byte)(run.Create is null ? 0 : 1));
-        if (run.Create is { } create) Put(create, to);
-        Varint.Write(run.First, to);
-        Varint.Write(run.Slots.Count, to);
+        buffer.AddHash(run.Id);
+        buffer.Add((byte)(run.Create is null ? 0 : 1));
+        if (run.Create is { } create) Write(create, buffer);
+        Varint.Write(run.First, buffer);
+        Varint.Write(run.Slots.Count, buffer);
         foreach (var (number, length) in run.Slots)
         {
-            Varint.Write(number, to);
-            Varint.Write(length, to);
+            Varint.Write(number, buffer);
+            Varint.Write(length, buffer);
         }
-        to.AddHash(run.Last);
+        buffer.AddHash(run.Last);
     }
 
     private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4, MissingKind = 5;
@@ -139,12 +139,12 @@ internal abstract record StoredChange
         public byte Byte() => Take(1).Span[0];
 
         // Each counted item takes at least one byte, so a larger count is rejected before an array is allocated.
-        public int Count() => Number() is var count && count <= _rest.Length ? count : throw Wrong();
+        public int Count() => Number() is var count && count <= _rest.Length ? count : throw Malformed();
 
         private int Number()
         {
             var span = _rest.Span;
-            if (!Varint.TryTake(ref span, out int value)) throw Wrong();
+            if (!Varint.TryTake(ref span, out int value)) throw Malformed();
             _rest = _rest[^span.Length..];
             return value;
         }
@@ -166,18 +166,18 @@ internal abstract record StoredChange
         {
             var (id, create, first, slots) = (Hash(), Byte() == 0 ? null : Entry(), Number(), new Slot[Count()]);
             for (int i = 0; i < slots.Length; i++) slots[i] = new(Number(), Number());
-            if (slots.Any(slot => slot.Length > Pieces.SealedBytes) || (create is not null && !PieceChain.IsCreate(id, create))) throw Wrong();
+            if (slots.Any(slot => slot.Length > PieceCodec.EncryptedBytes) || (create is not null && !PieceChain.IsCreate(id, create))) throw Malformed();
             return new(id, create, first, slots, Hash());
         }
 
         private ReadOnlyMemory<byte> Take(int count)
         {
-            if (count > _rest.Length) throw Wrong();
+            if (count > _rest.Length) throw Malformed();
             var taken = _rest[..count];
             _rest = _rest[count..];
             return taken;
         }
 
-        private static InvalidDataException Wrong() => new("a record of the store ends too early");
+        private static InvalidDataException Malformed() => new("a record of the store ends too early");
     }
 }

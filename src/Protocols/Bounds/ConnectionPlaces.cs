@@ -11,7 +11,7 @@ namespace Hhs.Protocols.Tracker;
 /// <param name="perHostMax">The maximum number of connections from one host.</param>
 [EditorBrowsable(Never)] public sealed class ConnectionPlaces<T>(int max, int perHostMax) where T : class
 {
-    private readonly Dictionary<T, Place> _all = [];
+    private readonly Dictionary<T, Slot> _all = [];
     private readonly Dictionary<string, int> _hosts = new(StringComparer.Ordinal);
     // The connections without a request, by network, oldest first.
     private readonly Dictionary<string, LinkedList<T>> _unfinished = new(StringComparer.Ordinal);
@@ -34,44 +34,44 @@ namespace Hhs.Protocols.Tracker;
     public T? Enter(T connection, string host, string network)
     {
         if (RefusalFor(host) is { } why) throw new InvalidOperationException(why);
-        var loser = _all.Count >= max ? Oldest() : null;
-        if (loser is not null) Leave(loser);
+        var evicted = _all.Count >= max ? ChooseEvicted() : null;
+        if (evicted is not null) Leave(evicted);
         if (!_unfinished.TryGetValue(network, out var waiting)) _unfinished.Add(network, waiting = new());
         _all.Add(connection, new(host, network, ++_serial, waiting.AddLast(connection)));
         _hosts[host] = _hosts.GetValueOrDefault(host) + 1;
-        return loser;
+        return evicted;
     }
 
     /// <summary>Records that the connection has sent its request. The connection can no longer be evicted.</summary>
     public void Finished(T connection)
     {
-        if (!_all.TryGetValue(connection, out var place) || place.Unfinished is null) return;
-        Forget(place);
-        _all[connection] = place with { Unfinished = null };
+        if (!_all.TryGetValue(connection, out var slot) || slot.Unfinished is null) return;
+        RemoveUnfinished(slot);
+        _all[connection] = slot with { Unfinished = null };
     }
 
     /// <summary>Frees the slot of a closed connection. Does nothing if the connection was already evicted.</summary>
     public void Leave(T connection)
     {
-        if (!_all.Remove(connection, out var place)) return;
-        if (place.Unfinished is not null) Forget(place);
-        if (_hosts[place.Host] == 1) _hosts.Remove(place.Host);
-        else _hosts[place.Host]--;
+        if (!_all.Remove(connection, out var slot)) return;
+        if (slot.Unfinished is not null) RemoveUnfinished(slot);
+        if (_hosts[slot.Host] == 1) _hosts.Remove(slot.Host);
+        else _hosts[slot.Host]--;
     }
 
     // Returns the oldest connection of the network with the most connections without a request. On a tie, the oldest of these connections is chosen.
-    private T Oldest()
+    private T ChooseEvicted()
     {
         var networks = _unfinished.Values.OrderByDescending(waiting => waiting.Count).ThenBy(waiting => _all[waiting.First!.Value].Serial);
         return networks.First().First!.Value;
     }
 
-    private void Forget(Place place)
+    private void RemoveUnfinished(Slot slot)
     {
-        var waiting = _unfinished[place.Network];
-        waiting.Remove(place.Unfinished!);
-        if (waiting.Count == 0) _unfinished.Remove(place.Network);
+        var waiting = _unfinished[slot.Network];
+        waiting.Remove(slot.Unfinished!);
+        if (waiting.Count == 0) _unfinished.Remove(slot.Network);
     }
 
-    private sealed record Place(string Host, string Network, long Serial, LinkedListNode<T>? Unfinished);
+    private sealed record Slot(string Host, string Network, long Serial, LinkedListNode<T>? Unfinished);
 }

@@ -22,8 +22,8 @@ namespace Hhs.Protocols.Channel;
 
     internal SecureChannel(ChannelKeys keys, ulong sent, ulong received)
     {
-        _send = SealedBox.Under(keys.Send);
-        _receive = SealedBox.Under(keys.Receive);
+        _send = SealedBox.Create(keys.Send);
+        _receive = SealedBox.Create(keys.Receive);
         (_sent, _received) = (sent, received);
     }
 
@@ -60,7 +60,7 @@ namespace Hhs.Protocols.Channel;
     {
         message = default;
         int length = frame.Length - Overhead;
-        if (length < 0 || !TryOpen(frame.Span, frame.Span[..length], out why)) return Broken(out why);
+        if (length < 0 || !TryOpen(frame.Span, frame.Span[..length], out why)) return MarkBroken(out why);
         message = frame[..length];
         return true;
     }
@@ -74,11 +74,11 @@ namespace Hhs.Protocols.Channel;
     public bool TryOpen(ReadOnlySpan<byte> frame, Span<byte> message, out Reject why)
     {
         int length = frame.Length - Overhead;
-        if (_broken || length < 0) return Broken(out why);
+        if (_broken || length < 0) return MarkBroken(out why);
         if (message.Length != length) throw new ArgumentException($"the message buffer must have exactly {length} bytes", nameof(message));
         Span<byte> nonce = stackalloc byte[12];
         WriteNonce(nonce, _received++);
-        if (!_receive.TryOpen(nonce, frame, message)) return Broken(out why);
+        if (!_receive.TryOpen(nonce, frame, message)) return MarkBroken(out why);
         why = default;
         return true;
     }
@@ -90,7 +90,7 @@ namespace Hhs.Protocols.Channel;
         _receive.Dispose();
     }
 
-    private bool Broken(out Reject why)
+    private bool MarkBroken(out Reject why)
     {
         _broken = true;
         return Reject.Refuse(RejectCode.BadCiphertext, $"frame {_received} of the channel cannot be decrypted", out why);

@@ -12,7 +12,7 @@ internal static class IdentityBox
     {
         byte[] plain = FieldArray.Write(own.PublicKey.Serialized, own.Sign(t3));
         var box = new byte[plain.Length + SealedBox.Overhead];
-        using var cipher = SealedBox.Under(key);
+        using var cipher = SealedBox.Create(key);
         cipher.Seal(Nonce, plain, box);
         return box;
     }
@@ -23,10 +23,10 @@ internal static class IdentityBox
     {
         initiator = null;
         if (!TryDecrypt(key, box, out var plain)) return Reject.Refuse(RejectCode.BadCiphertext, "the identity in message 3 cannot be decrypted", out why);
-        if (!FieldArray.TryRead(plain, 2, out var fields, out bool exact, out why)) return false;
-        if (!PublicKey.TryDecode(fields[0].Span, out var named, out why)) return false;
-        if (!ProvenKey.Check(named, fields[0].Span, fields[1].Span, t3, strict, exact, out why)) return false;
-        initiator = named;
+        if (!FieldArray.TryRead(plain, 2, out var fields, out bool isCanonical, out why)) return false;
+        if (!PublicKey.TryDecode(fields[0].Span, out var claimedKey, out why)) return false;
+        if (!ProvenKey.Verify(claimedKey, fields[0].Span, fields[1].Span, t3, strict, isCanonical, out why)) return false;
+        initiator = claimedKey;
         return true;
     }
 
@@ -35,7 +35,7 @@ internal static class IdentityBox
         plain = [];
         if (box.Length < SealedBox.Overhead) return false;
         var opened = new byte[box.Length - SealedBox.Overhead];
-        using var cipher = SealedBox.Under(key);
+        using var cipher = SealedBox.Create(key);
         if (!cipher.TryOpen(Nonce, box, opened)) return false;
         plain = opened;
         return true;

@@ -35,7 +35,7 @@ namespace Hhs.Protocols.Handshake;
     // The checks run in the same order as in the TypeScript version: key, expected peer, suite, signature, key agreement.
     private HandshakeStep OnMsg2(HandshakeState.AwaitingMsg2 state, ReadOnlyMemory<byte> frame)
     {
-        if (!FieldArray.TryRead(frame, 4, out var fields, out bool exact, out var why)) return HandshakeStep.Close(why);
+        if (!FieldArray.TryRead(frame, 4, out var fields, out bool isCanonical, out var why)) return HandshakeStep.Close(why);
         if (!PublicKey.TryDecode(fields[0].Span, out var key, out why)) return HandshakeStep.Close(why);
 
         // Message 3 reveals this node's identity, so check the expected key before building that message.
@@ -44,7 +44,7 @@ namespace Hhs.Protocols.Handshake;
 
         var agreement = settings.Find(BrowserUtf8.Decode(fields[1].Span));
         var t2 = Transcript.Extend(state.T1, FieldArray.Write(fields.AsSpan(0, 3)));
-        if (!ProvenKey.Check(key, fields[0].Span, fields[3].Span, t2, agreement is { Strict: true }, exact, out why))
+        if (!ProvenKey.Verify(key, fields[0].Span, fields[3].Span, t2, agreement is { Strict: true }, isCanonical, out why))
             return HandshakeStep.Close(why);
         if (agreement is null) return HandshakeStep.Close(RejectCode.Unsupported, "message 2 chose a key agreement that was not offered");
         return SendMsg3(agreement, fields[2].Span, t2, key);
@@ -59,9 +59,9 @@ namespace Hhs.Protocols.Handshake;
         byte[] msg3 = FieldArray.Write(ciphertext, IdentityBox.Seal(keys.Identity, settings.Own, t3));
 
         // The TypeScript version loses a frame that it reads together with message 3, so delay the first frame.
-        var hold = agreement.Kind == PeerKind.Original ? HandshakeLimits.FirstFrameHold : TimeSpan.Zero;
+        var firstFrameDelay = agreement.Kind == PeerKind.Original ? HandshakeLimits.FirstFrameHold : TimeSpan.Zero;
         return new(
             new HandshakeState.Established(), new HandshakeEffect.SendFrame(msg3),
-            new HandshakeEffect.Establish(new(responder, agreement.Kind), keys.ForInitiator, hold));
+            new HandshakeEffect.Establish(new(responder, agreement.Kind), keys.ForInitiator, firstFrameDelay));
     }
 }

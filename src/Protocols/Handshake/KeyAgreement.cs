@@ -53,9 +53,9 @@ namespace Hhs.Protocols.Handshake;
     internal bool Strict => Kind == PeerKind.Native;
 
     internal SessionKeys Derive(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> t3) =>
-        new(Key(secret, t3, _identity), Key(secret, t3, _initiatorToResponder), Key(secret, t3, _responderToInitiator));
+        new(DeriveKey(secret, t3, _identity), DeriveKey(secret, t3, _initiatorToResponder), DeriveKey(secret, t3, _responderToInitiator));
 
-    private static byte[] Key(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> salt, ReadOnlySpan<byte> info)
+    private static byte[] DeriveKey(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> salt, ReadOnlySpan<byte> info)
     {
         var key = new byte[ChannelKeys.KeyBytes];
         HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, key, salt, info);

@@ -15,13 +15,13 @@ internal static class ProvenKey
     /// <param name="signature">The signature as received.</param>
     /// <param name="transcript">The signed transcript hash.</param>
     /// <param name="strict">Whether the canonical encoding is required.</param>
-    /// <param name="exact">Whether the enclosing message had the canonical encoding.</param>
+    /// <param name="isCanonical">Whether the enclosing message had the canonical encoding.</param>
     /// <param name="why">The reason, if the result is false.</param>
-    public static bool Check(
+    public static bool Verify(
         PublicKey key, ReadOnlySpan<byte> serialized, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> transcript,
-        bool strict, bool exact, out Reject why)
+        bool strict, bool isCanonical, out Reject why)
     {
-        if (!strict || (exact && key.Serialized.Span.SequenceEqual(serialized))) return key.TryVerify(transcript, signature, refusesWeak: true, out why);
+        if (!strict || (isCanonical && key.Serialized.Span.SequenceEqual(serialized))) return key.TryVerify(transcript, signature, refusesWeak: true, out why);
         return Reject.Refuse(RejectCode.Malformed, "a handshake message is not in its canonical encoding", out why);
     }
 }

@@ -26,15 +26,15 @@ namespace Hhs.Protocols.Handshake;
 
     private HandshakeStep OnMsg1(ReadOnlyMemory<byte> frame)
     {
-        if (!FieldArray.TryRead(frame, 2, out var fields, out bool exact, out var why)) return HandshakeStep.Close(why);
+        if (!FieldArray.TryRead(frame, 2, out var fields, out bool isCanonical, out var why)) return HandshakeStep.Close(why);
         if (!LiteralReader.TryRead(fields[1].Span, HandshakeLimits.MessageBytesMax, out var json, out why)) return HandshakeStep.Close(why);
         if (json is not Literal.Array names) return HandshakeStep.Close(RejectCode.Malformed, "the key agreements in message 1 are not an array");
         if (names.Items.Length > HandshakeLimits.KemNamesMax)
             return HandshakeStep.Close(RejectCode.OverLimit, $"{names.Items.Length} key agreements in message 1");
 
-        var agreement = FirstShared(names, out bool onlyNames);
+        var agreement = FirstSupported(names, out bool onlyNames);
         if (agreement is null) return HandshakeStep.Close(RejectCode.Unsupported, "message 1 offers no supported key agreement");
-        if (agreement.Strict && !(exact && onlyNames && fields[0].Length == HandshakeLimits.NonceBytes))
+        if (agreement.Strict && !(isCanonical && onlyNames && fields[0].Length == HandshakeLimits.NonceBytes))
             return HandshakeStep.Close(RejectCode.Malformed, "message 1 is not in its canonical encoding");
         return SendMsg2(agreement, Transcript.Open(frame.Span));
     }
@@ -51,8 +51,8 @@ namespace Hhs.Protocols.Handshake;
     private static HandshakeStep OnMsg3(HandshakeState.AwaitingMsg3 state, ReadOnlyMemory<byte> frame)
     {
         var agreement = state.Agreement;
-        if (!FieldArray.TryRead(frame, 2, out var fields, out bool exact, out var why)) return HandshakeStep.Close(why);
-        if (agreement.Strict && !exact) return HandshakeStep.Close(RejectCode.Malformed, "message 3 is not in its canonical encoding");
+        if (!FieldArray.TryRead(frame, 2, out var fields, out bool isCanonical, out var why)) return HandshakeStep.Close(why);
+        if (agreement.Strict && !isCanonical) return HandshakeStep.Close(RejectCode.Malformed, "message 3 is not in its canonical encoding");
         if (!agreement.Kem.TryDecapsulate(state.Own, fields[0].Span, out var secret))
             return HandshakeStep.Close(RejectCode.Malformed, "unusable KEM ciphertext in message 3");
 
@@ -66,7 +66,7 @@ namespace Hhs.Protocols.Handshake;
     }
 
     // Returns the first offered key agreement that this node supports, or null. As in the TypeScript version, unknown names and non-strings are skipped.
-    private KeyAgreement? FirstShared(Literal.Array names, out bool onlyNames)
+    private KeyAgreement? FirstSupported(Literal.Array names, out bool onlyNames)
     {
         KeyAgreement? first = null;
         onlyNames = true;

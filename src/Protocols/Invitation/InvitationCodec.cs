@@ -44,7 +44,7 @@ namespace Hhs.Protocols.Invitation;
     public static bool TryWrite(ObjectInvitation invitation, out byte[] bytes, out Reject why)
     {
         bytes = [];
-        why = Excess(invitation) is { } excess ? new(RejectCode.OverLimit, excess) : default;
+        why = FindExceededLimit(invitation) is { } excess ? new(RejectCode.OverLimit, excess) : default;
         if (why != default) return false;
         var body = new List<byte> { invitation.Link is null ? Version : VersionWithLink };
         body.AddRange(invitation.Object.ToBytes());
@@ -54,20 +54,20 @@ namespace Hhs.Protocols.Invitation;
             link.CopySeedTo(secret);
             body.AddRange(secret);
         }
-        Text(body, invitation.TypeName);
+        WriteText(body, invitation.TypeName);
         body.Add((byte)invitation.Peers.Count);
         foreach (var peer in invitation.Peers)
         {
             body.AddRange(peer.KeyId.ToBytes());
             body.Add((byte)peer.Endpoints.Count);
-            foreach (var endpoint in peer.Endpoints) Endpoint(body, endpoint);
+            foreach (var endpoint in peer.Endpoints) WriteEndpoint(body, endpoint);
         }
         body.Add((byte)invitation.Trackers.Count);
         foreach (var tracker in invitation.Trackers)
         {
             body.Add(tracker.KeyId is null ? (byte)0 : (byte)1);
             if (tracker.KeyId is { } key) body.AddRange(key.ToBytes());
-            Endpoint(body, tracker.Endpoint);
+            WriteEndpoint(body, tracker.Endpoint);
         }
         while ((body.Count + ChecksumBytes) % 3 != 0) body.Add(0);
         byte[] written = [.. body, .. Checksum([.. body])];
@@ -97,13 +97,13 @@ namespace Hhs.Protocols.Invitation;
             var reader = new InvitationReader(bytes[1..^ChecksumBytes]);
             var read = reader.Read(hasLink: bytes[0] == VersionWithLink);
             // Accept only the canonical encoding: writing the invitation again must give the same bytes.
-            if (read is not null && TryWrite(read, out byte[] again, out _) && again.AsSpan().SequenceEqual(bytes)) invitation = read;
+            if (read is not null && TryWrite(read, out byte[] reencoded, out _) && reencoded.AsSpan().SequenceEqual(bytes)) invitation = read;
             else why = new(RejectCode.Malformed, "the invitation has contents that are not valid in its version");
         }
         return invitation is not null;
     }
 
-    private static string? Excess(ObjectInvitation invitation)
+    private static string? FindExceededLimit(ObjectInvitation invitation)
     {
         if (invitation.TypeName.Length > TypeNameCharsMax || !invitation.TypeName.All(c => c is > ' ' and < '\x7f'))
             return $"the name of a type is at most {TypeNameCharsMax} printable characters of ASCII";
@@ -114,18 +114,18 @@ namespace Hhs.Protocols.Invitation;
         return null;
     }
 
-    private static void Endpoint(List<byte> to, InvitedEndpoint endpoint)
+    private static void WriteEndpoint(List<byte> to, InvitedEndpoint endpoint)
     {
         to.Add((byte)InvitedEndpoint.Schemes.ToList().IndexOf(endpoint.Scheme));
-        if (Ipv4(endpoint.Host) is { } address) to.AddRange([0, .. address]);
-        else Text(to, endpoint.Host);
+        if (ParseIpv4(endpoint.Host) is { } address) to.AddRange([0, .. address]);
+        else WriteText(to, endpoint.Host);
         Span<byte> port = stackalloc byte[2];
         BinaryPrimitives.WriteUInt16BigEndian(port, (ushort)endpoint.Port);
         to.AddRange(port);
-        Text(to, endpoint.Path);
+        WriteText(to, endpoint.Path);
     }
 
-    private static byte[]? Ipv4(string host)
+    private static byte[]? ParseIpv4(string host)
     {
         string[] parts = host.Split('.');
         var bytes = new byte[4];
@@ -137,7 +137,7 @@ namespace Hhs.Protocols.Invitation;
         return bytes;
     }
 
-    private static void Text(List<byte> to, string text)
+    private static void WriteText(List<byte> to, string text)
     {
         to.Add((byte)text.Length);
         to.AddRange(Encoding.ASCII.GetBytes(text));

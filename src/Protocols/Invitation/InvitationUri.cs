@@ -13,7 +13,7 @@ namespace Hhs.Protocols.Invitation;
     public static string Write(ReadOnlySpan<byte> bytes) => Prefix + Base64Url.EncodeToString(bytes);
 
     /// <summary>Returns true if the text starts like an invitation URI, as opposed to invitation words or an object id.</summary>
-    public static bool LooksLike(string text) => Plain(text).StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
+    public static bool LooksLike(string text) => RemoveIgnoredChars(text).StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Decodes an invitation URI into bytes. Returns false and the reason if the URI is malformed.</summary>
     /// <remarks>
@@ -22,14 +22,14 @@ namespace Hhs.Protocols.Invitation;
     /// </remarks>
     public static bool TryRead(string text, out byte[] bytes, out Reject why)
     {
-        text = Plain(text);
+        text = RemoveIgnoredChars(text);
         bytes = [];
         why = default;
         if (!text.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
             why = new(RejectCode.Malformed, $"an invitation begins with {Prefix}");
         else if (text.Length > Prefix.Length + CharsMax)
             why = new(RejectCode.OverLimit, $"an invitation has at most {Prefix.Length + CharsMax} characters");
-        else if (Strange(text.AsSpan(Prefix.Length)) is >= 0 and var at)
+        else if (IndexOfInvalidChar(text.AsSpan(Prefix.Length)) is >= 0 and var at)
             why = new(RejectCode.Malformed, $"character {Prefix.Length + at + 1} of the invitation is not valid");
         else if ((text.Length - Prefix.Length) % 4 != 0)
             why = new(RejectCode.Malformed, "the invitation is mistyped or incomplete: characters are missing, or too many");
@@ -37,12 +37,12 @@ namespace Hhs.Protocols.Invitation;
         return why == default;
     }
 
-    private static string Plain(string text) => string.Concat(text.Split(Around));
+    private static string RemoveIgnoredChars(string text) => string.Concat(text.Split(IgnoredChars));
 
-    private static int Strange(ReadOnlySpan<char> text) => text.IndexOfAnyExcept("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_");
+    private static int IndexOfInvalidChar(ReadOnlySpan<char> text) => text.IndexOfAnyExcept("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_");
 
     /// <summary>The characters to ignore, because mail programs and people add them in and around an invitation. No invitation contains them.</summary>
-    internal static readonly char[] Around = [.. " \t\r\n<>()[]\"'.,;=", '\u00a0', '\u00ad', '\u200b', '\ufeff', '\u201c', '\u201d', '\u201e'];
+    internal static readonly char[] IgnoredChars = [.. " \t\r\n<>()[]\"'.,;=", '\u00a0', '\u00ad', '\u200b', '\ufeff', '\u201c', '\u201d', '\u201e'];
 
     // Three bytes take four characters, and the size of an invitation is a multiple of three.
     private const int CharsMax = InvitationCodec.BytesMax / 3 * 4;

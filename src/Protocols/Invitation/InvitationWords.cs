@@ -28,10 +28,10 @@ namespace Hhs.Protocols.Invitation;
     }
 
     /// <summary>Returns true if the text starts with an invitation word, as opposed to a URI or an object id.</summary>
-    public static bool LooksLike(string text) => Split(text) is { Length: > 0 } words && TryNumber(words[0], out _);
+    public static bool LooksLike(string text) => Split(text) is { Length: > 0 } words && TryParseWord(words[0], out _);
 
     /// <summary>Returns true if the text is one of the 4096 words.</summary>
-    internal static bool IsWord(string word) => TryNumber(word, out _);
+    internal static bool IsWord(string word) => TryParseWord(word, out _);
 
     /// <summary>Decodes invitation words into bytes. Returns false and the reason, such as the position of a mistyped word, if the text is invalid.</summary>
     public static bool TryRead(string text, out byte[] bytes, out Reject why) => TryRead(text, InvitationCodec.BytesMin / 3 * 2, out bytes, out why);
@@ -47,9 +47,9 @@ namespace Hhs.Protocols.Invitation;
         int[] numbers = new int[words.Length];
         for (int i = 0; i < words.Length; i++)
         {
-            if (TryNumber(words[i], out numbers[i])) continue;
-            string shown = words[i][..Math.Min(words[i].Length, 12)];
-            return Reject.Refuse(RejectCode.Malformed, $"word {i + 1} is mistyped: '{shown}' is not an invitation word", out why);
+            if (TryParseWord(words[i], out numbers[i])) continue;
+            string excerpt = words[i][..Math.Min(words[i].Length, 12)];
+            return Reject.Refuse(RejectCode.Malformed, $"word {i + 1} is mistyped: '{excerpt}' is not an invitation word", out why);
         }
         if (words.Length < wordsMin)
         {
@@ -74,7 +74,7 @@ namespace Hhs.Protocols.Invitation;
 
     private static string Syllable(int number) => $"{Consonants[number >> 2]}{Vowels[number & 3]}";
 
-    private static bool TryNumber(string word, out int number)
+    private static bool TryParseWord(string word, out int number)
     {
         number = 0;
         if (word.Length != 4) return false;
@@ -90,7 +90,7 @@ namespace Hhs.Protocols.Invitation;
 
     private const string Consonants = "bdfghjklmnrstvwy";
     private const string Vowels = "aiou";
-    private static readonly char[] Separators = ['-', .. InvitationUri.Around];
+    private static readonly char[] Separators = ['-', .. InvitationUri.IgnoredChars];
     private const int WordsMax = InvitationCodec.BytesMax / 3 * 2;
     private const int TextCharsMax = WordsMax * 8;
 }

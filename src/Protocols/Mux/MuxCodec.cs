@@ -54,12 +54,12 @@ namespace Hhs.Protocols.Mux;
                 byte[] hello = [ControlType, HelloSub, .. new byte[NodeInstance.Length], AbilitiesOf(m)];
                 m.Instance.Write(hello.AsSpan(2));
                 return m.Rank == default ? hello : [.. hello, (byte)m.Rank];
-            case MuxFrame.Introduce(var said): return [ControlType, IntroduceSub, .. said.Span];
+            case MuxFrame.Introduce(var encoded): return [ControlType, IntroduceSub, .. encoded.Span];
             case MuxFrame.Interest(var topic): return WriteControl(InterestSub, topic);
             case MuxFrame.NoRoom(var topic, var limit): return [ControlType, NoRoomSub, (byte)limit, .. Encoding.UTF8.GetBytes(topic)];
             case MuxFrame.Ping(var number): return WriteNumber(PingSub, number);
             case MuxFrame.Pong(var number): return WriteNumber(PongSub, number);
-            case MuxFrame.Presence(var said): return [ControlType, PresenceSub, .. said.Span];
+            case MuxFrame.Presence(var encoded): return [ControlType, PresenceSub, .. encoded.Span];
             case MuxFrame.Reject(var topic): return WriteControl(RejectSub, topic);
             case MuxFrame.TopicData(var topic, var payload):
                 var bytes = new byte[DataLength(topic, payload.Length)];

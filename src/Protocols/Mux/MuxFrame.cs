@@ -51,8 +51,8 @@ namespace Hhs.Protocols.Mux;
     public sealed record Interest(string Topic) : MuxFrame;
 
     /// <summary>Introduces another peer (peer exchange).</summary>
-    /// <param name="Said">The encoded introduction. In a decoded frame, it is a slice of the input.</param>
-    internal sealed record Introduce(ReadOnlyMemory<byte> Said) : MuxFrame;
+    /// <param name="Encoded">The encoded introduction. In a decoded frame, it is a slice of the input.</param>
+    internal sealed record Introduce(ReadOnlyMemory<byte> Encoded) : MuxFrame;
 
     /// <summary>Sent by a relay before it rejects a topic, to say which limit was reached.</summary>
     internal sealed record NoRoom(string Topic, RelayLimit Limit) : MuxFrame;
@@ -64,8 +64,8 @@ namespace Hhs.Protocols.Mux;
     public sealed record Pong(ulong Number) : MuxFrame;
 
     /// <summary>Carries the presence states of an object.</summary>
-    /// <param name="Said">The encoded object id and states. In a decoded frame, it is a slice of the input.</param>
-    internal sealed record Presence(ReadOnlyMemory<byte> Said) : MuxFrame;
+    /// <param name="Encoded">The encoded object id and states. In a decoded frame, it is a slice of the input.</param>
+    internal sealed record Presence(ReadOnlyMemory<byte> Encoded) : MuxFrame;
 
     /// <summary>Declines a requested topic. Between Hhs.Actors nodes, it also leaves a joined topic.</summary>
     public sealed record Reject(string Topic) : MuxFrame;

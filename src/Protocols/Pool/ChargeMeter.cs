@@ -5,8 +5,8 @@ namespace Hhs.Protocols.Pool;
 /// <param name="forgivenPerMinute">The number of points that expire per minute, at even intervals.</param>
 [EditorBrowsable(Never)] public sealed class ChargeMeter(int max, int forgivenPerMinute)
 {
-    private readonly TimeSpan _each = TimeSpan.FromMinutes(1) / forgivenPerMinute;
-    private TimeSpan _last;
+    private readonly TimeSpan _decayInterval = TimeSpan.FromMinutes(1) / forgivenPerMinute;
+    private TimeSpan _lastDecayAt;
 
     /// <summary>The number of penalty points as of the last call to <see cref="Charge"/>.</summary>
     public int Points { get; private set; }
@@ -16,10 +16,10 @@ namespace Hhs.Protocols.Pool;
     /// <param name="now">The current time, measured from any fixed start.</param>
     public bool Charge(int points, TimeSpan now)
     {
-        if (Points == 0) _last = now;
-        long forgiven = now > _last ? (long)((now - _last) / _each) : 0;
+        if (Points == 0) _lastDecayAt = now;
+        long forgiven = now > _lastDecayAt ? (long)((now - _lastDecayAt) / _decayInterval) : 0;
         Points = (int)Math.Max(0, Points - forgiven);
-        _last += forgiven * _each;
+        _lastDecayAt += forgiven * _decayInterval;
         Points += points;
         return Points >= max;
     }

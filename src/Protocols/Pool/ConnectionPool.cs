@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Pool;
 [EditorBrowsable(Never)] public sealed record PooledConnection(PeerId Peer, KeyId KeyId, NodeInstance? Instance, string? Dialled, TimeSpan At)
 {
     /// <summary>Whether the connection runs through a blind relay. Both ends prefer a direct connection.</summary>
-    internal bool IsThroughDoor { get; init; }
+    internal bool IsRelayed { get; init; }
 }
 
 /// <summary>The decision of a <see cref="ConnectionPool"/> about a new connection.</summary>
@@ -69,12 +69,12 @@ namespace Hhs.Protocols.Pool;
     /// <summary>Decides whether to keep a new connection, and adds it to the pool if so.</summary>
     public PoolVerdict Admit(PooledConnection made)
     {
-        if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(BlockedHere);
-        if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(Itself);
+        if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(BlockedReason);
+        if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(SelfReason);
         var others = Of(made.KeyId);
         // Compare with an outbound connection first. Otherwise a second outbound connection could replace an inbound one, and neither side
         // would close the remaining duplicate.
-        if (others.Where(other => IsSame(other, made)).OrderBy(other => other.Dialled is null).FirstOrDefault() is { } same)
+        if (others.Where(other => IsDuplicate(other, made)).OrderBy(other => other.Dialled is null).FirstOrDefault() is { } same)
         {
             if (!PrefersNew(same, made)) return new PoolVerdict.Duplicate(same.Peer);
             Remove(same.Peer);
@@ -93,37 +93,37 @@ namespace Hhs.Protocols.Pool;
     /// <summary>Removes a closed connection from the pool.</summary>
     public void Remove(PeerId peer)
     {
-        if (!_connections.Remove(peer, out var gone)) return;
-        var all = _byKey[gone.KeyId];
-        all.Remove(gone);
-        if (all.Count == 0) _byKey.Remove(gone.KeyId);
+        if (!_connections.Remove(peer, out var removed)) return;
+        var all = _byKey[removed.KeyId];
+        all.Remove(removed);
+        if (all.Count == 0) _byKey.Remove(removed.KeyId);
     }
 
-    private void Add(PooledConnection made)
+    private void Add(PooledConnection connection)
     {
-        _connections.Add(made.Peer, made);
-        if (_byKey.TryGetValue(made.KeyId, out var all)) all.Add(made);
-        else _byKey.Add(made.KeyId, [made]);
+        _connections.Add(connection.Peer, connection);
+        if (_byKey.TryGetValue(connection.KeyId, out var all)) all.Add(connection);
+        else _byKey.Add(connection.KeyId, [connection]);
     }
 
     // Returns true if two connections are duplicates that this node must resolve. The TypeScript version sends no instance id,
     // so its connections match only if both were dialled at the same address. The remote node resolves two inbound connections itself.
-    private static bool IsSame(PooledConnection one, PooledConnection other)
+    private static bool IsDuplicate(PooledConnection one, PooledConnection other)
     {
         bool hasOriginal = one.Instance is null || other.Instance is null;
         if (hasOriginal) return one.Dialled is not null && one.Dialled == other.Dialled;
-        bool haveBothComeIn = one.Dialled is null && other.Dialled is null;
-        return one.Instance == other.Instance && !haveBothComeIn;
+        bool areBothInbound = one.Dialled is null && other.Dialled is null;
+        return one.Instance == other.Instance && !areBothInbound;
     }
 
-    private bool PrefersNew(PooledConnection old, PooledConnection made)
+    private bool PrefersNew(PooledConnection old, PooledConnection candidate)
     {
-        if (old.IsThroughDoor != made.IsThroughDoor) return old.IsThroughDoor;
-        if (old.Dialled is not null && made.Dialled is not null) return false;   // This node dialled both, so keep the first.
-        if (made.At - old.At >= SimultaneousWithin) return true;
-        bool weAreLesser = Compare(self, instance, made.KeyId, made.Instance!.Value) < 0;
-        bool isOurs = made.Dialled is not null;
-        return weAreLesser == isOurs;
+        if (old.IsRelayed != candidate.IsRelayed) return old.IsRelayed;
+        if (old.Dialled is not null && candidate.Dialled is not null) return false;   // This node dialled both, so keep the first.
+        if (candidate.At - old.At >= SimultaneousWithin) return true;
+        bool isLocalSmaller = Compare(self, instance, candidate.KeyId, candidate.Instance!.Value) < 0;
+        bool isOutbound = candidate.Dialled is not null;
+        return isLocalSmaller == isOutbound;
     }
 
     private static int Compare(KeyId key, NodeInstance node, KeyId otherKey, NodeInstance otherNode)
@@ -132,9 +132,9 @@ namespace Hhs.Protocols.Pool;
         return byKey != 0 ? byKey : node.CompareTo(otherNode);
     }
 
-    internal static readonly Reject BlockedHere = new(RejectCode.Declined, "the peer is blocked here");
+    internal static readonly Reject BlockedReason = new(RejectCode.Declined, "the peer is blocked here");
 
-    internal static readonly Reject Itself = new(RejectCode.Declined, "this is the node itself");
+    internal static readonly Reject SelfReason = new(RejectCode.Declined, "this is the node itself");
 
     /// <summary>Two connections opened within this interval count as both sides dialling each other at the same time.</summary>
     public static readonly TimeSpan SimultaneousWithin = TimeSpan.FromSeconds(10);

@@ -30,8 +30,8 @@ internal abstract record DialEffect
     public sealed record Reachable(KeyId KeyId) : DialEffect;
 
     /// <summary>Report to the user that a peer that the user configured or named is not connected.</summary>
-    public sealed record Trouble(Destination Where, Reject? Why, string Detail, bool IsRefusedHere) : DialEffect;
+    public sealed record ReportFailure(Destination Where, Reject? Why, string Detail, bool IsRefusedLocally) : DialEffect;
 
     /// <summary>Notify discovery that a topic that it requested at this destination could not be synced.</summary>
-    public sealed record Unreached(Destination Where, string Topic) : DialEffect;
+    public sealed record TopicUnreachable(Destination Where, string Topic) : DialEffect;
 }

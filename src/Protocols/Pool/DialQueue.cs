@@ -8,8 +8,8 @@ namespace Hhs.Protocols.Pool;
 {
     private readonly LinkedList<T> _waiting = new();
     private readonly Dictionary<T, LinkedListNode<T>> _nodes = [];
-    private readonly Queue<TimeSpan> _begun = new();
-    private int _underWay;
+    private readonly Queue<TimeSpan> _startTimes = new();
+    private int _running;
 
     /// <summary>The number of queued dials.</summary>
     public int Waiting => _nodes.Count;
@@ -29,18 +29,18 @@ namespace Hhs.Protocols.Pool;
     }
 
     /// <summary>Records that a dial from <see cref="TryTake"/> has ended, successfully or not.</summary>
-    public void Done() => _underWay--;
+    public void Done() => _running--;
 
     /// <summary>Takes the next dial to start. Returns false if the queue is empty or a limit is reached.</summary>
     public bool TryTake(TimeSpan now, out T target)
     {
-        Forget(now);
+        DropOldStartTimes(now);
         target = default!;
-        if (_waiting.First is not { } first || _underWay >= atOnceMax || _begun.Count >= perSecondMax) return false;
+        if (_waiting.First is not { } first || _running >= atOnceMax || _startTimes.Count >= perSecondMax) return false;
         target = first.Value;
         Remove(target);
-        _underWay++;
-        _begun.Enqueue(now);
+        _running++;
+        _startTimes.Enqueue(now);
         return true;
     }
 
@@ -49,14 +49,14 @@ namespace Hhs.Protocols.Pool;
     /// </summary>
     public TimeSpan? NextAt(TimeSpan now)
     {
-        Forget(now);
-        if (_nodes.Count == 0 || _underWay >= atOnceMax) return null;
-        return _begun.Count < perSecondMax ? now : _begun.Peek() + Second;
+        DropOldStartTimes(now);
+        if (_nodes.Count == 0 || _running >= atOnceMax) return null;
+        return _startTimes.Count < perSecondMax ? now : _startTimes.Peek() + Second;
     }
 
-    private void Forget(TimeSpan now)
+    private void DropOldStartTimes(TimeSpan now)
     {
-        while (_begun.TryPeek(out var first) && now - first >= Second) _begun.Dequeue();
+        while (_startTimes.TryPeek(out var first) && now - first >= Second) _startTimes.Dequeue();
     }
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -11,10 +11,10 @@ internal sealed class DialTarget(Destination where)
     public Destination Where => where;
 
     /// <summary>Whether the target is persistent: the dialler stays connected to it and offers it every topic.</summary>
-    public bool IsKept { get; set; }
+    public bool IsPersistent { get; set; }
 
     /// <summary>Whether a failure to reach the target is reported to the user.</summary>
-    public bool IsNamed { get; set; }
+    public bool ReportsFailures { get; set; }
 
     /// <summary>The topics that discovery has requested from this target.</summary>
     public HashSet<string> Topics { get; } = new(StringComparer.Ordinal);
@@ -25,7 +25,7 @@ internal sealed class DialTarget(Destination where)
     /// <summary>The session with this target, regardless of which side dialled. Null if there is none.</summary>
     public PeerId? Session { get; set; }
 
-    public bool IsUnderWay => IsDialling || Session is not null;
+    public bool IsActive => IsDialling || Session is not null;
 
     /// <summary>Whether the device woke up or changed networks during the current attempt. A failure then causes no back-off.</summary>
     public bool IsAttemptStale { get; set; }
@@ -34,19 +34,19 @@ internal sealed class DialTarget(Destination where)
     public TimeSpan? DueAt { get; set; }
 
     /// <summary>The earliest time for the next dial. Unlike the ordinary back-off, new topics do not shorten this delay.</summary>
-    public TimeSpan RestsUntil { get; set; }
+    public TimeSpan NotBefore { get; set; }
 
     /// <summary>Whether the last connection to this address reached this node itself.</summary>
-    public bool IsOwn { get; set; }
+    public bool IsSelf { get; set; }
 
     /// <summary>The number of consecutive failures.</summary>
     public int Failures { get; set; }
 
     /// <summary>The reason why the last dial or session ended.</summary>
-    public string? Trouble { get; set; }
+    public string? LastError { get; set; }
 
     /// <summary>The topics that a TypeScript peer has declined in the current round. Such a peer disconnects if it lacks the first topic requested.</summary>
-    public HashSet<string> Declined { get; } = new(StringComparer.Ordinal);
+    public HashSet<string> DeclinedTopics { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Whether the last session ended because a TypeScript peer declined the first topic.</summary>
     public bool IsDeclined { get; set; }

@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Pool;
 
 /// <summary>Connection manager of a node or page. It decides which addresses to dial and when, which sessions to keep, and which topics to offer.</summary>
 /// <remarks>
-/// A persistent address (see <see cref="Keep"/>) is redialled with back-off. An address passed to <see cref="Want"/> is dialled only once,
+/// A persistent address (see <see cref="AddPersistent"/>) is redialled with back-off. An address passed to <see cref="RequestTopic"/> is dialled only once,
 /// because discovery has its own back-off.
 /// This class uses no clock, socket or thread. Each method handles one input, and <see cref="TryTake"/> returns the resulting effects in order.
 /// Source: docs/sync.md#when-a-peer-is-dialled.
@@ -15,55 +15,55 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     private readonly ConnectionPool _pool = new(self, instance, settings.SessionsPerKeyMax);
     private readonly DialQueue<DialTarget> _queue = new(settings.DialsMax, settings.DialsPerSecondMax);
     private readonly Dictionary<Destination, DialTarget> _targets = [];
-    private readonly List<DialTarget> _kept = [];
-    private readonly Dictionary<PeerId, Link> _links = [];
-    private readonly HashSet<KeyId> _lostByMove = [];
+    private readonly List<DialTarget> _persistent = [];
+    private readonly Dictionary<PeerId, TrackedSession> _sessions = [];
+    private readonly HashSet<KeyId> _lostInNetworkChange = [];
     private readonly Queue<DialEffect> _effects = new();
     private TimeSpan? _timerAt, _wokenAt;
     private Reject? _offline;
 
     /// <summary>The state of one session: the target that was dialled for it (null if inbound), and the targets that use it.</summary>
-    private sealed record Link(DialTarget? Dialled, List<DialTarget> Targets)
+    private sealed record TrackedSession(DialTarget? Dialled, List<DialTarget> Targets)
     {
         public KeyId? Admitted { get; set; }
 
-        public bool IsClosedHere { get; set; }
+        public bool IsClosedLocally { get; set; }
     }
 
     /// <summary>The persistent addresses, in the order in which they were added.</summary>
-    public IReadOnlyList<DialTarget> Kept => _kept;
+    public IReadOnlyList<DialTarget> PersistentTargets => _persistent;
 
     public IReadOnlySet<KeyId> Blocked => _pool.Blocked;
 
     public bool IsOnline => _offline is null;
 
     /// <summary>The total number of addresses and sessions that the dialler tracks.</summary>
-    public int Count => _targets.Count + _links.Count;
+    public int Count => _targets.Count + _sessions.Count;
 
     public bool TryTake(out DialEffect effect) => _effects.TryDequeue(out effect!);
 
     /// <summary>Makes an address persistent: the dialler stays connected to it and offers it every topic.</summary>
-    public void Keep(Destination where, TimeSpan now)
+    public void AddPersistent(Destination where, TimeSpan now)
     {
         var target = TargetAt(where);
-        if (target.IsKept) return;
-        target.IsKept = true;
-        _kept.Add(target);
-        if (target.Session is { } session) Add(new DialEffect.Offer(session, null));
-        Serve([target], now);
+        if (target.IsPersistent) return;
+        target.IsPersistent = true;
+        _persistent.Add(target);
+        if (target.Session is { } session) Emit(new DialEffect.Offer(session, null));
+        ScheduleDials([target], now);
     }
 
-    /// <summary>Undoes <see cref="Keep"/>. Also closes the address's session, unless another persistent address uses that session.</summary>
-    public void Forget(Destination where)
+    /// <summary>Undoes <see cref="AddPersistent"/>. Also closes the address's session, unless another persistent address uses that session.</summary>
+    public void RemovePersistent(Destination where)
     {
-        if (!_targets.TryGetValue(where, out var target) || !_kept.Remove(target)) return;
-        target.IsKept = false;
-        GiveUpTopics(target);
+        if (!_targets.TryGetValue(where, out var target) || !_persistent.Remove(target)) return;
+        target.IsPersistent = false;
+        FailTopics(target);
         if (!target.IsDialling || _queue.Remove(target)) _targets.Remove(where);
         if (target.Session is not { } session) return;
-        var served = _links[session].Targets;
+        var served = _sessions[session].Targets;
         served.Remove(target);
-        if (!served.Exists(other => other.IsKept)) Close(session, Declined("the peer was removed"));
+        if (!served.Exists(other => other.IsPersistent)) Close(session, Declined("the peer was removed"));
     }
 
     /// <summary>Requests a topic from a peer over the existing connections, or dials the peer if there are none.</summary>
@@ -72,40 +72,40 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     /// <param name="isFresh">True to reuse only a connection to exactly this address.</param>
     /// <param name="isQuiet">True if a third party supplied the address, so that a failure is not reported to the user.</param>
     /// <param name="now">The current time.</param>
-    public void Want(Destination where, string topic, bool isFresh, bool isQuiet, TimeSpan now)
+    public void RequestTopic(Destination where, string topic, bool isFresh, bool isQuiet, TimeSpan now)
     {
-        var there = _pool.Of(where.KeyId).Where(one => !isFresh || one.Dialled == where.Endpoint.OriginalString).ToList();
-        foreach (var connection in there) Add(new DialEffect.Offer(connection.Peer, [topic]));
-        if (there.Count > 0) return;
-        if (!MayBeWanted(where))
+        var existing = _pool.Of(where.KeyId).Where(one => !isFresh || one.Dialled == where.Endpoint.OriginalString).ToList();
+        foreach (var connection in existing) Emit(new DialEffect.Offer(connection.Peer, [topic]));
+        if (existing.Count > 0) return;
+        if (!MayDialOnce(where))
         {
-            Add(new DialEffect.Unreached(where, topic));
+            Emit(new DialEffect.TopicUnreachable(where, topic));
             return;
         }
         var target = TargetAt(where);
         target.Topics.Add(topic);
-        target.IsNamed |= !isQuiet;
-        if (target.Session is { } session) Add(new DialEffect.Offer(session, [topic]));
-        Serve([target], now);
+        target.ReportsFailures |= !isQuiet;
+        if (target.Session is { } session) Emit(new DialEffect.Offer(session, [topic]));
+        ScheduleDials([target], now);
     }
 
     /// <summary>
     /// Redials TypeScript peers that declined earlier topics, because new topics are available. The node's first topics end the back-off of all peers.
     /// </summary>
-    public void TopicsOpened(bool areFirst, TimeSpan now) => Serve(_kept.Where(target => areFirst || target.IsDeclined), now);
+    public void TopicsOpened(bool areFirst, TimeSpan now) => ScheduleDials(_persistent.Where(target => areFirst || target.IsDeclined), now);
 
     /// <summary>Handles a successful dial. Returns the target of the new session, or null if the caller must close the connection.</summary>
     public DialTarget? Connected(Destination where, PeerId session, TimeSpan now)
     {
         var target = EndDial(where);
-        bool isNeeded = IsOnline && (target.IsKept || target.Topics.Count > 0);
+        bool isNeeded = IsOnline && (target.IsPersistent || target.Topics.Count > 0);
         if (isNeeded)
         {
             target.Session = session;
-            _links.Add(session, new(target, [target]));
+            _sessions.Add(session, new(target, [target]));
         }
         else Abandon(target);
-        Proceed(now);
+        StartDueDials(now);
         return isNeeded ? target : null;
     }
 
@@ -114,35 +114,35 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         var target = EndDial(where);
         target.IsDeclined = false;   // The peer is unreachable, so a new topic must not trigger a redial.
-        Report(target, null, why, isRefusedHere: false);
-        Pause(target, target.Failures + 1, now);
-        Proceed(now);
+        Report(target, null, why, isRefusedLocally: false);
+        ScheduleRedial(target, target.Failures + 1, now);
+        StartDueDials(now);
     }
 
     /// <summary>Registers a session on an inbound connection.</summary>
-    public void Accepted(PeerId session) => _links.Add(session, new(null, []));
+    public void Accepted(PeerId session) => _sessions.Add(session, new(null, []));
 
     /// <summary>Admits or closes a session after its peer has been authenticated.</summary>
-    public void Identified(PeerId session, KeyId key, NodeInstance? node, bool isThroughDoor, TimeSpan now)
+    public void Identified(PeerId session, KeyId key, NodeInstance? node, bool isRelayed, TimeSpan now)
     {
-        if (!_links.TryGetValue(session, out var link) || link.IsClosedHere) return;
-        if (link.Dialled is { } dialled)
+        if (!_sessions.TryGetValue(session, out var tracked) || tracked.IsClosedLocally) return;
+        if (tracked.Dialled is { } dialled)
         {
             dialled.IsAttemptStale = false;
             // The address is retried later, because it may then lead to another device with the same key.
-            dialled.IsOwn = _pool.IsSelf(key, node);
-            if (dialled.IsOwn) dialled.RestsUntil = now + OwnAddressRest;
+            dialled.IsSelf = _pool.IsSelf(key, node);
+            if (dialled.IsSelf) dialled.NotBefore = now + SelfRedialDelay;
         }
-        switch (_pool.Admit(new(session, key, node, link.Dialled?.Where.Endpoint.OriginalString, now) { IsThroughDoor = isThroughDoor }))
+        switch (_pool.Admit(new(session, key, node, tracked.Dialled?.Where.Endpoint.OriginalString, now) { IsRelayed = isRelayed }))
         {
             case PoolVerdict.Kept(var replaced):
-                link.Admitted = key;
-                _lostByMove.Remove(key);
-                Add(new DialEffect.Admit(session));
+                tracked.Admitted = key;
+                _lostInNetworkChange.Remove(key);
+                Emit(new DialEffect.Admit(session));
                 if (replaced is { } old) Replace(old, session, "a newer connection to the same node serves both ways");
                 break;
             case PoolVerdict.Duplicate(var other):
-                Add(new DialEffect.Probe(other));   // The peer may have dialled again because it lost the existing connection.
+                Emit(new DialEffect.Probe(other));   // The peer may have dialled again because it lost the existing connection.
                 Replace(session, other, "another connection to the same node serves both ways");
                 break;
             case PoolVerdict.Refused(var why): Close(session, why); break;
@@ -152,63 +152,63 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     /// <summary>Handles the end of a session, and schedules a redial if one is needed.</summary>
     public void Ended(PeerId session, SessionEnd end, TimeSpan now)
     {
-        if (!_links.Remove(session, out var link)) return;
+        if (!_sessions.Remove(session, out var tracked)) return;
         _pool.Remove(session);
-        foreach (var target in link.Targets) Lose(target, end, link.IsClosedHere, now);
+        foreach (var target in tracked.Targets) HandleSessionLoss(target, end, tracked.IsClosedLocally, now);
         // A timeout soon after a network change is not the peer's fault, so discovery may retry the peer at once.
-        bool isByMove = end.Why?.Code == RejectCode.TimedOut && now - _wokenAt < MoveLasts;
-        if (isByMove && link is { Admitted: { } key, IsClosedHere: false })
+        bool isAfterNetworkChange = end.Why?.Code == RejectCode.TimedOut && now - _wokenAt < NetworkChangeWindow;
+        if (isAfterNetworkChange && tracked is { Admitted: { } key, IsClosedLocally: false })
         {
-            Add(new DialEffect.Reachable(key));
-            if (_lostByMove.Count < LostMax) _lostByMove.Add(key);
+            Emit(new DialEffect.Reachable(key));
+            if (_lostInNetworkChange.Count < LostMax) _lostInNetworkChange.Add(key);
         }
-        Proceed(now);
+        StartDueDials(now);
     }
 
     public void TimerFired(TimeSpan now)
     {
         _timerAt = null;
-        Serve(_kept.Where(target => target.DueAt <= now), now);
+        ScheduleDials(_persistent.Where(target => target.DueAt <= now), now);
     }
 
     /// <summary>Pings all sessions and resets the back-off, because the network has changed or the device has woken from sleep.</summary>
     public void Woken(TimeSpan now)
     {
         (_wokenAt, _timerAt) = (now, null);   // Restart the timer, which may have been suspended.
-        foreach (var session in _links.Keys) Add(new DialEffect.Probe(session));
+        foreach (var session in _sessions.Keys) Emit(new DialEffect.Probe(session));
         // Retry the keys lost in earlier network changes too, because a machine is often offline between two networks, for seconds or days.
-        foreach (var key in _lostByMove) Add(new DialEffect.Reachable(key));
-        foreach (var target in _kept.Where(target => !target.IsOwn))
+        foreach (var key in _lostInNetworkChange) Emit(new DialEffect.Reachable(key));
+        foreach (var target in _persistent.Where(target => !target.IsSelf))
         {
-            (target.Failures, target.RestsUntil) = (0, now);
-            target.IsAttemptStale = target.IsUnderWay && !HasAdmittedSession(target);
+            (target.Failures, target.NotBefore) = (0, now);
+            target.IsAttemptStale = target.IsActive && !HasAdmittedSession(target);
         }
-        Serve(_kept, now);
+        ScheduleDials(_persistent, now);
     }
 
     /// <summary>Pings the sessions of a key, because the key was seen at another address and those sessions may be dead.</summary>
-    public void Doubt(KeyId key)
+    public void ProbeSessions(KeyId key)
     {
-        foreach (var connection in _pool.Of(key)) Add(new DialEffect.Probe(connection.Peer));
+        foreach (var connection in _pool.Of(key)) Emit(new DialEffect.Probe(connection.Peer));
     }
 
     public void Block(KeyId key)
     {
-        foreach (var connection in _pool.Block(key)) Close(connection.Peer, ConnectionPool.BlockedHere);
+        foreach (var connection in _pool.Block(key)) Close(connection.Peer, ConnectionPool.BlockedReason);
     }
 
     public void Unblock(KeyId key, TimeSpan now)
     {
         _pool.Unblock(key);
-        Add(new DialEffect.Reachable(key));
-        Serve(_kept.Where(target => target.Where.KeyId == key), now);
+        Emit(new DialEffect.Reachable(key));
+        ScheduleDials(_persistent.Where(target => target.Where.KeyId == key), now);
     }
 
     /// <summary>Closes all sessions, and stops dialling until <see cref="GoOnline"/> is called.</summary>
     public void GoOffline(string why)
     {
         _offline = Declined(why);
-        foreach (var session in _links.Keys) Close(session, _offline.Value);
+        foreach (var session in _sessions.Keys) Close(session, _offline.Value);
         foreach (var waiting in _targets.Values.Where(_queue.Remove).ToList()) Abandon(waiting);
     }
 
@@ -221,42 +221,42 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     /// <summary>
     /// Closes all sessions and delays redialling, because received data cannot be stored at present. Persistent peers resend the data later.
     /// </summary>
-    public void Rest(Reject why, TimeSpan now)
+    public void Suspend(Reject why, TimeSpan now)
     {
-        foreach (var session in _links.Keys) Close(session, why);
-        foreach (var target in _kept.Where(target => !target.IsOwn)) target.RestsUntil = now + Backoff.Spread(RestFor, random);
+        foreach (var session in _sessions.Keys) Close(session, why);
+        foreach (var target in _persistent.Where(target => !target.IsSelf)) target.NotBefore = now + Backoff.WithJitter(SuspendDuration, random);
     }
 
     private DialTarget TargetAt(Destination where) => _targets.GetValueOrDefault(where) ?? (_targets[where] = new(where));
 
-    private bool MayBeWanted(Destination where)
+    private bool MayDialOnce(Destination where)
     {
         if (!IsOnline || Blocked.Contains(where.KeyId)) return false;
-        if (settings.WantedDialsMax is not { } most || _targets.ContainsKey(where)) return true;
-        return _targets.Values.Count(target => target.IsDialling && !target.IsKept) < most;
+        if (settings.OneTimeDialsMax is not { } limit || _targets.ContainsKey(where)) return true;
+        return _targets.Values.Count(target => target.IsDialling && !target.IsPersistent) < limit;
     }
 
     private bool IsConnected(DialTarget target) => _pool.Of(target.Where.KeyId).Count > 0;
 
-    private bool HasAdmittedSession(DialTarget target) => target.Session is { } session && _links[session] is { Admitted: not null, IsClosedHere: false };
+    private bool HasAdmittedSession(DialTarget target) => target.Session is { } session && _sessions[session] is { Admitted: not null, IsClosedLocally: false };
 
     // Queues a dial for each idle target, or schedules a later attempt if the target cannot be dialled now.
-    private void Serve(IEnumerable<DialTarget> targets, TimeSpan now)
+    private void ScheduleDials(IEnumerable<DialTarget> targets, TimeSpan now)
     {
-        foreach (var target in targets.Where(target => IsOnline && !target.IsUnderWay))
+        foreach (var target in targets.Where(target => IsOnline && !target.IsActive))
         {
-            bool isSpared = settings.SparesFailedAddresses && target.Failures > 0 && target.Topics.Count == 0;
-            if (now < target.RestsUntil)
+            bool isSkipped = settings.SkipsFailedAddresses && target.Failures > 0 && target.Topics.Count == 0;
+            if (now < target.NotBefore)
             {
                 // Report the error again, because a node that had no topics did not show it the first time.
-                if (target.IsOwn) Report(target, ConnectionPool.Itself, ConnectionPool.Itself.Detail, isRefusedHere: true);
-                target.DueAt = target.RestsUntil;
+                if (target.IsSelf) Report(target, ConnectionPool.SelfReason, ConnectionPool.SelfReason.Detail, isRefusedLocally: true);
+                target.DueAt = target.NotBefore;
             }
-            else if (isSpared && IsConnected(target)) target.DueAt = now + settings.RedialMax;
+            else if (isSkipped && IsConnected(target)) target.DueAt = now + settings.RedialMax;
             else if (Blocked.Contains(target.Where.KeyId))
             {
-                Report(target, ConnectionPool.BlockedHere, ConnectionPool.BlockedHere.Detail, isRefusedHere: true);
-                Pause(target, target.Failures + 1, now);
+                Report(target, ConnectionPool.BlockedReason, ConnectionPool.BlockedReason.Detail, isRefusedLocally: true);
+                ScheduleRedial(target, target.Failures + 1, now);
             }
             else
             {
@@ -264,23 +264,23 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
                 _queue.Add(target);
             }
         }
-        Proceed(now);
+        StartDueDials(now);
     }
 
     // Starts the queued dials that the limits allow, and sets the single timer to the next due time.
-    private void Proceed(TimeSpan now)
+    private void StartDueDials(TimeSpan now)
     {
         if (!IsOnline) return;
         while (_queue.TryTake(now, out var target))
         {
             target.IsAttemptStale = false;
-            Add(new DialEffect.Dial(target.Where));
+            Emit(new DialEffect.Dial(target.Where));
         }
         var next = _queue.NextAt(now) ?? TimeSpan.MaxValue;
-        foreach (var target in _kept) if (target.DueAt < next) next = target.DueAt.Value;
+        foreach (var target in _persistent) if (target.DueAt < next) next = target.DueAt.Value;
         if (next >= (_timerAt ?? TimeSpan.MaxValue)) return;
         _timerAt = next;
-        Add(new DialEffect.ArmTimer(next > now ? next - now : TimeSpan.Zero));
+        Emit(new DialEffect.ArmTimer(next > now ? next - now : TimeSpan.Zero));
     }
 
     private DialTarget EndDial(Destination where)
@@ -293,71 +293,71 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     private void Abandon(DialTarget target)
     {
-        (target.IsDialling, target.Trouble) = (false, _offline?.Detail);
-        GiveUpTopics(target);
-        if (!target.IsKept) _targets.Remove(target.Where);
+        (target.IsDialling, target.LastError) = (false, _offline?.Detail);
+        FailTopics(target);
+        if (!target.IsPersistent) _targets.Remove(target.Where);
     }
 
     // Moves all targets and their topics to the surviving session, and closes the other session.
-    private void Replace(PeerId gone, PeerId stays, string why)
+    private void Replace(PeerId replaced, PeerId surviving, string why)
     {
-        foreach (var target in _links[gone].Targets)
+        foreach (var target in _sessions[replaced].Targets)
         {
-            target.Session = stays;
-            _links[stays].Targets.Add(target);
-            Add(new DialEffect.Offer(stays, target.IsKept ? null : [.. target.Topics]));
+            target.Session = surviving;
+            _sessions[surviving].Targets.Add(target);
+            Emit(new DialEffect.Offer(surviving, target.IsPersistent ? null : [.. target.Topics]));
         }
-        _links[gone].Targets.Clear();
-        Close(gone, Declined(why));
+        _sessions[replaced].Targets.Clear();
+        Close(replaced, Declined(why));
     }
 
     private void Close(PeerId session, Reject why)
     {
         _pool.Remove(session);
-        _links[session].IsClosedHere = true;
-        Add(new DialEffect.Close(session, why));
+        _sessions[session].IsClosedLocally = true;
+        Emit(new DialEffect.Close(session, why));
     }
 
-    private void Lose(DialTarget target, SessionEnd end, bool isRefusedHere, TimeSpan now)
+    private void HandleSessionLoss(DialTarget target, SessionEnd end, bool isRefusedLocally, TimeSpan now)
     {
         string detail = end.Why?.Detail ?? "closed by the remote";
-        (target.Session, target.IsDeclined, target.Trouble) = (null, end.IsDeclined, detail);
+        (target.Session, target.IsDeclined, target.LastError) = (null, end.IsDeclined, detail);
         if (end.WasOfUse) target.Topics.Clear();   // Discovery has already seen the session leave these topics.
-        else Report(target, end.Why, detail, isRefusedHere);
-        if (target.IsKept && end.IsDeclined && HasNextTopic(target, end.FirstTopic)) target.DueAt = now + NextTopicAfter;
-        else Pause(target, FailuresAfter(end, target.Failures), now);
+        else Report(target, end.Why, detail, isRefusedLocally);
+        if (target.IsPersistent && end.IsDeclined && HasNextTopic(target, end.FirstTopic)) target.DueAt = now + NextTopicDelay;
+        else ScheduleRedial(target, FailuresAfter(end, target.Failures), now);
     }
 
     // Returns true if another topic should be tried.
     // A TypeScript peer is offered the topics one by one without back-off, and only a fully declined round counts as a failure.
     private static bool HasNextTopic(DialTarget target, string? declined)
     {
-        if (declined is not null && target.Declined.Count < DeclinedMax && target.Declined.Add(declined)) return true;
-        target.Declined.Clear();
+        if (declined is not null && target.DeclinedTopics.Count < DeclinedMax && target.DeclinedTopics.Add(declined)) return true;
+        target.DeclinedTopics.Clear();
         return false;
     }
 
     private static int FailuresAfter(SessionEnd end, int before)
     {
         if (end.IsExpelled) return FailuresMax;
-        if (end.OpenFor >= LastingFor) return 0;
+        if (end.OpenFor >= StableSessionDuration) return 0;
         // Limit the back-off, because short sessions on a bad network still deliver data.
         // Some back-off remains, so that a peer that disconnects at once is not dialled twice a second forever.
         return end.WasOfUse ? Math.Min(before + 1, BriefFailuresMax) : before + 1;
     }
 
-    private void Report(DialTarget target, Reject? why, string detail, bool isRefusedHere)
+    private void Report(DialTarget target, Reject? why, string detail, bool isRefusedLocally)
     {
-        target.Trouble = detail;
-        bool isMissed = (target.IsKept || target.IsNamed) && !IsConnected(target);
-        if (isMissed) Add(new DialEffect.Trouble(target.Where, why, detail, isRefusedHere));
+        target.LastError = detail;
+        bool shouldReport = (target.IsPersistent || target.ReportsFailures) && !IsConnected(target);
+        if (shouldReport) Emit(new DialEffect.ReportFailure(target.Where, why, detail, isRefusedLocally));
     }
 
     // Schedules a redial with exponential back-off and up to 25 % jitter. A target that is not persistent is removed instead.
-    private void Pause(DialTarget target, int failures, TimeSpan now)
+    private void ScheduleRedial(DialTarget target, int failures, TimeSpan now)
     {
-        GiveUpTopics(target);
-        if (!target.IsKept)
+        FailTopics(target);
+        if (!target.IsPersistent)
         {
             _targets.Remove(target.Where);
             return;
@@ -370,17 +370,17 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         target.Failures = Math.Min(failures, FailuresMax);
         Span<byte> jitter = stackalloc byte[1];
         random.Fill(jitter);
-        var whole = Backoff.After(Math.Max(0, target.Failures - 1), settings.RedialMin, settings.RedialMax);
-        target.DueAt = now + (whole * (0.75 + (jitter[0] / 1024.0)));
+        var delay = Backoff.After(Math.Max(0, target.Failures - 1), settings.RedialMin, settings.RedialMax);
+        target.DueAt = now + (delay * (0.75 + (jitter[0] / 1024.0)));
     }
 
-    private void GiveUpTopics(DialTarget target)
+    private void FailTopics(DialTarget target)
     {
-        foreach (string topic in target.Topics) Add(new DialEffect.Unreached(target.Where, topic));
+        foreach (string topic in target.Topics) Emit(new DialEffect.TopicUnreachable(target.Where, topic));
         target.Topics.Clear();
     }
 
-    private void Add(DialEffect effect) => _effects.Enqueue(effect);
+    private void Emit(DialEffect effect) => _effects.Enqueue(effect);
 
     private static Reject Declined(string why) => new(RejectCode.Declined, why);
 
@@ -388,9 +388,9 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     private const int BriefFailuresMax = 3;   // This gives four times the initial back-off.
     private const int DeclinedMax = 100_000;   // At this count, a new round of topics starts.
     private const int LostMax = 1024;   // Further keys wait for discovery's normal back-off.
-    private static readonly TimeSpan LastingFor = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan MoveLasts = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan NextTopicAfter = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan OwnAddressRest = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan RestFor = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StableSessionDuration = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NetworkChangeWindow = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NextTopicDelay = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan SelfRedialDelay = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SuspendDuration = TimeSpan.FromSeconds(10);
 }

@@ -10,24 +10,24 @@ namespace Hhs.Protocols.Pool;
 /// <param name="timeout">The longest wait for a frame after a ping.</param>
 [EditorBrowsable(Never)] public sealed class KeepAlive(TimeSpan every, TimeSpan timeout)
 {
-    private TimeSpan _heard, _deaf;
-    private TimeSpan? _asked;
+    private TimeSpan _lastReceivedAt, _lastPausedAt;
+    private TimeSpan? _pingSentAt;
     private ulong _number;
 
     /// <summary>The last measured round-trip time, or null before the first measurement.</summary>
     public TimeSpan? RoundTrip { get; private set; }
 
     /// <summary>The time at which the last frame was received.</summary>
-    internal TimeSpan LastHeard => _heard;
+    internal TimeSpan LastReceivedAt => _lastReceivedAt;
 
     /// <summary>Records that a frame was received.</summary>
-    public void Heard(TimeSpan now) => _heard = now;
+    public void Heard(TimeSpan now) => _lastReceivedAt = now;
 
     /// <summary>Records the reply to a ping. Only a reply to the latest ping updates the round-trip time.</summary>
     public void Answered(ulong number, TimeSpan now)
     {
-        if (_asked is { } asked && number == _number) RoundTrip = now - asked;
-        _asked = null;
+        if (_pingSentAt is { } pingSentAt && number == _number) RoundTrip = now - pingSentAt;
+        _pingSentAt = null;
     }
 
     /// <summary>Returns the next action, for a connection whose incoming frames are being read.</summary>
@@ -38,15 +38,15 @@ namespace Hhs.Protocols.Pool;
     /// <param name="reading">False if reading is paused until earlier frames have been processed.</param>
     public KeepAliveStep Check(TimeSpan now, bool reading)
     {
-        if (!reading) _deaf = now;
-        if (_asked is { } asked)
+        if (!reading) _lastPausedAt = now;
+        if (_pingSentAt is { } pingSentAt)
         {
-            var awaitedSince = asked > _deaf ? asked : _deaf;
-            if (_heard >= asked) _asked = null;   // Another frame arrived, so the peer is alive although its reply is late.
+            var awaitedSince = pingSentAt > _lastPausedAt ? pingSentAt : _lastPausedAt;
+            if (_lastReceivedAt >= pingSentAt) _pingSentAt = null;   // Another frame arrived, so the peer is alive although its reply is late.
             else if (now - awaitedSince >= timeout) return KeepAliveStep.Dead;
-            else if (reading || now - asked < every) return KeepAliveStep.Wait;
+            else if (reading || now - pingSentAt < every) return KeepAliveStep.Wait;
         }
-        if (now - _heard < every) return KeepAliveStep.Wait;
+        if (now - _lastReceivedAt < every) return KeepAliveStep.Wait;
         AskNow(now);
         return KeepAliveStep.Ping;
     }
@@ -54,7 +54,7 @@ namespace Hhs.Protocols.Pool;
     /// <summary>Records that a ping is sent now, even if the connection is not idle, and increments <see cref="Number"/>.</summary>
     public void AskNow(TimeSpan now)
     {
-        _asked = now;
+        _pingSentAt = now;
         _number++;
     }
 

@@ -22,8 +22,8 @@ internal sealed class ChangedTopics(MeshSettings settings)
         List<string> due = [.. _next.Where(next => next.Value.At <= now).Select(next => next.Key)];
         foreach (string topic in due)
         {
-            var pause = Backoff.Next(_next[topic].Pause, settings.OfferAgainMax);
-            if (pause < settings.OfferAgainMax) _next[topic] = (now + pause, pause);
+            var delay = Backoff.Next(_next[topic].Pause, settings.OfferAgainMax);
+            if (delay < settings.OfferAgainMax) _next[topic] = (now + delay, delay);
             else _next.Remove(topic);
         }
         return due;

@@ -6,49 +6,49 @@ namespace Hhs.Protocols.Session;
 /// which sends a response and a frontier for each. <see cref="PeerSession"/> decides when unanswered requests are repeated.
 /// </remarks>
 /// <param name="send">Sends the request for a topic to the peer.</param>
-/// <param name="isMoot">Returns true if a queued topic no longer needs to be requested.</param>
-internal sealed class InterestQueue(Action<string> send, Func<string, bool> isMoot)
+/// <param name="isObsolete">Returns true if a queued topic no longer needs to be requested.</param>
+internal sealed class InterestQueue(Action<string> send, Func<string, bool> isObsolete)
 {
-    private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _isWaiting = new(StringComparer.Ordinal);
-    private readonly Queue<string> _waiting = new();   // The queue may contain stale topics, which are skipped.
+    private readonly HashSet<string> _unanswered = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _queued = new(StringComparer.Ordinal);
+    private readonly Queue<string> _order = new();   // The queue may contain stale topics, which are skipped.
 
-    public int Count => _asked.Count + _isWaiting.Count;
+    public int Count => _unanswered.Count + _queued.Count;
 
-    public IEnumerable<string> Topics => _asked.Concat(_isWaiting);
+    public IEnumerable<string> Topics => _unanswered.Concat(_queued);
 
-    public bool Contains(string topic) => _asked.Contains(topic) || _isWaiting.Contains(topic);
+    public bool Contains(string topic) => _unanswered.Contains(topic) || _queued.Contains(topic);
 
     /// <summary>Queues a request for the topic, even if an earlier request is unanswered.</summary>
-    public void Ask(string topic)
+    public void Request(string topic)
     {
-        _asked.Remove(topic);
-        if (_isWaiting.Add(topic)) _waiting.Enqueue(topic);
-        AskNext();
+        _unanswered.Remove(topic);
+        if (_queued.Add(topic)) _order.Enqueue(topic);
+        SendNext();
     }
 
     /// <summary>Records the peer's response, and sends the next request. Returns false if the topic was neither requested nor queued.</summary>
-    public bool Answered(string topic)
+    public bool OnAnswered(string topic)
     {
-        if (!_asked.Remove(topic) && !_isWaiting.Remove(topic)) return false;
-        AskNext();
+        if (!_unanswered.Remove(topic) && !_queued.Remove(topic)) return false;
+        SendNext();
         return true;
     }
 
     /// <summary>Queues all unanswered requests again, because they may have been lost.</summary>
-    public void AskAgain()
+    public void RequeueUnanswered()
     {
-        foreach (string topic in _asked) if (_isWaiting.Add(topic)) _waiting.Enqueue(topic);
-        _asked.Clear();
-        AskNext();
+        foreach (string topic in _unanswered) if (_queued.Add(topic)) _order.Enqueue(topic);
+        _unanswered.Clear();
+        SendNext();
     }
 
-    private void AskNext()
+    private void SendNext()
     {
-        while (_asked.Count < UnansweredMax && _waiting.TryDequeue(out string? topic))
+        while (_unanswered.Count < UnansweredMax && _order.TryDequeue(out string? topic))
         {
-            if (!_isWaiting.Remove(topic) || isMoot(topic)) continue;
-            _asked.Add(topic);
+            if (!_queued.Remove(topic) || isObsolete(topic)) continue;
+            _unanswered.Add(topic);
             send(topic);
         }
     }

@@ -58,10 +58,10 @@ public sealed record MeshSettings
     {
         get
         {
-            var least = new[] { PingEvery, PingTimeout, IdleTimeout, OfferAgainEvery }.Min() / 2;
-            return least < Finest ? Finest : least;
+            var interval = new[] { PingEvery, PingTimeout, IdleTimeout, OfferAgainEvery }.Min() / 2;
+            return interval < CheckIntervalMin ? CheckIntervalMin : interval;
         }
     }
 
-    private static readonly TimeSpan Finest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan CheckIntervalMin = TimeSpan.FromMilliseconds(10);
 }

@@ -20,7 +20,7 @@ namespace Hhs.Protocols.Session;
 /// </para>
 /// <para>
 /// The inputs are method calls for received frames, fired timers, changed topics and outgoing messages. The outputs are <see cref="SessionEffect"/>
-/// values. After each call, the caller takes them from <see cref="SecureLink.TryTake"/> and carries them out in order.
+/// values. After each call, the caller takes them from <see cref="SecureLink.TryTakeEffect"/> and carries them out in order.
 /// The class has no clock, socket or thread, and is not thread-safe. The caller supplies the time.
 /// </para>
 /// <para>
@@ -29,7 +29,7 @@ namespace Hhs.Protocols.Session;
 /// </para>
 /// <para>
 /// The base class <see cref="SecureLink"/> handles the handshake and encryption, and <see cref="MuxCodec"/> encodes the frames.
-/// <see cref="SessionTopics"/> tracks the joined topics, and <see cref="QuietSender"/> throttles attachments.
+/// <see cref="SessionTopics"/> tracks the joined topics, and <see cref="AttachmentSender"/> throttles attachments.
 /// The session does not sync objects: the caller passes each topic's messages to that object's state machine.
 /// </para>
 /// <para>Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.</para>
@@ -37,28 +37,28 @@ namespace Hhs.Protocols.Session;
 internal sealed class PeerSession : SecureLink
 {
     private readonly MeshSettings _settings;
-    private readonly MuxFrame.Hello _own;
+    private readonly MuxFrame.Hello _localHello;
     private readonly bool _hasDialled;
-    private readonly ChargeMeter _charges;
+    private readonly ChargeMeter _penalties;
     private readonly KeepAlive _keepAlive;
     private SessionPhase _phase;
-    private IOpenTopics _open = null!;
+    private IOpenTopics _openTopics = null!;
     private ITopicNegotiation _negotiation = null!;
     private NegotiationState _negotiationState = null!;
-    private TimeSpan _now, _idleSince, _askAgainAt, _askAgainPause;
-    private TimeSpan? _probed;
-    private (Reject Why, int Points, TimeSpan Since)? _unanswered;
+    private TimeSpan _now, _idleSince, _retryTopicsAt, _retryTopicsDelay;
+    private TimeSpan? _probedAt;
+    private (Reject Why, int Points, TimeSpan Since)? _postponedPenalty;
 
     /// <summary>Creates a session. Call <see cref="SecureLink.Start"/> to begin the handshake.</summary>
     /// <param name="handshake">This node's side of the handshake.</param>
-    /// <param name="own">The hello frame that describes this node.</param>
+    /// <param name="localHello">The hello frame that describes this node.</param>
     /// <param name="settings">The limits and intervals.</param>
-    public PeerSession(IHandshake handshake, MuxFrame.Hello own, MeshSettings settings)
+    public PeerSession(IHandshake handshake, MuxFrame.Hello localHello, MeshSettings settings)
         : base(handshake, settings.HandshakeTimeout)
     {
-        (_settings, _own, _hasDialled) = (settings, own, handshake is InitiatorHandshake);
+        (_settings, _localHello, _hasDialled) = (settings, localHello, handshake is InitiatorHandshake);
         (Topics, Quiet) = (new(this, settings), new(this));
-        _charges = new(settings.ChargesMax, settings.ChargesForgivenPerMinute);
+        _penalties = new(settings.ChargesMax, settings.ChargesForgivenPerMinute);
         _keepAlive = new(settings.PingEvery, settings.PingTimeout);
     }
 
@@ -71,13 +71,13 @@ internal sealed class PeerSession : SecureLink
 
     public SessionTopics Topics { get; }
 
-    public QuietSender Quiet { get; }
+    public AttachmentSender Quiet { get; }
 
     /// <summary>Whether the peer can be asked for attachments now.</summary>
-    public bool TakesVisits => Phase == SessionPhase.Open && Abilities.TakesAttachments;
+    public bool SupportsAttachments => Phase == SessionPhase.Open && Abilities.TakesAttachments;
 
     /// <summary>The peer's current penalty points.</summary>
-    public int Charged => _charges.Points;
+    public int PenaltyPoints => _penalties.Points;
 
     private bool CanPing => Phase == SessionPhase.Open && Remote!.Kind == PeerKind.Native;
 
@@ -87,8 +87,8 @@ internal sealed class PeerSession : SecureLink
     /// </remarks>
     public NearPeer? AsSource(string? topic, bool isThroughDoor)
     {
-        bool isMeant = TakesVisits && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
-        if (!isMeant) return null;
+        bool isSource = SupportsAttachments && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
+        if (!isSource) return null;
         var roundTrip = Quiet.RoundTrip ?? TimeSpan.MaxValue;
         return new(Remote!.KeyId, isThroughDoor, roundTrip, Abilities.Rank, Abilities.Instance.Low);
     }
@@ -97,26 +97,26 @@ internal sealed class PeerSession : SecureLink
     /// <returns>
     /// True if a <see cref="SessionEffect.Message"/> or presence effect refers to the frame's memory. Do not reuse the memory until that is handled.
     /// </returns>
-    public bool FrameArrived(Memory<byte> frame, TimeSpan now)
+    public bool OnFrame(Memory<byte> frame, TimeSpan now)
     {
         _now = now;
-        if (!TryOpen(frame, out var message))
+        if (!TryDecrypt(frame, out var message))
         {
             if (Phase == SessionPhase.Handshaking && Remote is not null) OnSecured(Remote.Kind);
             return false;
         }
         _keepAlive.Heard(now);
-        var opened = MuxCodec.Read(message);
+        var decoded = MuxCodec.Read(message);
         switch (_phase)
         {
-            case SessionPhase.Greeting: OnGreeting(opened); break;
-            case SessionPhase.Negotiating: AdvanceNegotiation(new NegotiationInput.FrameArrived(opened)); break;
+            case SessionPhase.Greeting: OnGreeting(decoded); break;
+            case SessionPhase.Negotiating: AdvanceNegotiation(new NegotiationInput.FrameArrived(decoded)); break;
             case SessionPhase.Open
-                when opened is MuxFrame.TopicData(var topic, var payload) && Topics.OnMessage(topic, payload):
-                Add(new SessionEffect.Message(topic, payload, frame.Length));
+                when decoded is MuxFrame.TopicData(var topic, var payload) && Topics.OnMessage(topic, payload):
+                Emit(new SessionEffect.Message(topic, payload, frame.Length));
                 return true;
-            case SessionPhase.Open when opened is MuxFrame.Presence(var said): return OnPresence(said, frame.Length);
-            case SessionPhase.Open: OnControl(opened); break;
+            case SessionPhase.Open when decoded is MuxFrame.Presence(var encoded): return OnPresence(encoded, frame.Length);
+            case SessionPhase.Open: OnControl(decoded); break;
             default: throw new InvalidOperationException($"the session cannot receive a frame in phase {_phase}");
         }
         return false;
@@ -138,8 +138,8 @@ internal sealed class PeerSession : SecureLink
                 break;
             case (SessionTimer.Check, _): Check(isReading); break;
             case (SessionTimer.Probe, _):
-                if (_keepAlive.LastHeard < _probed) Close(new(RejectCode.TimedOut, "no answer to a ping"));
-                _probed = null;
+                if (_keepAlive.LastReceivedAt < _probedAt) Close(new(RejectCode.TimedOut, "no answer to a ping"));
+                _probedAt = null;
                 break;
         }
     }
@@ -147,10 +147,10 @@ internal sealed class PeerSession : SecureLink
     /// <summary>Continues the session after the caller has decided to keep the connection.</summary>
     /// <param name="open">The topics that the peer may sync.</param>
     /// <param name="now">The current time.</param>
-    public void Admitted(IOpenTopics open, TimeSpan now)
+    public void OnAdmitted(IOpenTopics open, TimeSpan now)
     {
         if (Phase != SessionPhase.Admitting) return;
-        (_open, _now) = (open, now);
+        (_openTopics, _now) = (open, now);
         if (Remote!.Kind == PeerKind.Native) Open(null);
         else if (!_hasDialled) Negotiate(new ResponderNegotiation());
         else if (open.First is { } first) Negotiate(new InitiatorNegotiation(first, PeerKind.Original));
@@ -158,18 +158,18 @@ internal sealed class PeerSession : SecureLink
     }
 
     /// <summary>Updates the session after topics were opened or closed on this node, or their allow lists have changed.</summary>
-    public void TopicsChanged(IReadOnlyList<string> topics, TimeSpan now)
+    public void OnTopicsChanged(IReadOnlyList<string> topics, TimeSpan now)
     {
         if (Phase != SessionPhase.Open)
         {
-            foreach (string topic in topics) RelayDone(topic, now);
+            foreach (string topic in topics) OnRelayDone(topic, now);
             return;
         }
         foreach (string topic in topics) Topics.OnChanged(topic, now);
     }
 
     /// <summary>Reports that the local relay has fetched the topic or has refused it. A limit is given if the relay has no capacity for the topic.</summary>
-    public void RelayDone(string topic, TimeSpan now, RelayLimit? limit = null)
+    public void OnRelayDone(string topic, TimeSpan now, RelayLimit? limit = null)
     {
         _now = now;
         if (Phase == SessionPhase.Open) Topics.OnRelayDone(topic, limit);
@@ -209,9 +209,9 @@ internal sealed class PeerSession : SecureLink
     }
 
     /// <summary>Sends the peer an introduction to another peer (peer exchange), if both sides support introductions.</summary>
-    public void Introduce(Introduction whom)
+    public void Introduce(Introduction introduction)
     {
-        if (Phase == SessionPhase.Open && Abilities.TakesIntroductions) Send(new MuxFrame.Introduce(whom.Write()));
+        if (Phase == SessionPhase.Open && Abilities.TakesIntroductions) Send(new MuxFrame.Introduce(introduction.Write()));
     }
 
     /// <summary>
@@ -220,46 +220,46 @@ internal sealed class PeerSession : SecureLink
     public void Probe(TimeSpan now)
     {
         _now = now;
-        if (!CanPing || _probed is not null) return;
-        _probed = now;
+        if (!CanPing || _probedAt is not null) return;
+        _probedAt = now;
         Ping();
         // Assume that a pong is lost if it takes ten times the last round trip.
-        var patience = _keepAlive.RoundTrip is { } usual && 10 * usual < ProbeMax ? 10 * usual : ProbeMax;
-        Add(new SessionEffect.ArmTimer(SessionTimer.Probe, patience > ProbeMin ? patience : ProbeMin));
+        var timeout = _keepAlive.RoundTrip is { } roundTrip && 10 * roundTrip < ProbeMax ? 10 * roundTrip : ProbeMax;
+        Emit(new SessionEffect.ArmTimer(SessionTimer.Probe, timeout > ProbeMin ? timeout : ProbeMin));
     }
 
     /// <summary>Adds penalty points to the peer, and closes the session if they reach the limit.</summary>
     /// <remarks>The penalty for a timeout is postponed until the peer answers a ping, because a stalled connection is not the peer's fault.</remarks>
-    public void Charge(Reject why, int points, TimeSpan now)
+    public void Penalize(Reject why, int points, TimeSpan now)
     {
         bool mayBeConnectionFault = why.Code == RejectCode.TimedOut && CanPing;
-        if (!mayBeConnectionFault) ChargeNow(why, points, now);
-        else if (_unanswered is not { } before)
+        if (!mayBeConnectionFault) PenalizeNow(why, points, now);
+        else if (_postponedPenalty is not { } before)
         {
-            _unanswered = (why, points, now);
+            _postponedPenalty = (why, points, now);
             _now = now;
             Ping();
         }
         else if (now - before.Since < _settings.PingEvery + _settings.PingTimeout)
         {
             // A suspended phone lets one request per object time out. All of these count as one violation.
-            _unanswered = before with { Points = Math.Max(before.Points, points) };
+            _postponedPenalty = before with { Points = Math.Max(before.Points, points) };
         }
-        else ChargeUnanswered(now);   // If the connection had really stalled for this long, the peer would have closed it.
+        else ApplyPostponedPenalty(now);   // If the connection had really stalled for this long, the peer would have closed it.
     }
 
-    private void ChargeUnanswered(TimeSpan now)
+    private void ApplyPostponedPenalty(TimeSpan now)
     {
-        if (_unanswered is not { } late) return;
-        _unanswered = null;
-        ChargeNow(late.Why, late.Points, now);
+        if (_postponedPenalty is not { } postponed) return;
+        _postponedPenalty = null;
+        PenalizeNow(postponed.Why, postponed.Points, now);
     }
 
-    private void ChargeNow(Reject why, int points, TimeSpan now)
+    private void PenalizeNow(Reject why, int points, TimeSpan now)
     {
-        bool isEnough = _charges.Charge(points, now);
-        Add(new SessionEffect.Issue($"{why} (charged {points}, {_charges.Points} in all)"));
-        if (isEnough) Close(why, isFault: true);
+        bool isOverLimit = _penalties.Charge(points, now);
+        Emit(new SessionEffect.Issue($"{why} (charged {points}, {_penalties.Points} in all)"));
+        if (isOverLimit) Close(why, isFault: true);
     }
 
     private void OnSecured(PeerKind kind)
@@ -270,7 +270,7 @@ internal sealed class PeerSession : SecureLink
             return;
         }
         Enter(SessionPhase.Greeting);
-        Send(_own);
+        Send(_localHello);
         ArmDeadline(NegotiationLimits.Deadline);
     }
 
@@ -283,10 +283,10 @@ internal sealed class PeerSession : SecureLink
         }
         Abilities = hello with
         {
-            TakesEntries = hello.TakesEntries && _own.TakesEntries,
-            TakesIntroductions = hello.TakesIntroductions && _own.TakesIntroductions,
-            TakesPresence = hello.TakesPresence && _own.TakesPresence,
-            TakesAttachments = hello.TakesAttachments && _own.TakesAttachments,
+            TakesEntries = hello.TakesEntries && _localHello.TakesEntries,
+            TakesIntroductions = hello.TakesIntroductions && _localHello.TakesIntroductions,
+            TakesPresence = hello.TakesPresence && _localHello.TakesPresence,
+            TakesAttachments = hello.TakesAttachments && _localHello.TakesAttachments,
         };
         Admit(hello.Instance);
     }
@@ -294,17 +294,17 @@ internal sealed class PeerSession : SecureLink
     private void Admit(NodeInstance? instance)
     {
         Enter(SessionPhase.Admitting);
-        Add(new SessionEffect.Admit(instance));
+        Emit(new SessionEffect.Admit(instance));
     }
 
     private void Negotiate(ITopicNegotiation negotiation)
     {
         _negotiation = negotiation;
         Enter(SessionPhase.Negotiating);
-        Carry(negotiation.Start());
+        ApplyStep(negotiation.Start());
     }
 
-    private void Carry(NegotiationStep step)
+    private void ApplyStep(NegotiationStep step)
     {
         _negotiationState = step.Next;
         foreach (var effect in step.Effects)
@@ -314,7 +314,7 @@ internal sealed class PeerSession : SecureLink
                 case NegotiationEffect.ArmDeadline(var after): ArmDeadline(after); break;
                 case NegotiationEffect.AskVerdict(var topic):
                     // The decision waits for the relay, while the deadline keeps running.
-                    if (_open.MayFetch(topic)) Add(new SessionEffect.AskRelay(topic));
+                    if (_openTopics.MayFetch(topic)) Emit(new SessionEffect.AskRelay(topic));
                     else Decide(topic);
                     break;
                 case NegotiationEffect.CloseTransport(var why, _): Close(why, isFault: true); break;
@@ -329,9 +329,9 @@ internal sealed class PeerSession : SecureLink
         }
     }
 
-    private void AdvanceNegotiation(NegotiationInput input) => Carry(_negotiation.Advance(_negotiationState, input));
+    private void AdvanceNegotiation(NegotiationInput input) => ApplyStep(_negotiation.Advance(_negotiationState, input));
 
-    private void Decide(string topic) => AdvanceNegotiation(new NegotiationInput.Decided(_open.Contains(topic)));
+    private void Decide(string topic) => AdvanceNegotiation(new NegotiationInput.Decided(_openTopics.Contains(topic)));
 
     private bool IsAwaitingVerdict(string topic) =>
         Phase == SessionPhase.Negotiating
@@ -341,12 +341,12 @@ internal sealed class PeerSession : SecureLink
     private void Open(string? first)
     {
         Enter(SessionPhase.Open);
-        Topics.Open(_open, first);
+        Topics.Open(_openTopics, first);
         _idleSince = _now;
-        _askAgainPause = _settings.OfferAgainEvery;
-        _askAgainAt = _now + _settings.OfferAgainEvery;
+        _retryTopicsDelay = _settings.OfferAgainEvery;
+        _retryTopicsAt = _now + _settings.OfferAgainEvery;
         if (Remote!.Kind == PeerKind.Native) Ping();
-        Add(new SessionEffect.ArmTimer(SessionTimer.Check, _settings.CheckEvery));
+        Emit(new SessionEffect.ArmTimer(SessionTimer.Check, _settings.CheckEvery));
     }
 
     private void OnControl(MuxFrame frame)
@@ -355,48 +355,48 @@ internal sealed class PeerSession : SecureLink
         {
             case MuxFrame.Interest(var asked):
                 if (!Topics.OnInterest(asked))
-                    Charge(new(RejectCode.Malformed, "the requested topic is not an object id"), 1, _now);
+                    Penalize(new(RejectCode.Malformed, "the requested topic is not an object id"), 1, _now);
                 break;
             case MuxFrame.Accept(var accepted): Topics.OnAccept(accepted); break;
             case MuxFrame.Reject(var rejected):
                 if (!Topics.OnReject(rejected))
-                    Charge(new(RejectCode.UnexpectedMessage, "the peer repeatedly joins and leaves a topic"), 1, _now);
+                    Penalize(new(RejectCode.UnexpectedMessage, "the peer repeatedly joins and leaves a topic"), 1, _now);
                 break;
-            case MuxFrame.NoRoom(var refused, var limit): Topics.OnNoRoom(refused, limit); break;
-            case MuxFrame.Introduce(var said) when Abilities.TakesIntroductions:
-                if (Introduction.TryRead(said.Span, out var whom, out var why)) Add(new SessionEffect.Introduced(whom));
-                else Charge(why, 1, _now);
+            case MuxFrame.NoRoom(var refused, var limit): Topics.OnNoCapacity(refused, limit); break;
+            case MuxFrame.Introduce(var encoded) when Abilities.TakesIntroductions:
+                if (Introduction.TryRead(encoded.Span, out var introduction, out var why)) Emit(new SessionEffect.Introduced(introduction));
+                else Penalize(why, 1, _now);
                 break;
             case MuxFrame.Ping(var number) when Remote!.Kind == PeerKind.Native: Send(new MuxFrame.Pong(number)); break;
             case MuxFrame.Pong(var number):
-                if (Quiet.TryAnswered(number, _now)) break;
+                if (Quiet.TryAcknowledge(number, _now)) break;
                 var before = _keepAlive.RoundTrip;
                 _keepAlive.Answered(number, _now);
                 if (_keepAlive.RoundTrip is { } measured && measured != before)
                 {
-                    Quiet.Measured(measured);
-                    Add(new SessionEffect.Measured(measured));
+                    Quiet.OnRoundTrip(measured);
+                    Emit(new SessionEffect.Measured(measured));
                 }
-                ChargeUnanswered(_now);
+                ApplyPostponedPenalty(_now);
                 break;
-            case MuxFrame.Dropped(var reason): Add(new SessionEffect.Dropped(reason)); break;
+            case MuxFrame.Dropped(var reason): Emit(new SessionEffect.Dropped(reason)); break;
             // A TypeScript peer that reuses a pooled connection sends data without requesting the topic first.
             case MuxFrame.TopicData(var unknown, _)
-                when Remote!.Kind == PeerKind.Original && Topics.TryAskRelay(unknown, owesAnswer: false):
+                when Remote!.Kind == PeerKind.Original && Topics.TryAskRelay(unknown, needsResponse: false):
                 break;
-            case MuxFrame.TopicData: Add(new SessionEffect.Dropped("topic not joined")); break;
+            case MuxFrame.TopicData: Emit(new SessionEffect.Dropped("topic not joined")); break;
         }
     }
 
     // Unlike a sync message, presence never joins a topic. An object that is closed to the peer must look like an object that does not exist.
-    private bool OnPresence(ReadOnlyMemory<byte> said, int frameBytes)
+    private bool OnPresence(ReadOnlyMemory<byte> encoded, int frameBytes)
     {
-        if (!Abilities.TakesPresence) Add(new SessionEffect.Dropped("unknown control frame"));
-        else if (!PresenceFrame.TryRead(said, out var frame, out var why)) Charge(why, PresenceLimits.Charge, _now);
-        else if (!Topics.IsJoined(frame.Object.ToString())) Add(new SessionEffect.Dropped("topic not joined"));
+        if (!Abilities.TakesPresence) Emit(new SessionEffect.Dropped("unknown control frame"));
+        else if (!PresenceFrame.TryRead(encoded, out var frame, out var why)) Penalize(why, PresenceLimits.PenaltyPoints, _now);
+        else if (!Topics.IsJoined(frame.Object.ToString())) Emit(new SessionEffect.Dropped("topic not joined"));
         else
         {
-            Add(new SessionEffect.Presence(frame, frameBytes));
+            Emit(new SessionEffect.Presence(frame, frameBytes));
             return true;
         }
         return false;
@@ -409,22 +409,22 @@ internal sealed class PeerSession : SecureLink
             case KeepAliveStep.Dead: Close(new(RejectCode.TimedOut, "no answer to a ping")); return;
             case KeepAliveStep.Ping: Send(new MuxFrame.Ping(_keepAlive.Number)); break;
         }
-        Topics.TimePassed(_settings.CheckEvery);
+        Topics.OnPeriodicCheck(_settings.CheckEvery);
         if (Topics.Count > 0 || Topics.WantsAll) _idleSince = _now;
         else if (_now - _idleSince >= _settings.IdleTimeout)
         {
             Close(new(RejectCode.TimedOut, "idle: no topic is shared"));
             return;
         }
-        if (_now >= _askAgainAt)
+        if (_now >= _retryTopicsAt)
         {
-            Topics.AskAgain();
+            Topics.RequestAgain();
             // Back off, so that topics that the peer keeps declining are requested less often.
-            _askAgainPause = Backoff.Next(_askAgainPause, _settings.OfferAgainMax);
-            _askAgainAt = _now + _askAgainPause;
+            _retryTopicsDelay = Backoff.Next(_retryTopicsDelay, _settings.OfferAgainMax);
+            _retryTopicsAt = _now + _retryTopicsDelay;
         }
-        Topics.AskForChanged(_now);
-        Add(new SessionEffect.ArmTimer(SessionTimer.Check, _settings.CheckEvery));
+        Topics.RequestChanged(_now);
+        Emit(new SessionEffect.ArmTimer(SessionTimer.Check, _settings.CheckEvery));
     }
 
     private void Ping()
@@ -436,7 +436,7 @@ internal sealed class PeerSession : SecureLink
     private void Enter(SessionPhase phase)
     {
         _phase = phase;
-        Add(new SessionEffect.Entered(phase));
+        Emit(new SessionEffect.Entered(phase));
     }
 
     private void Fail(RejectCode code, string detail) => Close(new(code, detail), isFault: true);

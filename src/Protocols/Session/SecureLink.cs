@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Session;
 
 /// <summary>State machine for an encrypted, authenticated connection. It runs the handshake, and then encrypts and decrypts whole messages.</summary>
 /// <remarks>
-/// The class has no clock, socket or thread. The caller takes the effects from <see cref="TryTake"/>, and carries them out in order.
+/// The class has no clock, socket or thread. The caller takes the effects from <see cref="TryTakeEffect"/>, and carries them out in order.
 /// Source: docs/protocol/handshake.md, docs/protocol/secure-channel.md.
 /// </remarks>
 /// <param name="handshake">This node's side of the handshake.</param>
@@ -25,23 +25,23 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
 
     public bool IsClosed { get; private set; }
 
-    public void Start() => Carry(handshake.Start());
+    public void Start() => ApplyStep(handshake.Start());
 
     /// <summary>Dequeues the next effect. Returns false if there is none.</summary>
-    public bool TryTake([MaybeNullWhen(false)] out SessionEffect effect) => _effects.TryDequeue(out effect);
+    public bool TryTakeEffect([MaybeNullWhen(false)] out SessionEffect effect) => _effects.TryDequeue(out effect);
 
     /// <summary>Queues an effect for the caller. Does nothing if the connection is closed.</summary>
-    public void Add(SessionEffect effect)
+    public void Emit(SessionEffect effect)
     {
         if (!IsClosed) _effects.Enqueue(effect);
     }
 
     /// <summary>Decrypts a received frame in place. Returns false for a handshake frame, and for an invalid frame, which closes the connection.</summary>
-    public bool TryOpen(Memory<byte> frame, out ReadOnlyMemory<byte> message)
+    public bool TryDecrypt(Memory<byte> frame, out ReadOnlyMemory<byte> message)
     {
         message = default;
         if (IsClosed) return false;
-        if (_channel is null) Carry(handshake.Advance(_state, new HandshakeInput.FrameArrived(frame)));
+        if (_channel is null) ApplyStep(handshake.Advance(_state, new HandshakeInput.FrameArrived(frame)));
         else if (_channel.TryOpenInPlace(frame, out message, out var why)) return true;
         else Close(why, isFault: true);
         return false;
@@ -72,11 +72,11 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
     public void Hold(TimeSpan hold)
     {
         _isHolding = true;
-        Add(new SessionEffect.ArmTimer(SessionTimer.Hold, hold));
+        Emit(new SessionEffect.ArmTimer(SessionTimer.Hold, hold));
     }
 
     /// <summary>Sets <see cref="SessionTimer.Deadline"/> to the given time, but at most to the connection's timeout.</summary>
-    public void ArmDeadline(TimeSpan after) => Add(new SessionEffect.ArmTimer(SessionTimer.Deadline, after < timeout ? after : timeout));
+    public void ArmDeadline(TimeSpan after) => Emit(new SessionEffect.ArmTimer(SessionTimer.Deadline, after < timeout ? after : timeout));
 
     /// <summary>Processes a timer that has fired. Returns true if the timer is not for this class, so that the caller must handle it.</summary>
     public bool TimerFired(SessionTimer timer)
@@ -85,25 +85,25 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
         if (timer == SessionTimer.Hold)
         {
             _isHolding = false;
-            while (_held.TryDequeue(out var held)) Add(held);
+            while (_held.TryDequeue(out var held)) Emit(held);
             return false;
         }
         if (Remote is not null) return true;
-        Carry(handshake.Advance(_state, new HandshakeInput.DeadlinePassed()));
+        ApplyStep(handshake.Advance(_state, new HandshakeInput.DeadlinePassed()));
         return false;
     }
 
     /// <summary>Queues the effect that closes the connection. No further effects are added.</summary>
     public void Close(Reject why, bool isFault = false)
     {
-        Add(new SessionEffect.Close(why, isFault));
+        Emit(new SessionEffect.Close(why, isFault));
         IsClosed = true;
     }
 
     /// <summary>Discards the encryption keys.</summary>
     public void Dispose() => _channel?.Dispose();
 
-    private void Carry(HandshakeStep step)
+    private void ApplyStep(HandshakeStep step)
     {
         _state = step.Next;
         foreach (var effect in step.Effects)
@@ -116,7 +116,7 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
                     (Remote, _channel) = (remote, new(keys));
                     if (hold > TimeSpan.Zero) Hold(hold);
                     break;
-                case HandshakeEffect.SendFrame(var bytes): Add(new SessionEffect.Send(bytes)); break;
+                case HandshakeEffect.SendFrame(var bytes): Emit(new SessionEffect.Send(bytes)); break;
                 default: throw new UnreachableException(effect.GetType().Name);
             }
         }

@@ -12,14 +12,14 @@ internal abstract record SessionEffect
 {
     private SessionEffect() { }   // The private constructor limits the effects to the nested types.
 
-    /// <summary>Asks whether to keep the connection. If so, call <see cref="PeerSession.Admitted"/>. Pass in no frames until then.</summary>
+    /// <summary>Asks whether to keep the connection. If so, call <see cref="PeerSession.OnAdmitted"/>. Pass in no frames until then.</summary>
     /// <param name="Instance">The id of the peer's node instance, or null for a TypeScript peer, which sends none.</param>
     public sealed record Admit(NodeInstance? Instance) : SessionEffect;
 
     /// <summary>Sets a timer, replacing any earlier setting of the same timer.</summary>
     public sealed record ArmTimer(SessionTimer Timer, TimeSpan After) : SessionEffect;
 
-    /// <summary>Asks the local relay to fetch a topic that does not exist on this node. Report the result with <see cref="PeerSession.RelayDone"/>.</summary>
+    /// <summary>Asks the local relay to fetch a topic that does not exist on this node. Report the result with <see cref="PeerSession.OnRelayDone"/>.</summary>
     public sealed record AskRelay(string Topic) : SessionEffect;
 
     /// <summary>Closes the connection after the earlier frames have been sent.</summary>
@@ -42,7 +42,7 @@ internal abstract record SessionEffect
     public sealed record Introduced(Introduction Whom) : SessionEffect;
 
     /// <summary>Reports a problem with the peer to the operator.</summary>
-    public sealed record Issue(string What) : SessionEffect;
+    public sealed record Issue(string Detail) : SessionEffect;
 
     /// <summary>Reports that the peer has joined the topic.</summary>
     public sealed record Joined(string Topic) : SessionEffect;
@@ -76,7 +76,7 @@ internal abstract record SessionEffect
     public sealed record Send(ReadOnlyMemory<byte> Frame, int MessageBytes = 0, object? From = null) : SessionEffect;
 
     /// <summary>Reports that the peer has requested an attachment, or an unavailable topic that may be an attachment.</summary>
-    public sealed record Sought(ContentHash Id) : SessionEffect;
+    public sealed record AttachmentRequested(ContentHash Id) : SessionEffect;
 }
 
 /// <summary>The phase of a session. <see cref="PeerSession"/> describes the phases.</summary>

@@ -16,24 +16,24 @@ internal sealed class SessionTopics
 {
     private readonly PeerSession _session;
     private readonly int _declinedMax;
-    private readonly InterestQueue _questions;
+    private readonly InterestQueue _requests;
     private readonly ChangedTopics _changed;
     private readonly TopicVisits _visits;
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal), _wanted = new(StringComparer.Ordinal), _declinedByUs = new(StringComparer.Ordinal);
     // How often the peer has left each topic since the last periodic check.
-    private readonly Dictionary<string, int> _left = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _leaveCounts = new(StringComparer.Ordinal);
     // The topics that the local relay is fetching. The value is true if the peer is waiting for an accept or reject frame.
-    private readonly Dictionary<string, bool> _awaited = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, bool> _awaitingRelay = new(StringComparer.Ordinal);
     // The local topics for which the peer has no capacity. Other topics are ignored, which bounds the set.
-    private readonly HashSet<string> _noRoom = new(StringComparer.Ordinal);
-    private IOpenTopics? _open;
+    private readonly HashSet<string> _noCapacity = new(StringComparer.Ordinal);
+    private IOpenTopics? _openTopics;
     private bool _hasDeclinedAll;
 
     public SessionTopics(PeerSession session, MeshSettings settings)
     {
         (_session, _declinedMax, _changed) = (session, settings.DeclinedTopicsMax, new(settings));
         _visits = new(session, this);
-        _questions = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic) || IsQuiet(topic));
+        _requests = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic) || IsQuiet(topic));
     }
 
     /// <summary>The number of joined topics.</summary>
@@ -43,7 +43,7 @@ internal sealed class SessionTopics
     public bool WantsAll { get; private set; }
 
     /// <summary>The requested or queued topics that the peer has not answered.</summary>
-    public IEnumerable<string> Unanswered => _questions.Topics;
+    public IEnumerable<string> Unanswered => _requests.Topics;
 
     public bool IsJoined(string topic) => _joined.Contains(topic);
 
@@ -52,9 +52,9 @@ internal sealed class SessionTopics
     /// <param name="first">The topic that was already negotiated, or null.</param>
     public void Open(IOpenTopics open, string? first)
     {
-        _open = open;
+        _openTopics = open;
         if (first is not null) TryJoin(first);
-        AskAgain();
+        RequestAgain();
     }
 
     /// <summary>Requests the topics from the peer now, and again later if the peer declines them.</summary>
@@ -64,7 +64,7 @@ internal sealed class SessionTopics
         {
             if (_joined.Contains(topic)) continue;
             _wanted.Add(topic);
-            Ask(topic);
+            Request(topic);
         }
     }
 
@@ -72,21 +72,21 @@ internal sealed class SessionTopics
     {
         if (WantsAll) return;
         WantsAll = true;
-        AskAgain();
+        RequestAgain();
     }
 
     /// <summary>Requests all wanted topics that the peer has declined or not answered.</summary>
-    public void AskAgain()
+    public void RequestAgain()
     {
-        if (_open is null) return;
-        _questions.AskAgain();
-        foreach (string topic in WantsAll ? _open.All : _wanted) if (!_joined.Contains(topic)) Ask(topic);
+        if (_openTopics is null) return;
+        _requests.RequeueUnanswered();
+        foreach (string topic in WantsAll ? _openTopics.All : _wanted) if (!_joined.Contains(topic)) Request(topic);
     }
 
     /// <summary>Requests the recently changed topics whose back-off delay has passed.</summary>
-    public void AskForChanged(TimeSpan now)
+    public void RequestChanged(TimeSpan now)
     {
-        foreach (string topic in _changed.TakeDue(now)) Ask(topic);
+        foreach (string topic in _changed.TakeDue(now)) Request(topic);
     }
 
     // Joins the topic if it is open to the peer. No earlier request is needed, because a TypeScript peer sends on all its topics without one.
@@ -96,19 +96,19 @@ internal sealed class SessionTopics
         if (!MayJoin(topic)) return false;
         _joined.Add(topic);
         _changed.Remove(topic);
-        ForgetNoRoom(topic);
+        ClearNoCapacity(topic);
         if (IsQuiet(topic)) _visits.Track(topic);
-        _session.Add(new SessionEffect.Joined(topic));
+        _session.Emit(new SessionEffect.Joined(topic));
         return true;
     }
 
     /// <summary>Handles the peer's request for a topic. Returns false if the topic is not an object id, which an honest peer never sends.</summary>
     public bool OnInterest(string topic)
     {
-        if ((IsQuiet(topic) || !IsOpen(topic)) && ContentHash.TryParse(topic, out var id)) _session.Add(new SessionEffect.Sought(id));
+        if ((IsQuiet(topic) || !IsOpen(topic)) && ContentHash.TryParse(topic, out var id)) _session.Emit(new SessionEffect.AttachmentRequested(id));
         if (MayJoin(topic)) Accept(topic);
         else if (!ContentHash.TryParse(topic, out _)) return false;   // Do not remember the topic, because it could be text of any length.
-        else if (!TryAskRelay(topic, owesAnswer: true)) Decline(topic);
+        else if (!TryAskRelay(topic, needsResponse: true)) Decline(topic);
         return true;
     }
 
@@ -117,8 +117,8 @@ internal sealed class SessionTopics
     {
         bool isTransfer = _visits.OnAccepted(topic);
         // An accept frame that arrives after a visit has ended is ignored, because the peer has already been sent a reject frame.
-        if (!IsQuiet(topic) || _questions.Contains(topic) || isTransfer) TryJoin(topic);
-        _questions.Answered(topic);
+        if (!IsQuiet(topic) || _requests.Contains(topic) || isTransfer) TryJoin(topic);
+        _requests.OnAnswered(topic);
     }
 
     /// <summary>
@@ -126,46 +126,46 @@ internal sealed class SessionTopics
     /// </summary>
     public bool OnReject(string topic)
     {
-        int left = _joined.Contains(topic) ? _left[topic] = _left.GetValueOrDefault(topic) + 1 : 0;
+        int leaveCount = _joined.Contains(topic) ? _leaveCounts[topic] = _leaveCounts.GetValueOrDefault(topic) + 1 : 0;
         Leave(topic);
-        _visits.OnRejected(topic, wasJoined: left > 0);
-        _awaited.Remove(topic);
-        if (!_questions.Answered(topic)) return left <= LeftMax;
-        bool isAll = !_hasDeclinedAll && _questions.Count == 0 && _joined.Count == 0;
+        _visits.OnRejected(topic, wasJoined: leaveCount > 0);
+        _awaitingRelay.Remove(topic);
+        if (!_requests.OnAnswered(topic)) return leaveCount <= LeavesMax;
+        bool isAll = !_hasDeclinedAll && _requests.Count == 0 && _joined.Count == 0;
         _hasDeclinedAll |= isAll;
-        _session.Add(new SessionEffect.Declined(topic, isAll));
-        return left <= LeftMax;
+        _session.Emit(new SessionEffect.Declined(topic, isAll));
+        return leaveCount <= LeavesMax;
     }
 
     /// <summary>
     /// Handles a relay's notice that it has no capacity for the topic. The relay repeats the notice at each request, but it is reported only once.
     /// </summary>
-    public void OnNoRoom(string topic, RelayLimit limit)
+    public void OnNoCapacity(string topic, RelayLimit limit)
     {
-        if (_visits.TryRecordNoRoom(topic) || (!_joined.Contains(topic) && !_questions.Contains(topic))) return;
-        if (!IsOpen(topic) || !_noRoom.Add(topic)) return;
-        _session.Add(new SessionEffect.NoRoom(topic, limit));
+        if (_visits.TryRecordNoCapacity(topic) || (!_joined.Contains(topic) && !_requests.Contains(topic))) return;
+        if (!IsOpen(topic) || !_noCapacity.Add(topic)) return;
+        _session.Emit(new SessionEffect.NoRoom(topic, limit));
     }
 
     /// <summary>Resets the counts of how often the peer has left topics, and ends idle visits. Called at each periodic check.</summary>
-    public void TimePassed(TimeSpan passed)
+    public void OnPeriodicCheck(TimeSpan elapsed)
     {
-        _left.Clear();
-        _visits.EndIdle(passed);
+        _leaveCounts.Clear();
+        _visits.EndIdle(elapsed);
     }
 
     /// <summary>Asks the local relay to fetch a missing topic. Returns false if the peer may not use a relay, or too many topics are pending.</summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="owesAnswer">Whether the peer is waiting for an accept or reject frame.</param>
-    public bool TryAskRelay(string topic, bool owesAnswer)
+    /// <param name="needsResponse">Whether the peer is waiting for an accept or reject frame.</param>
+    public bool TryAskRelay(string topic, bool needsResponse)
     {
-        if (!_open!.MayFetch(topic)) return false;
-        if (_awaited.TryGetValue(topic, out bool owed)) _awaited[topic] = owed || owesAnswer;
-        else if (_awaited.Count >= _declinedMax) return false;
+        if (!_openTopics!.MayFetch(topic)) return false;
+        if (_awaitingRelay.TryGetValue(topic, out bool alreadyNeedsResponse)) _awaitingRelay[topic] = alreadyNeedsResponse || needsResponse;
+        else if (_awaitingRelay.Count >= _declinedMax) return false;
         else
         {
-            _awaited.Add(topic, owesAnswer);
-            _session.Add(new SessionEffect.AskRelay(topic));
+            _awaitingRelay.Add(topic, needsResponse);
+            _session.Emit(new SessionEffect.AskRelay(topic));
         }
         return true;
     }
@@ -173,8 +173,8 @@ internal sealed class SessionTopics
     /// <summary>Joins or declines a topic after the local relay has fetched or refused it.</summary>
     public void OnRelayDone(string topic, RelayLimit? limit = null)
     {
-        if (!_awaited.Remove(topic, out bool owesAnswer)) return;
-        if (!owesAnswer) TryJoin(topic);
+        if (!_awaitingRelay.Remove(topic, out bool needsResponse)) return;
+        if (!needsResponse) TryJoin(topic);
         else if (MayJoin(topic)) Accept(topic);
         else Decline(topic, limit);
     }
@@ -184,29 +184,29 @@ internal sealed class SessionTopics
     {
         if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
         else _changed.Remove(topic);
-        if (!IsOpen(topic)) ForgetNoRoom(topic);
+        if (!IsOpen(topic)) ClearNoCapacity(topic);
         if (!IsOpen(topic)) _visits.LeaveUnshared();
-        if (_awaited.ContainsKey(topic)) OnRelayDone(topic);
+        if (_awaitingRelay.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
             if (IsQuiet(topic)) _visits.Track(topic);   // A relay learns only from the first entry that an object is an attachment.
             if (IsOpen(topic)) return;
             _declinedByUs.Add(topic);   // The peer knows the topic, so offer it again if it reopens.
-            TellNoRoom(topic, null);
-            Part(topic);
+            SendNoCapacity(topic, null);
+            LeaveAndNotify(topic);
         }
         // A topic that the peer has requested earlier can be offered without revealing anything.
-        else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Ask(topic);
-        _visits.AskIfVisited(topic);
+        else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Request(topic);
+        _visits.RequestIfVisited(topic);
     }
 
     /// <summary>Leaves the topic, and stops requesting it. Does nothing if all topics are wanted from the peer.</summary>
-    public void Forgo(string topic)
+    public void StopSyncing(string topic)
     {
         // The TypeScript version has no way to leave a topic.
         if (!_joined.Contains(topic) || WantsAll || _session.Remote!.Kind != PeerKind.Native) return;
         _wanted.Remove(topic);
-        Part(topic);
+        LeaveAndNotify(topic);
     }
 
     /// <inheritdoc cref="TopicVisits.Visit"/>
@@ -228,17 +228,17 @@ internal sealed class SessionTopics
 
     /// <summary>Returns whether the topic exists on this node and the peer may sync it.</summary>
     /// <remarks>An attachment is closed to a peer without attachment support, because an older relay would count it as an ordinary object.</remarks>
-    public bool IsOpen(string topic) => _open?.Contains(topic) == true && (_session.Abilities.TakesAttachments || !IsQuiet(topic));
+    public bool IsOpen(string topic) => _openTopics?.Contains(topic) == true && (_session.Abilities.TakesAttachments || !IsQuiet(topic));
 
     /// <summary>Returns whether the topic belongs to an attachment.</summary>
-    public bool IsQuiet(string topic) => _open?.IsQuiet(topic) == true;
+    public bool IsQuiet(string topic) => _openTopics?.IsQuiet(topic) == true;
 
     /// <summary>Returns whether the topic is open to the peer and, for an attachment, whether the peer may have that attachment.</summary>
     public bool MayJoin(string topic) =>
-        IsOpen(topic) && (!IsQuiet(topic) || _open!.Shares(topic, isVisited: _visits.IsTransfer(topic)));
+        IsOpen(topic) && (!IsQuiet(topic) || _openTopics!.Shares(topic, isVisited: _visits.IsTransfer(topic)));
 
     /// <summary>Leaves the topic, and notifies the peer if it is an Hhs.Actors node.</summary>
-    public void Part(string topic)
+    public void LeaveAndNotify(string topic)
     {
         Leave(topic);
         if (_session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.Reject(topic));
@@ -248,7 +248,7 @@ internal sealed class SessionTopics
     {
         if (!_joined.Remove(topic)) return;
         _visits.OnLeft(topic);
-        _session.Add(new SessionEffect.Left(topic));
+        _session.Emit(new SessionEffect.Left(topic));
     }
 
     // Send the accept frame first, so that it precedes the messages that joining triggers.
@@ -260,34 +260,34 @@ internal sealed class SessionTopics
 
     private void Decline(string topic, RelayLimit? limit = null)
     {
-        TellNoRoom(topic, limit);
+        SendNoCapacity(topic, limit);
         _session.Send(new MuxFrame.Reject(topic));
-        _session.Add(new SessionEffect.Dropped("interest in a topic that is not here"));
+        _session.Emit(new SessionEffect.Dropped("interest in a topic that is not here"));
         // There is no penalty, because a peer with many objects may offer all of them.
         if (_declinedByUs.Count >= _declinedMax || !_declinedByUs.Add(topic)) return;
         if (_declinedByUs.Count == _declinedMax)
-            _session.Add(new SessionEffect.Issue($"has requested {_declinedMax} unavailable topics; further ones are not remembered"));
+            _session.Emit(new SessionEffect.Issue($"has requested {_declinedMax} unavailable topics; further ones are not remembered"));
     }
 
-    private void TellNoRoom(string topic, RelayLimit? limit)
+    private void SendNoCapacity(string topic, RelayLimit? limit)
     {
-        if (_open!.IsStopped(topic)) limit = RelayLimit.Growth;
+        if (_openTopics!.IsStopped(topic)) limit = RelayLimit.Growth;
         if (limit is { } reached && _session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.NoRoom(topic, reached));
     }
 
-    private void ForgetNoRoom(string topic)
+    private void ClearNoCapacity(string topic)
     {
-        if (_noRoom.Remove(topic)) _session.Add(new SessionEffect.NoRoom(topic, null));
+        if (_noCapacity.Remove(topic)) _session.Emit(new SessionEffect.NoRoom(topic, null));
     }
 
-    private void Ask(string topic)
+    private void Request(string topic)
     {
         if (IsQuiet(topic)) return;
-        if (IsOpen(topic) && !_questions.Contains(topic)) _questions.Ask(topic);
+        if (IsOpen(topic) && !_requests.Contains(topic)) _requests.Request(topic);
     }
 
     private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);
 
     // The limit applies between two periodic checks. An honest peer that joins only briefly still stays for half a minute.
-    private const int LeftMax = 8;
+    private const int LeavesMax = 8;
 }

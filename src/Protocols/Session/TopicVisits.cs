@@ -11,41 +11,41 @@ namespace Hhs.Protocols.Session;
 /// </remarks>
 internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
 {
-    private readonly Dictionary<string, Stay> _stays = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, VisitedTopic> _visited = new(StringComparer.Ordinal);
 
     /// <summary>Starts or continues a visit, and returns its state. The visit ends by itself after five minutes without a call or a data transfer.</summary>
     public Visit Visit(string topic, VisitKind kind)
     {
-        var stay = StayIn(topic);
-        stay.IdleFor = TimeSpan.Zero;
-        if (stay.Kind is null || (stay.Kind, kind) is (VisitKind.Reminder, VisitKind.Transfer))
+        var visited = GetOrAdd(topic);
+        visited.IdleFor = TimeSpan.Zero;
+        if (visited.Kind is null || (visited.Kind, kind) is (VisitKind.Reminder, VisitKind.Transfer))
         {
-            (stay.Kind, stay.IsAsked, stay.Returns) = (kind, false, 0);
-            stay.State = stay.State with { Answer = topics.IsJoined(topic) ? VisitAnswer.Accepted : VisitAnswer.None };
+            (visited.Kind, visited.IsRequested, visited.Retries) = (kind, false, 0);
+            visited.State = visited.State with { Answer = topics.IsJoined(topic) ? VisitAnswer.Accepted : VisitAnswer.None };
         }
-        AskIfVisited(topic);
-        return stay.State;
+        RequestIfVisited(topic);
+        return visited.State;
     }
 
     /// <summary>Ends a visit of the given kind. After a transfer, the topic is left.</summary>
     public void End(string topic, VisitKind kind)
     {
-        if (!_stays.TryGetValue(topic, out var stay) || stay.Kind != kind) return;
-        stay.Kind = null;
+        if (!_visited.TryGetValue(topic, out var visited) || visited.Kind != kind) return;
+        visited.Kind = null;
         if (!topics.IsJoined(topic))
         {
-            _stays.Remove(topic);
-            if (stay.IsAsked) session.Send(new MuxFrame.Reject(topic));   // The peer's accept frame may be in transit.
+            _visited.Remove(topic);
+            if (visited.IsRequested) session.Send(new MuxFrame.Reject(topic));   // The peer's accept frame may be in transit.
         }
-        else if (kind == VisitKind.Transfer && topics.IsQuiet(topic)) topics.Part(topic);
+        else if (kind == VisitKind.Transfer && topics.IsQuiet(topic)) topics.LeaveAndNotify(topic);
     }
 
     /// <summary>Records a received message. A large message resets the idle time, and a small message may carry the peer's frontier.</summary>
     public void OnMessage(string topic, ReadOnlyMemory<byte> message)
     {
-        if (!_stays.TryGetValue(topic, out var stay)) return;
-        if (message.Length > FrontierBytesMax) stay.IdleFor = TimeSpan.Zero;
-        else if (FrontierIn(message) is { } told) stay.State = stay.State with { Told = told };
+        if (!_visited.TryGetValue(topic, out var visited)) return;
+        if (message.Length > FrontierBytesMax) visited.IdleFor = TimeSpan.Zero;
+        else if (FrontierIn(message) is { } frontier) visited.State = visited.State with { Told = frontier };
     }
 
     /// <summary>
@@ -53,94 +53,94 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
     /// </summary>
     public bool OnSending(string topic, int bytes)
     {
-        if (!_stays.TryGetValue(topic, out var stay)) return false;
-        if (bytes > FrontierBytesMax) stay.IdleFor = TimeSpan.Zero;
-        stay.State = stay.State with { SentBytes = stay.State.SentBytes + bytes };
+        if (!_visited.TryGetValue(topic, out var visited)) return false;
+        if (bytes > FrontierBytesMax) visited.IdleFor = TimeSpan.Zero;
+        visited.State = visited.State with { SentBytes = visited.State.SentBytes + bytes };
         return topics.IsQuiet(topic);
     }
 
     /// <summary>Ends the visits and leaves the topics that have been idle too long, because the peer or the caller may be gone.</summary>
-    public void EndIdle(TimeSpan passed)
+    public void EndIdle(TimeSpan elapsed)
     {
-        foreach (var (topic, stay) in _stays.ToArray())
+        foreach (var (topic, visited) in _visited.ToArray())
         {
-            if ((stay.IdleFor += passed) < IdleMax) continue;
-            if (stay.Kind is { } kind) End(topic, kind);
-            else if (topics.IsQuiet(topic)) topics.Part(topic);
-            else _stays.Remove(topic);
+            if ((visited.IdleFor += elapsed) < IdleMax) continue;
+            if (visited.Kind is { } kind) End(topic, kind);
+            else if (topics.IsQuiet(topic)) topics.LeaveAndNotify(topic);
+            else _visited.Remove(topic);
         }
     }
 
-    public void AskIfVisited(string topic)
+    public void RequestIfVisited(string topic)
     {
-        if (!_stays.TryGetValue(topic, out var stay) || stay is not { Kind: { } kind, IsAsked: false, State.Answer: VisitAnswer.None }) return;
+        if (!_visited.TryGetValue(topic, out var visited) || visited is not { Kind: { } kind, IsRequested: false, State.Answer: VisitAnswer.None }) return;
         if (topics.IsJoined(topic) || !session.Abilities.TakesAttachments || (kind == VisitKind.Transfer && !topics.IsOpen(topic))) return;
-        stay.IsAsked = kind == VisitKind.Reminder || topics.MayJoin(topic);
-        if (stay.IsAsked) session.Send(new MuxFrame.Interest(topic));
-        else stay.State = stay.State with { Answer = VisitAnswer.Rejected };
+        visited.IsRequested = kind == VisitKind.Reminder || topics.MayJoin(topic);
+        if (visited.IsRequested) session.Send(new MuxFrame.Interest(topic));
+        else visited.State = visited.State with { Answer = VisitAnswer.Rejected };
     }
 
     /// <summary>Records that the peer has accepted the topic. Returns true if a transfer was waiting for that answer.</summary>
     public bool OnAccepted(string topic)
     {
-        bool isVisited = _stays.TryGetValue(topic, out var stay) && stay.IsAsked;
-        if (isVisited && stay!.State.Answer == VisitAnswer.None) stay.State = stay.State with { Answer = VisitAnswer.Accepted };
-        return isVisited && stay!.Kind == VisitKind.Transfer;
+        bool isVisited = _visited.TryGetValue(topic, out var visited) && visited.IsRequested;
+        if (isVisited && visited!.State.Answer == VisitAnswer.None) visited.State = visited.State with { Answer = VisitAnswer.Accepted };
+        return isVisited && visited!.Kind == VisitKind.Transfer;
     }
 
     public void OnRejected(string topic, bool wasJoined)
     {
-        if (!_stays.TryGetValue(topic, out var stay)) return;
-        stay.IsAsked = false;
-        if (stay.State.Answer == VisitAnswer.NoRoom) return;
+        if (!_visited.TryGetValue(topic, out var visited)) return;
+        visited.IsRequested = false;
+        if (visited.State.Answer == VisitAnswer.NoRoom) return;
         // Request the topic again, because the peer may have ended its own visit before it confirmed that it has the whole attachment.
-        bool isToReturn = wasJoined && stay.State.Told is not null && stay.Returns++ < ReturnsMax;
-        stay.State = stay.State with { Answer = isToReturn ? VisitAnswer.None : VisitAnswer.Rejected };
-        AskIfVisited(topic);
+        bool shouldRetry = wasJoined && visited.State.Told is not null && visited.Retries++ < RetriesMax;
+        visited.State = visited.State with { Answer = shouldRetry ? VisitAnswer.None : VisitAnswer.Rejected };
+        RequestIfVisited(topic);
     }
 
     /// <summary>Records that the peer has no capacity for an attachment. Returns false if the topic is not that of an attachment.</summary>
     /// <remarks>The caller of the visit reports this, so that it does not look like an ordinary object that fails to sync.</remarks>
-    public bool TryRecordNoRoom(string topic)
+    public bool TryRecordNoCapacity(string topic)
     {
-        if (!_stays.TryGetValue(topic, out var stay)) return topics.IsQuiet(topic);
-        stay.State = stay.State with { Answer = VisitAnswer.NoRoom };
+        if (!_visited.TryGetValue(topic, out var visited)) return topics.IsQuiet(topic);
+        visited.State = visited.State with { Answer = VisitAnswer.NoRoom };
         return true;
     }
 
     public void OnLeft(string topic)
     {
-        if (!_stays.TryGetValue(topic, out var stay)) return;
+        if (!_visited.TryGetValue(topic, out var visited)) return;
         session.Quiet.Drop(topic);
-        if (stay.Kind is null) _stays.Remove(topic);
-        stay.IsAsked = false;
-        if (stay.State.Answer == VisitAnswer.Accepted) stay.State = stay.State with { Answer = VisitAnswer.None };
+        if (visited.Kind is null) _visited.Remove(topic);
+        visited.IsRequested = false;
+        if (visited.State.Answer == VisitAnswer.Accepted) visited.State = visited.State with { Answer = VisitAnswer.None };
     }
 
     /// <summary>Returns whether this node is visiting the peer to transfer the attachment.</summary>
-    public bool IsTransfer(string topic) => _stays.GetValueOrDefault(topic)?.Kind == VisitKind.Transfer;
+    public bool IsTransfer(string topic) => _visited.GetValueOrDefault(topic)?.Kind == VisitKind.Transfer;
 
     /// <summary>Starts to track an attachment topic that the peer has joined, so that the topic is left when it becomes idle.</summary>
-    public void Track(string topic) => StayIn(topic);
+    public void Track(string topic) => GetOrAdd(topic);
 
     /// <summary>Leaves the attachments that the peer may no longer have, even during a transfer. Called when an object closes to the peer.</summary>
     public void LeaveUnshared()
     {
-        string[] unshared = [.. _stays.Keys.Where(topic => topics.IsJoined(topic) && topics.IsOpen(topic) && !topics.MayJoin(topic))];
-        foreach (string topic in unshared) topics.Part(topic);
+        string[] unshared = [.. _visited.Keys.Where(topic => topics.IsJoined(topic) && topics.IsOpen(topic) && !topics.MayJoin(topic))];
+        foreach (string topic in unshared) topics.LeaveAndNotify(topic);
     }
 
-    private Stay StayIn(string topic) => _stays.TryGetValue(topic, out var stay) ? stay : _stays[topic] = new();
+    private VisitedTopic GetOrAdd(string topic) => _visited.TryGetValue(topic, out var visited) ? visited : _visited[topic] = new();
 
     private static Position? FrontierIn(ReadOnlyMemory<byte> message)
     {
-        if (!EntriesMessage.IsNews(message.Span))
-            return SyncMessage.TryDecode(message.Span, out var said, out _) ? (said as SyncMessage.NewFrontier)?.Frontier : null;
-        return EntriesMessage.TryOpen(message, out var news, out _) && news.TryRead(out _, out var frontier, out _) ? frontier : null;
+        if (!EntriesMessage.IsAnnouncement(message.Span))
+            return SyncMessage.TryDecode(message.Span, out var decoded, out _) ? (decoded as SyncMessage.NewFrontier)?.Frontier : null;
+        return EntriesMessage.TryOpen(message, out var announcement, out _) && announcement.TryRead(out _, out var frontier, out _) ? frontier : null;
     }
 
     /// <summary>The state of an attachment topic that the peer has joined, or that this node is visiting.</summary>
-    private sealed class Stay
+    private sealed class VisitedTopic
     {
         public Visit State { get; set; } = new();
 
@@ -148,14 +148,14 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         public VisitKind? Kind { get; set; }
 
         /// <summary>Whether the topic was requested from the peer, and the peer has not rejected it.</summary>
-        public bool IsAsked { get; set; }
+        public bool IsRequested { get; set; }
 
-        public int Returns { get; set; }
+        public int Retries { get; set; }
 
         public TimeSpan IdleFor { get; set; }
     }
 
     private const int FrontierBytesMax = 256;   // An attachment is a chain of entries, so its frontier has only one head.
-    private const int ReturnsMax = 2;
+    private const int RetriesMax = 2;
     private static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(5);
 }

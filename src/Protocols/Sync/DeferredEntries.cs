@@ -9,116 +9,117 @@ namespace Hhs.Protocols.Sync;
 /// of other pending entries. When the cache is full, it evicts the entries of the peer that uses the most space.
 /// The hashes of evicted entries, and of the successors of deferred entries, are remembered so that they are not requested again too early.
 /// </remarks>
-internal sealed class DeferredEntries(SyncSettings settings, WaitingRoom ofAll)
+internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudget nodeBudget)
 {
-    private readonly Dictionary<ContentHash, WaitingEntry> _entries = [];
-    private readonly Dictionary<PeerId, int> _brought = [];   // The bytes cached for each peer that has supplied an entry.
+    private readonly Dictionary<ContentHash, DeferredEntry> _entries = [];
+    private readonly Dictionary<PeerId, int> _bytesByPeer = [];   // The bytes cached for each peer that has supplied an entry.
     // Maps the hash of an entry that is not cached to the deferred entry that blocks it.
-    private readonly Dictionary<ContentHash, ContentHash> _names = [];
+    private readonly Dictionary<ContentHash, ContentHash> _blockedHashes = [];
     private readonly Queue<ContentHash> _order = [];
-    private bool _isOver;   // True if some of the remembered hashes may no longer be blocked.
+    private bool _mayBeUnblocked;   // True if some of the remembered hashes may no longer be blocked.
 
     /// <summary>The number of cached entries plus the number of remembered hashes.</summary>
-    public int Count => _entries.Count + _names.Count;
+    public int Count => _entries.Count + _blockedHashes.Count;
 
-    public IReadOnlyCollection<WaitingEntry> Entries => _entries.Values;
+    public IReadOnlyCollection<DeferredEntry> Entries => _entries.Values;
 
-    public bool Contains(ContentHash hash) => _entries.ContainsKey(hash) || _names.ContainsKey(hash);
+    public bool Contains(ContentHash hash) => _entries.ContainsKey(hash) || _blockedHashes.ContainsKey(hash);
 
     /// <summary>Returns the deferred entry that blocks the given entry, which may be that entry itself. Returns null if the entry is not blocked.</summary>
-    public ContentHash? LowestOf(ContentHash hash)
+    public ContentHash? BlockerOf(ContentHash hash)
     {
         if (_entries.ContainsKey(hash)) return hash;
-        return _names.TryGetValue(hash, out var lowest) ? lowest : null;
+        return _blockedHashes.TryGetValue(hash, out var blocker) ? blocker : null;
     }
 
     /// <summary>Caches a deferred entry. If no space can be freed for the entry, only its hash is remembered.</summary>
     public void Add(Entry entry, PeerId from, int bytes, TimeSpan now)
     {
-        while (!TryTake(bytes))
+        while (!TryReserve(bytes))
         {
-            var (most, held) = _brought.Count == 0 ? default : _brought.MaxBy(b => b.Value);
-            if (held <= _brought.GetValueOrDefault(from) + bytes)
+            var (largestPeer, largestBytes) = _bytesByPeer.Count == 0 ? default : _bytesByPeer.MaxBy(b => b.Value);
+            if (largestBytes <= _bytesByPeer.GetValueOrDefault(from) + bytes)
             {
-                Remember(entry.Hash, entry.Hash);
+                RememberBlocked(entry.Hash, entry.Hash);
                 return;
             }
-            LetGo(other => other.From == most);
+            Evict(other => other.From == largestPeer);
         }
-        _brought[from] = _brought.GetValueOrDefault(from) + bytes;
-        _entries.Add(entry.Hash, new(entry, from, bytes) { Until = now + KeptFor });
-        _names.Remove(entry.Hash);
+        _bytesByPeer[from] = _bytesByPeer.GetValueOrDefault(from) + bytes;
+        _entries.Add(entry.Hash, new(entry, from, bytes) { ExpiresAt = now + Lifetime });
+        _blockedHashes.Remove(entry.Hash);
     }
 
     /// <summary>Remembers the hash of a blocked entry, together with the deferred entry that blocks it.</summary>
-    public void Remember(ContentHash name, ContentHash lowest)
+    public void RememberBlocked(ContentHash hash, ContentHash blocker)
     {
-        if (_entries.ContainsKey(name) || !_names.TryAdd(name, lowest)) return;
-        _order.Enqueue(name);
-        if (_order.Count > settings.DeferredEntriesMax) _names.Remove(_order.Dequeue());
+        if (_entries.ContainsKey(hash) || !_blockedHashes.TryAdd(hash, blocker)) return;
+        _order.Enqueue(hash);
+        if (_order.Count > settings.DeferredEntriesMax) _blockedHashes.Remove(_order.Dequeue());
     }
 
     /// <summary>Removes an entry that the object has admitted or refused. Returns the peer that supplied the entry, or null if it was not cached.</summary>
     public PeerId? Remove(ContentHash hash)
     {
-        _names.Remove(hash);
+        _blockedHashes.Remove(hash);
         if (!_entries.Remove(hash, out var entry)) return null;
-        _isOver = true;
-        if ((_brought[entry.From] -= entry.Bytes) == 0) _brought.Remove(entry.From);
-        ofAll.Free(entry.Bytes);
+        _mayBeUnblocked = true;
+        if ((_bytesByPeer[entry.From] -= entry.Bytes) == 0) _bytesByPeer.Remove(entry.From);
+        nodeBudget.Free(entry.Bytes);
         return entry.From;
     }
 
     /// <summary>Records that another object has grown, so entries that are remembered only by hash may be worth requesting again.</summary>
-    public void Grew() => _isOver = true;
+    public void OnOtherObjectGrew() => _mayBeUnblocked = true;
 
     /// <summary>
     /// Forgets the hashes whose blocking entry is no longer cached, so that they are requested again. Returns true if any hash was forgotten.
     /// </summary>
-    public bool ForgetNames()
+    public bool ForgetUnblocked()
     {
-        if (!_isOver) return false;
-        _isOver = false;
-        int before = _names.Count;
-        foreach (var (name, lowest) in _names) { if (!_entries.ContainsKey(lowest)) _names.Remove(name); }
-        return _names.Count < before;
+        if (!_mayBeUnblocked) return false;
+        _mayBeUnblocked = false;
+        int before = _blockedHashes.Count;
+        foreach (var (hash, blocker) in _blockedHashes) { if (!_entries.ContainsKey(blocker)) _blockedHashes.Remove(hash); }
+        return _blockedHashes.Count < before;
     }
 
     /// <summary>
     /// Limits the remaining lifetime of the entries from a peer that has left to one minute. Other peers that have them still announce them.
     /// </summary>
-    public void Left(PeerId peer, TimeSpan now)
+    public void OnPeerLeft(PeerId peer, TimeSpan now)
     {
-        if (!_brought.ContainsKey(peer)) return;
-        foreach (var entry in _entries.Values) { if (entry.From == peer && entry.Until > now + KeptAfter) entry.Until = now + KeptAfter; }
+        if (!_bytesByPeer.ContainsKey(peer)) return;
+        foreach (var entry in _entries.Values)
+            { if (entry.From == peer && entry.ExpiresAt > now + LifetimeAfterLeaving) entry.ExpiresAt = now + LifetimeAfterLeaving; }
     }
 
     /// <summary>Evicts the entries that have expired.</summary>
-    public void TimePassed(TimeSpan now) => LetGo(entry => entry.Until <= now);
+    public void EvictExpired(TimeSpan now) => Evict(entry => entry.ExpiresAt <= now);
 
     /// <summary>Evicts all entries and frees their share of the node's budget. Called when the object stops syncing.</summary>
-    public void Clear() => LetGo(_ => true);
+    public void Clear() => Evict(_ => true);
 
-    private void LetGo(Func<WaitingEntry, bool> which)
+    private void Evict(Func<DeferredEntry, bool> predicate)
     {
-        bool isOver = _isOver;
-        foreach (var entry in _entries.Values.Where(which).ToArray())
+        bool mayBeUnblocked = _mayBeUnblocked;
+        foreach (var entry in _entries.Values.Where(predicate).ToArray())
         {
             Remove(entry.Entry.Hash);
-            Remember(entry.Entry.Hash, entry.Entry.Hash);
+            RememberBlocked(entry.Entry.Hash, entry.Entry.Hash);
         }
-        _isOver = isOver;
+        _mayBeUnblocked = mayBeUnblocked;
     }
 
-    private bool TryTake(int bytes) => _brought.Values.Sum() + bytes <= settings.WaitingBytesMax && ofAll.TryTake(bytes);
+    private bool TryReserve(int bytes) => _bytesByPeer.Values.Sum() + bytes <= settings.WaitingBytesMax && nodeBudget.TryReserve(bytes);
 
-    private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan KeptAfter = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LifetimeAfterLeaving = TimeSpan.FromMinutes(1);
 }
 
 /// <summary>A cached deferred entry, with the peer that supplied it and its size in bytes.</summary>
-internal sealed record WaitingEntry(Entry Entry, PeerId From, int Bytes)
+internal sealed record DeferredEntry(Entry Entry, PeerId From, int Bytes)
 {
     /// <summary>The time at which the entry is evicted, so that only its hash remains.</summary>
-    public TimeSpan Until { get; set; }
+    public TimeSpan ExpiresAt { get; set; }
 }

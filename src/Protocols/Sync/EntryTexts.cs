@@ -25,7 +25,7 @@ internal static class EntryTexts
             if (!replica.TryReadPayloadAt(index, out var json))
             {
                 // The store has lost or quarantined the payload.
-                context.Do(new SyncEffect.Issue(new(RejectCode.Malformed, $"the payload of {replica.HashAt(index).Short} cannot be read")));
+                context.Emit(new SyncEffect.Issue(new(RejectCode.Malformed, $"the payload of {replica.HashAt(index).Short} cannot be read")));
                 return false;
             }
             var prev = PositionOf(replica, replica.PrevAt(index));

@@ -10,9 +10,9 @@ internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
     public string RequestId { get; } = requestId;
 
     /// <summary>The number of items announced by the response's meta message. Negative until that message arrives.</summary>
-    public int Announced { get; set; } = -1;
+    public int AnnouncedCount { get; set; } = -1;
 
-    public int Received { get; set; }
+    public int ReceivedCount { get; set; }
 
     public int NextSequence { get; set; }
 
@@ -20,7 +20,7 @@ internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
     public TimeSpan SentAt { get; } = now;
 
     /// <summary>The time of the last response message. Until the first message arrives, the time at which the request was sent.</summary>
-    public TimeSpan LastHeard { get; set; } = now;
+    public TimeSpan LastMessageAt { get; set; } = now;
 
     /// <summary>A request for headers, also called a walk, because the peer walks back through its history from the start hashes.</summary>
     public sealed class Headers(SyncPeer peer, string requestId, TimeSpan now, ContentHash[] start, int maxHeaders) : Fetch(peer, requestId, now)
@@ -40,7 +40,7 @@ internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
         /// <summary>Whether the response has contained an entry that can be validated now, and need not wait for another object.</summary>
         public bool IsUseful { get; set; }
 
-        public bool IsForLater { get; set; }
+        public bool HasDeferredEntries { get; set; }
 
         /// <summary>The size in bytes of the packed entries received so far.</summary>
         public int Bytes { get; set; }
@@ -60,9 +60,9 @@ internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
     }
 
     /// <summary>A request for payloads, or the payloads that a peer sends automatically after the headers of a header request.</summary>
-    public sealed class Payloads(SyncPeer peer, string requestId, TimeSpan now, bool auto) : Fetch(peer, requestId, now)
+    public sealed class Payloads(SyncPeer peer, string requestId, TimeSpan now, bool isAutomatic) : Fetch(peer, requestId, now)
     {
-        public bool Auto { get; } = auto;
+        public bool IsAutomatic { get; } = isAutomatic;
 
         /// <summary>The entries whose payloads have not arrived, oldest last. The set keeps its insertion order, because items are only removed.</summary>
         public HashSet<ContentHash> Expected { get; init; } = [];

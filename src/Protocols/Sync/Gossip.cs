@@ -11,53 +11,53 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private readonly Pusher _pusher = new(context);
     private readonly SyncSettings _settings = context.Settings;
     private TimeSpan _lastAnnounced = TimeSpan.MinValue;
-    private TimeSpan _partEvery = PartEveryMin;
-    private bool _laterDue;
-    private TimeSpan _laterAt, _laterPause;
+    private TimeSpan _partInterval = PartIntervalMin;
+    private bool _isLazyRoundDue;
+    private TimeSpan _lazyRoundAt, _lazyRoundDelay;
 
-    public void Joined(SyncPeer peer)
+    public void OnPeerJoined(SyncPeer peer)
     {
-        Tell(peer);
-        context.WakeAt(KeepAlive, context.Now + _settings.KeepAliveEvery);
+        AnnounceTo(peer);
+        context.ScheduleTimer(KeepAliveTimer, context.Now + _settings.KeepAliveEvery);
     }
 
     /// <summary>Records a frontier that a peer has announced, and replies with the local frontier if necessary.</summary>
     /// <param name="peer">The sender.</param>
     /// <param name="announced">The peer's frontier.</param>
-    /// <param name="isNews">Whether the frontier contains an entry that is unknown and not yet requested.</param>
-    public void Heard(SyncPeer peer, Position announced, bool isNews)
+    /// <param name="hasUnknown">Whether the frontier contains an entry that is unknown and not yet requested.</param>
+    public void OnFrontier(SyncPeer peer, Position announced, bool hasUnknown)
     {
         if (!announced.Equals(peer.Announced)) peer.Repeats = 0;
-        var pause = HasMissedOurs(peer, announced) ? _settings.RetellEvery : BeforeRepeat(peer, _settings.PushBackEvery);
-        tree.Heard(peer, announced, isNews);
-        if (peer.Announced is not null) peer.HeardAt = context.Now;   // Every peer sends a first frontier when it joins, so that one does not count.
+        var delay = HasMissedAnnouncement(peer, announced) ? _settings.RetellEvery : RepeatDelay(peer, _settings.PushBackEvery);
+        tree.OnFrontier(peer, announced, hasUnknown);
+        if (peer.Announced is not null) peer.LastAnnouncedAt = context.Now;   // Every peer sends a first frontier when it joins, so that one does not count.
         peer.Announced = announced;
-        foreach (var tip in announced.Hashes) peer.Common.Add(tip);
-        if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.Has = known;
-        peer.Stage.Learn(announced, context.ReplicaFor(peer));
+        foreach (var tip in announced.Hashes) peer.ExchangedHeads.Add(tip);
+        if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.KnownHeads = known;
+        peer.Stage.OnPeerFrontier(announced, context.ReplicaFor(peer));
         if (announced.Equals(context.ReplicaFor(peer).Frontier))   // An equal frontier needs no reply.
         {
-            if (peer.TakesEntries) peer.ToldUnheard = false;   // The peer is up to date, even if it missed an announcement.
+            if (peer.TakesEntries) peer.MayHaveMissedFrontier = false;   // The peer is up to date, even if it missed an announcement.
             return;
         }
 
-        var target = TargetFor(peer);
-        if (!peer.ToldUnheard && tree.IsChosen(peer, target)) TellChosen(peer, target);
-        else if (!target.Equals(peer.LastSent) || peer.ToldUnheard || context.Now - peer.LastSentAt >= pause) Tell(peer, target);
+        var target = FrontierFor(peer);
+        if (!peer.MayHaveMissedFrontier && tree.AppliesTo(peer, target)) AnnounceViaTree(peer, target);
+        else if (!target.Equals(peer.LastSent) || peer.MayHaveMissedFrontier || context.Now - peer.LastSentAt >= delay) AnnounceTo(peer, target);
     }
 
-    public void Grew(IReadOnlyList<ContentHash> entries)
+    public void OnEntriesAdded(IReadOnlyList<ContentHash> entries)
     {
-        foreach (var peer in context.Peers.Values) peer.IsToldAgain |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
-        _partEvery = PartEveryMin;
+        foreach (var peer in context.Peers.Values) peer.NeedsResend |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
+        _partInterval = PartIntervalMin;
         // The sender of an attachment waits for a receipt for the last piece, even if another peer delivered that piece.
-        if (context.Replica.IsAttachment) foreach (var peer in context.Peers.Values) peer.IsOwedReceipt = true;
-        if (context.Peers.Values.Any(p => p.IsOwedReceipt)) context.WakeAt(Receipt, context.Now + ReceiptAfter);
-        if (_lastAnnounced == TimeSpan.MinValue || context.Now - _lastAnnounced >= _settings.AnnounceEvery) Announce();
+        if (context.Replica.IsAttachment) foreach (var peer in context.Peers.Values) peer.NeedsReceipt = true;
+        if (context.Peers.Values.Any(p => p.NeedsReceipt)) context.ScheduleTimer(ReceiptTimer, context.Now + ReceiptDelay);
+        if (_lastAnnounced == TimeSpan.MinValue || context.Now - _lastAnnounced >= _settings.AnnounceEvery) AnnounceToAll();
         else
         {
             foreach (var peer in context.Peers.Values) Push(peer);
-            if (context.Peers.Values.Any(IsToBeTold)) context.WakeAt(new(SyncTimerKind.Announce), _lastAnnounced + _settings.AnnounceEvery);
+            if (context.Peers.Values.Any(NeedsAnnouncement)) context.ScheduleTimer(new(SyncTimerKind.Announce), _lastAnnounced + _settings.AnnounceEvery);
         }
     }
 
@@ -66,264 +66,266 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         peer.IsPushDue = false;
         if (!peer.TakesEntries) return;
-        var target = TargetFor(peer);
-        if (target.Equals(peer.LastSent) || !peer.Lacks(target) || (tree.IsChosen(peer, target) && !tree.IsEager(peer))) return;
+        var target = FrontierFor(peer);
+        if (target.Equals(peer.LastSent) || !peer.Lacks(target) || (tree.AppliesTo(peer, target) && !tree.IsEager(peer))) return;
         peer.IsPushDue = peer.InFlight > 0;
         if (!peer.IsPushDue) TryPush(peer, target);
     }
 
-    public void Announce()
+    public void AnnounceToAll()
     {
         _lastAnnounced = context.Now;
-        if (_settings.GossipTree) tree.KeepOneEager();
+        if (_settings.GossipTree) tree.EnsureOneEager();
         foreach (var peer in context.Peers.Values)
         {
-            if (!IsToBeTold(peer)) continue;
-            var target = TargetFor(peer);
-            if (tree.IsChosen(peer, target)) TellChosen(peer, target);
-            else SendOrTell(peer, target);
+            if (!NeedsAnnouncement(peer)) continue;
+            var target = FrontierFor(peer);
+            if (tree.AppliesTo(peer, target)) AnnounceViaTree(peer, target);
+            else PushOrAnnounce(peer, target);
         }
     }
 
     // Returns whether the peer needs an announcement. A peer that already has the entries, or was pushed them, needs at most a receipt.
-    private bool IsToBeTold(SyncPeer peer)
+    private bool NeedsAnnouncement(SyncPeer peer)
     {
-        var target = TargetFor(peer);
-        if (peer.IsToldAgain) return true;
+        var target = FrontierFor(peer);
+        if (peer.NeedsResend) return true;
         if (target.Equals(peer.LastSent)) return false;
-        return !tree.IsChosen(peer, target) || peer.Lacks(target) || IsReceiptDue(peer);
+        return !tree.AppliesTo(peer, target) || peer.Lacks(target) || IsReceiptDue(peer);
     }
 
     /// <summary>Announces the frontier to a batch of the lazy peers (see <see cref="Plumtree"/>) that have not yet shown that they know it.</summary>
-    public void TellLazy()
+    public void AnnounceToLazyPeers()
     {
-        tree.PruneVain();
-        if (!_laterDue) return;
-        if (context.Now < _laterAt)
+        tree.PruneUnusedLinks();
+        if (!_isLazyRoundDue) return;
+        if (context.Now < _lazyRoundAt)
         {
-            context.WakeAt(Plumtree.Timer, _laterAt);   // The timer is shared, and has fired for another purpose.
+            context.ScheduleTimer(Plumtree.Timer, _lazyRoundAt);   // The timer is shared, and has fired for another purpose.
             return;
         }
-        _laterDue = false;
-        var lacking = context.Peers.Values.Where(p => !p.IsEager && TargetFor(p) is var target && tree.IsChosen(p, target) && p.Lacks(target)).ToList();
+        _isLazyRoundDue = false;
+        var lacking = context.Peers.Values.Where(p => !p.IsEager && FrontierFor(p) is var target && tree.AppliesTo(p, target) && p.Lacks(target)).ToList();
         // Silent peers are all notified now, so that they cannot fill every batch. An honest peer with new entries announces them by the next keep-alive.
-        foreach (var silent in lacking.Where(IsSilentOfLate)) Tell(silent);
-        lacking.RemoveAll(IsSilentOfLate);
+        foreach (var silent in lacking.Where(IsRecentlySilent)) AnnounceTo(silent);
+        lacking.RemoveAll(IsRecentlySilent);
         // The batch grows with the number of peers, because the centre of a star is their only source. Otherwise most would wait for the keep-alive.
-        int most = Math.Max(_settings.LazyPeersMax, lacking.Count / 16);
-        for (int told = 0; told < most && lacking.Count > 0; told++)
+        int batchSize = Math.Max(_settings.LazyPeersMax, lacking.Count / 16);
+        for (int sent = 0; sent < batchSize && lacking.Count > 0; sent++)
         {
-            int chosen = context.Choose(lacking.Count);
-            Tell(lacking[chosen]);
+            int chosen = context.RandomIndex(lacking.Count);
+            AnnounceTo(lacking[chosen]);
             lacking.RemoveAt(chosen);
         }
-        if (lacking.Count > 0) TellLater(_laterPause * 2);   // By then, most of the remaining peers will have the entries from others.
+        if (lacking.Count > 0) ScheduleLazyRound(_lazyRoundDelay * 2);   // By then, most of the remaining peers will have the entries from others.
     }
 
     /// <summary>Sends the frontier as a receipt to peers whose entries have all arrived. A peer that wants to disconnect waits for this receipt.</summary>
-    public void TellReceipts()
+    public void SendReceipts()
     {
         foreach (var peer in context.Peers.Values)
         {
-            if (peer.IsOwedReceipt && peer.Announced is { } told && told.All(context.Replica.Contains)) Tell(peer);
+            if (peer.NeedsReceipt && peer.Announced is { } announced && announced.All(context.Replica.Contains)) AnnounceTo(peer);
         }
     }
 
-    private void TellChosen(SyncPeer peer, Position target)
+    private void AnnounceViaTree(SyncPeer peer, Position target)
     {
         if (!peer.Lacks(target))
         {
-            if (IsReceiptDue(peer)) Tell(peer, target);
+            if (IsReceiptDue(peer)) AnnounceTo(peer, target);
         }
-        else if (!tree.IsEager(peer)) TellLater(_settings.LazyAfter);
-        else if (!SendOrTell(peer, target)) tree.Pushed(peer);
+        else if (!tree.IsEager(peer)) ScheduleLazyRound(_settings.LazyAfter);
+        else if (!PushOrAnnounce(peer, target)) tree.OnEagerAnnouncement(peer);
     }
 
     // A peer that announces a long history in stages waits for a receipt before it announces the next stage.
     private bool IsReceiptDue(SyncPeer peer) =>
-        context.Replica.Count - peer.LastSentCount >= TakenUnsaid && peer.Announced is { } told && told.All(context.Replica.Contains);
+        context.Replica.Count - peer.LastSentCount >= ReceiptAfterEntries && peer.Announced is { } announced && announced.All(context.Replica.Contains);
 
     // Pushes the missing entries if possible, and otherwise announces the frontier. Returns true if entries were pushed.
-    private bool SendOrTell(SyncPeer peer, Position target)
+    private bool PushOrAnnounce(SyncPeer peer, Position target)
     {
         if (TryPush(peer, target)) return true;
-        Tell(peer, target);
+        AnnounceTo(peer, target);
         return false;
     }
 
     private bool TryPush(SyncPeer peer, Position target)
     {
         if (_pusher.MessageFor(peer, target) is not { } message) return false;
-        peer.Given = target;
-        Told(peer, target);
+        peer.SentHeads = target;
+        RecordAnnouncement(peer, target);
         context.SendBytes(peer, message);
         return true;
     }
 
-    private bool IsSilentOfLate(SyncPeer peer) => peer.HeardAt is not { } at || context.Now - at >= _settings.KeepAliveEvery * 1.5;
+    private bool IsRecentlySilent(SyncPeer peer) => peer.LastAnnouncedAt is not { } at || context.Now - at >= _settings.KeepAliveEvery * 1.5;
 
-    private void TellLater(TimeSpan pause)
+    private void ScheduleLazyRound(TimeSpan delay)
     {
-        if (_laterDue && pause >= _laterPause) return;
-        (_laterDue, _laterPause) = (true, pause);
+        if (_isLazyRoundDue && delay >= _lazyRoundDelay) return;
+        (_isLazyRoundDue, _lazyRoundDelay) = (true, delay);
         // Add jitter. Otherwise both sides would announce the same frontier to each other at the same moment.
-        _laterAt = context.Now + pause + (pause * context.Choose(256) / 512);
-        context.WakeAt(Plumtree.Timer, _laterAt);
+        _lazyRoundAt = context.Now + delay + (delay * context.RandomIndex(256) / 512);
+        context.ScheduleTimer(Plumtree.Timer, _lazyRoundAt);
     }
 
     /// <summary>Repeats the frontier to peers whose frontier differs, because a TypeScript peer can lose announcements. Called at each keep-alive.</summary>
-    public void KeepUp()
+    public void RepeatAnnouncements()
     {
         foreach (var peer in context.Peers.Values)
         {
-            if (!IsToldAgain(peer)) continue;
+            if (!NeedsRepeat(peer)) continue;
             peer.Stage.GiveUpIfStuck();
-            Tell(peer);
+            AnnounceTo(peer);
         }
-        if (context.Peers.Count > 0) context.WakeAt(KeepAlive, context.Now + _settings.KeepAliveEvery);
+        if (context.Peers.Count > 0) context.ScheduleTimer(KeepAliveTimer, context.Now + _settings.KeepAliveEvery);
     }
 
-    private bool IsToldAgain(SyncPeer peer)
+    private bool NeedsRepeat(SyncPeer peer)
     {
         var frontier = context.ReplicaFor(peer).Frontier;
-        if (peer.Rescue.Since > context.Now) return false;   // Repeated announcements have not helped this peer, so they are paused.
+        if (peer.Recovery.StalledSince > context.Now) return false;   // Repeated announcements have not helped this peer, so they are paused.
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
         // An Hhs.Actors peer that announced the entries first does not yet know that this node has them. Such a peer loses no announcements.
         if (!frontier.Equals(peer.LastSent)) return true;
-        return !frontier.Equals(peer.Announced) && context.Now - peer.LastSentAt >= BeforeRepeat(peer, _settings.KeepAliveEvery);
+        return !frontier.Equals(peer.Announced) && context.Now - peer.LastSentAt >= RepeatDelay(peer, _settings.KeepAliveEvery);
     }
 
     // Returns the delay before the same frontier is sent again. A relay cannot validate entries, so it may have hundreds of heads that no peer accepts.
     // With the back-off, repeating such a frontier costs no more than repeating a small one.
-    private static TimeSpan BeforeRepeat(SyncPeer peer, TimeSpan pause)
+    private static TimeSpan RepeatDelay(SyncPeer peer, TimeSpan delay)
     {
-        if (peer.Kind == PeerKind.Original || peer.LastSent is not { Count: > NarrowTipsMax } wide) return pause;
-        return Backoff.After(peer.Repeats, pause, pause * wide.Count / NarrowTipsMax);
+        if (peer.Kind == PeerKind.Original || peer.LastSent is not { Count: > NarrowTipsMax } wide) return delay;
+        return Backoff.After(peer.Repeats, delay, delay * wide.Count / NarrowTipsMax);
     }
 
     /// <summary>Announces the next part of a frontier that is too large for one message. The interval doubles as long as no entries are added.</summary>
-    public void TellNextPart()
+    public void AnnounceNextPart()
     {
-        _partEvery = Backoff.Next(_partEvery, _settings.KeepAliveEvery);
+        _partInterval = Backoff.Next(_partInterval, _settings.KeepAliveEvery);
         foreach (var peer in context.Peers.Values)
         {
             if (peer.LastSent is not { Count: WireLimits.HashesMax }) continue;
             peer.Stage.NextPart();
-            Tell(peer);
+            AnnounceTo(peer);
         }
     }
 
-    public void Drained(SyncPeer peer)
+    public void OnDrained(SyncPeer peer)
     {
-        if (peer.FrontierOwed) Tell(peer);
+        if (peer.IsFrontierPending) AnnounceTo(peer);
         else if (peer.IsPushDue) Push(peer);
     }
 
     // Returns whether a TypeScript peer seems to have missed the local frontier. Such a peer drops messages while it is not syncing the object,
     // and then announces the same or an older frontier. The peer gets a faster reply only if this node has all of its heads.
     // Two peers cannot both be behind each other, so the replies cannot loop.
-    private bool HasMissedOurs(SyncPeer peer, Position announced)
+    private bool HasMissedAnnouncement(SyncPeer peer, Position announced)
     {
         if (peer.Kind != PeerKind.Original || peer.Announced is not { } before) return false;
         if (!announced.All(context.Replica.Contains)) return false;
-        return announced.Equals(before) || NewestOf(announced) < NewestOf(before);
+        return announced.Equals(before) || NewestIndexOf(announced) < NewestIndexOf(before);
     }
 
     // Returns the highest local index among the heads, or -1. The newest entry is always a head, so this number cannot fall while a replica grows.
-    private int NewestOf(Position tips) => tips.Aggregate(-1, (newest, tip) => context.Replica.TryIndex(tip, out int index) ? Math.Max(newest, index) : newest);
+    private int NewestIndexOf(Position tips) =>
+        tips.Aggregate(-1, (newest, tip) => context.Replica.TryIndex(tip, out int index) ? Math.Max(newest, index) : newest);
 
     /// <summary>Announces the local frontier to the peer, or the current stage if the peer is far behind.</summary>
-    public void Tell(SyncPeer peer) => Tell(peer, TargetFor(peer));
+    public void AnnounceTo(SyncPeer peer) => AnnounceTo(peer, FrontierFor(peer));
 
     /// <summary>Sends the given hashes as a frontier, without recording an announcement. They need not be the real heads.</summary>
-    public void Say(SyncPeer peer, Position tips)
+    public void SendFrontier(SyncPeer peer, Position tips)
     {
         if (!peer.TakesEntries)
         {
             context.Send(peer, new SyncMessage.NewFrontier(context.Replica.Id, tips));
             return;
         }
-        EntriesWriter.News(tips, [], context.Buffer());
+        EntriesWriter.WriteAnnouncement(tips, [], context.ResetBuffer());
         context.SendBuffer(peer);
     }
 
     /// <summary>Sends a frontier without new entries to a peer that follows an incompatible TypeScript version, so that it stops requesting.</summary>
     /// <remarks>An Hhs.Actors peer also gets the first entries that it lacks, so that it can find out why its requests are no longer answered.</remarks>
-    public void LeaveAlone(SyncPeer peer)
+    public void WithdrawFromIncompatible(SyncPeer peer)
     {
-        var tips = NothingNewTo(peer, context.Replica.Id);
+        var tips = FrontierKnownTo(peer, context.Replica.Id);
         if (!peer.TakesEntries)
         {
-            Say(peer, tips);
+            SendFrontier(peer, tips);
             return;
         }
-        int[] lacks = [.. peer.Stage.LowestLacking(tips, context.Replica, ShownAtParting)
+        int[] missing = [.. peer.Stage.OldestMissing(tips, context.Replica, FinalEntriesMax)
             .Select(hash => context.Replica.TryIndex(hash, out int index) ? index : 0)];
-        EntryTexts.TryRead(context, lacks, ShownAtParting, ShownBytes, out var entries);
-        EntriesWriter.News(tips, entries, context.Buffer());
+        EntryTexts.TryRead(context, missing, FinalEntriesMax, FinalBytesMax, out var entries);
+        EntriesWriter.WriteAnnouncement(tips, entries, context.ResetBuffer());
         context.SendBuffer(peer);
     }
 
     /// <summary>Announces the frontier to the peer if it differs from the last announcement.</summary>
-    public void TellNews(SyncPeer peer)
+    public void AnnounceIfChanged(SyncPeer peer)
     {
-        var target = TargetFor(peer);
-        if (!target.Equals(peer.LastSent)) Tell(peer, target);
+        var target = FrontierFor(peer);
+        if (!target.Equals(peer.LastSent)) AnnounceTo(peer, target);
     }
 
-    private Position TargetFor(SyncPeer peer)
+    private Position FrontierFor(SyncPeer peer)
     {
-        if (IsSilent(peer)) return peer.Stage.Whole(context.ReplicaFor(peer));
-        if (peer.Rescue.Step is not (RescueStep.Withdrawn or RescueStep.Resting)) return peer.Stage.Target(peer.Announced, context.ReplicaFor(peer));
-        return NothingNewTo(peer, context.Replica.Id);
+        if (IsSilent(peer)) return peer.Stage.FullFrontier(context.ReplicaFor(peer));
+        if (peer.Recovery.Step is not (RecoveryStep.Withdrawn or RecoveryStep.Resting))
+            return peer.Stage.FrontierToAnnounce(peer.Announced, context.ReplicaFor(peer));
+        return FrontierKnownTo(peer, context.Replica.Id);
     }
 
     // A TypeScript peer with an allow list announces nothing to nodes that are not on the list, but it still accepts their entries.
     private bool IsSilent(SyncPeer peer) =>
-        peer.Kind == PeerKind.Original && peer.Announced is null && peer.Has.Count == 0 && context.Now - peer.JoinedAt >= SilentAfter;
+        peer.Kind == PeerKind.Original && peer.Announced is null && peer.KnownHeads.Count == 0 && context.Now - peer.JoinedAt >= SilentAfter;
 
     /// <summary>Returns a frontier that contains only entries that the peer already has.</summary>
-    public static Position NothingNewTo(SyncPeer peer, ContentHash id) => peer.Has.Count > 0 ? peer.Has : Position.Of(id);
+    public static Position FrontierKnownTo(SyncPeer peer, ContentHash id) => peer.KnownHeads.Count > 0 ? peer.KnownHeads : Position.Of(id);
 
-    private void Tell(SyncPeer peer, Position target)
+    private void AnnounceTo(SyncPeer peer, Position target)
     {
         // Frontiers must not pile up for a peer that does not read. The peer gets the latest frontier when it reads again.
-        peer.FrontierOwed = peer.InFlight >= _settings.InFlightBytesPerPeerMax;
-        if (peer.FrontierOwed || context.IsShunned(peer)) return;
-        Told(peer, target);
-        Say(peer, target);
+        peer.IsFrontierPending = peer.InFlight >= _settings.InFlightBytesPerPeerMax;
+        if (peer.IsFrontierPending || context.IsBlocked(peer)) return;
+        RecordAnnouncement(peer, target);
+        SendFrontier(peer, target);
     }
 
-    private void Told(SyncPeer peer, Position target)
+    private void RecordAnnouncement(SyncPeer peer, Position target)
     {
         // A peer that is still downloading the create entry drops this frontier. It later announces its own frontier, which needs a reply.
-        peer.ToldUnheard = peer.Announced is null;
-        if (peer.IsOwedReceipt && IsReceipt(peer, target)) peer.IsOwedReceipt = false;
-        peer.IsToldAgain = false;
+        peer.MayHaveMissedFrontier = peer.Announced is null;
+        if (peer.NeedsReceipt && IsReceipt(peer, target)) peer.NeedsReceipt = false;
+        peer.NeedsResend = false;
         peer.Repeats = target.Equals(peer.LastSent) ? peer.Repeats + 1 : 0;
         peer.LastSent = target;
         peer.LastSentAt = context.Now;
         peer.LastSentCount = context.Replica.Count;
-        foreach (var tip in target.Hashes) peer.Common.Add(tip);
-        if (target.Count == WireLimits.HashesMax) context.WakeAt(Part, context.Now + _partEvery);
+        foreach (var tip in target.Hashes) peer.ExchangedHeads.Add(tip);
+        if (target.Count == WireLimits.HashesMax) context.ScheduleTimer(PartTimer, context.Now + _partInterval);
     }
 
     // Returns whether the frontier confirms all of the peer's heads. The log grows on another thread, so it may be newer than that frontier.
     private bool IsReceipt(SyncPeer peer, Position target) =>
-        peer.Announced is { } told && told.All(context.Replica.Contains) && NewestOf(told) <= NewestOf(target);
+        peer.Announced is { } announced && announced.All(context.Replica.Contains) && NewestIndexOf(announced) <= NewestIndexOf(target);
 
-    private static readonly SyncTimer KeepAlive = new(SyncTimerKind.KeepAlive);
-    private static readonly SyncTimer Part = new(SyncTimerKind.Part);
-    private static readonly SyncTimer Receipt = new(SyncTimerKind.Receipt);
-    private const int TakenUnsaid = 32;
+    private static readonly SyncTimer KeepAliveTimer = new(SyncTimerKind.KeepAlive);
+    private static readonly SyncTimer PartTimer = new(SyncTimerKind.Part);
+    private static readonly SyncTimer ReceiptTimer = new(SyncTimerKind.Receipt);
+    private const int ReceiptAfterEntries = 32;
     private const int NarrowTipsMax = 64;
-    private const int ShownAtParting = 4, ShownBytes = 16 << 10;
+    private const int FinalEntriesMax = 4, FinalBytesMax = 16 << 10;
 
     /// <summary>The delay before a receipt is sent, so that one receipt covers entries that arrive in quick succession.</summary>
-    public static readonly TimeSpan ReceiptAfter = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan ReceiptDelay = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A TypeScript peer that has announced no frontier within this time is assumed never to announce one.</summary>
     public static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan PartEveryMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PartIntervalMin = TimeSpan.FromSeconds(1);
 }

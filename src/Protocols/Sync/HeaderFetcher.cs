@@ -29,45 +29,45 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     /// <summary>
     /// Whether peers are asked for headers instead of complete entries, so that all peers share the payloads. Reset when nothing is missing.
     /// </summary>
-    public bool IsShared { get; set; }
+    public bool SharesPayloads { get; set; }
 
     public IReadOnlyList<Fetch.Headers> Walks => _walks;
 
     /// <summary>Returns whether any of the hashes belongs to an entry that is unknown and not yet requested.</summary>
-    public bool IsNews(Position tips)
+    public bool HasUnknown(Position tips)
     {
-        foreach (var tip in tips.Hashes) { if (pending.IsUnknown(tip) && !IsAskedFor(tip)) return true; }
+        foreach (var tip in tips.Hashes) { if (pending.IsUnknown(tip) && !IsRequested(tip)) return true; }
         return false;
     }
 
     public Fetch.Headers? Find(SyncPeer peer, string requestId) => _walks.Find(w => w.Peer == peer && w.RequestId == requestId);
 
     /// <summary>Handles the meta message that starts a response. Returns an error message, or null if the message is valid.</summary>
-    public string? Meta(Fetch.Headers walk, SyncMessage.HeaderResponseMeta meta)
+    public string? OnMeta(Fetch.Headers walk, SyncMessage.HeaderResponseMeta meta)
     {
-        if (walk.Announced >= 0) return "a second header-response-meta";
+        if (walk.AnnouncedCount >= 0) return "a second header-response-meta";
         if (meta.HeaderCount > walk.MaxHeaders || meta.PayloadCount > (meta.Complete ? meta.HeaderCount : 0))
             return "header-response-meta announces more items than were requested";
-        walk.LastHeard = context.Now;
-        walk.Announced = meta.HeaderCount;
+        walk.LastMessageAt = context.Now;
+        walk.AnnouncedCount = meta.HeaderCount;
         walk.Complete = meta.Complete;
         walk.PayloadsAnnounced = meta.PayloadCount;
         return null;
     }
 
     /// <summary>Adds a batch of headers to the pending entries. Returns the error and its penalty points, or null if the batch is valid.</summary>
-    public (Reject Why, int Charge)? Batch(Fetch.Headers walk, SyncMessage.HeaderBatch batch)
+    public (Reject Why, int Charge)? OnBatch(Fetch.Headers walk, SyncMessage.HeaderBatch batch)
     {
-        if (batch.Sequence != walk.NextSequence++ || batch.Headers.Count == 0 || walk.Received + batch.Headers.Count > walk.Announced)
+        if (batch.Sequence != walk.NextSequence++ || batch.Headers.Count == 0 || walk.ReceivedCount + batch.Headers.Count > walk.AnnouncedCount)
         {
             return (Unexpected("header-batch is out of sequence, is empty, or exceeds the announced count"), Penalties.Unexpected);
         }
-        walk.LastHeard = context.Now;
+        walk.LastMessageAt = context.Now;
         var share = pending.ShareOf(walk.Peer.Id);
         foreach (var (hash, header) in batch.Headers)
         {
             if (hash != header.Hash) return (new(RejectCode.HashMismatch, $"a header does not match its hash {hash.Short}"), Penalties.HashMismatch);
-            if (!walk.Reachable.TryGetValue(hash, out bool had) || had)
+            if (!walk.Reachable.TryGetValue(hash, out bool wasReceived) || wasReceived)
                 return (Unexpected("a header is repeated, or is not part of the requested history"), Penalties.Unexpected);
             walk.Reachable[hash] = true;
             foreach (var prev in header.PrevEntryHashes.Hashes) walk.Reachable.TryAdd(prev, false);
@@ -76,10 +76,10 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
                 pending.MarkHeld(hash, walk.Peer.Id);
                 continue;
             }
-            entry.Requested = true;
+            entry.IsRequested = true;
             walk.Added.Add(entry);
         }
-        walk.Received += batch.Headers.Count;
+        walk.ReceivedCount += batch.Headers.Count;
         if (share.Weight <= _settings.PendingEntriesPerPeerMax) return null;
         string detail = $"more than {_settings.PendingEntriesPerPeerMax} headers that do not connect to the local history";
         return (new(RejectCode.OverLimit, detail), Penalties.HashMismatch);
@@ -95,12 +95,12 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         {
             foreach (var peer in context.Peers.Values)
             {
-                if (peer.Announced is not { } announced || peer.IsAllHere) continue;
+                if (peer.Announced is not { } announced || peer.IsAnnouncedStored) continue;
                 foreach (var tip in announced.Hashes) pending.MarkHeld(tip, peer.Id);
             }
         }
         // A complete response must contain all start hashes that are still unknown. A truncated response must contain at least one header.
-        return walk.Complete ? !walk.Start.Any(tip => !walk.Reachable[tip] && pending.IsUnknown(tip)) : walk.Received > 0;
+        return walk.Complete ? !walk.Start.Any(tip => !walk.Reachable[tip] && pending.IsUnknown(tip)) : walk.ReceivedCount > 0;
     }
 
     public void Remove(Fetch.Headers walk)
@@ -110,116 +110,119 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     }
 
     /// <summary>Sends the header requests that are due, skipping busy peers. Returns true if any request was sent.</summary>
-    public bool Ask(Func<SyncPeer, bool> isBusy)
+    public bool SendRequests(Func<SyncPeer, bool> isBusy)
     {
-        int room = _settings.PendingEntriesMax - pending.Weight;
-        if (room <= 0 || _walks.Exists(w => w.IsLong)) return false;   // The requests stay due until they can be sent.
+        int capacity = _settings.PendingEntriesMax - pending.Weight;
+        if (capacity <= 0 || _walks.Exists(w => w.IsLong)) return false;   // The requests stay due until they can be sent.
         IsDue = false;
-        SyncPeer[] peers = [.. context.Peers.Values.Where(peer => IsAskable(peer) && (pending.Wanted.Count > 0 || HasNews(peer)))];
+        SyncPeer[] peers = [.. context.Peers.Values.Where(peer => IsAvailable(peer) && (pending.MissingHeaders.Count > 0 || HasNewEntries(peer)))];
         if (peers.Length > 1)
         {
-            peers = [.. peers.OrderByDescending(p => p.IsProven).ThenBy(p => p.Kind)
-                .ThenByDescending(p => p.IsProven ? p.Speed.PerSecond : 0).ThenBy(p => p.AskedAt)];
+            peers = [.. peers.OrderByDescending(p => p.HasDelivered).ThenBy(p => p.Kind)
+                .ThenByDescending(p => p.HasDelivered ? p.Speed.EntriesPerSecond : 0).ThenBy(p => p.LastRequestAt)];
         }
-        bool asked = AskInOrder(peers, isBusy, room);
-        context.NextToAsk = Array.Find(peers, peer => peer.NotBefore <= context.Now && !_walks.Exists(w => w.Peer == peer) && HasNews(peer));
-        return asked;
+        bool hasSent = RequestInOrder(peers, isBusy, capacity);
+        context.NextToAsk = Array.Find(peers, peer => peer.NotBefore <= context.Now && !_walks.Exists(w => w.Peer == peer) && HasNewEntries(peer));
+        return hasSent;
     }
 
-    private bool AskInOrder(SyncPeer[] peers, Func<SyncPeer, bool> isBusy, int room)
+    private bool RequestInOrder(SyncPeer[] peers, Func<SyncPeer, bool> isBusy, int capacity)
     {
-        bool asked = false, isWanted = false;
+        bool hasSent = false, isWanted = false;
         foreach (var peer in peers)
         {
             if (_walks.Exists(w => w.Peer == peer) || isBusy(peer)) continue;
             // Requests to peers that have never delivered do not delay a peer that has.
-            if (_walks.Count(w => w.Peer.IsProven || !peer.IsProven) >= WalksMax) break;
-            var start = StartFor(peer, out bool goesOn);
+            if (_walks.Count(w => w.Peer.HasDelivered || !peer.HasDelivered) >= WalksMax) break;
+            var start = StartFor(peer, out bool isContinuation);
             if (start.Length == 0) continue;
             isWanted = true;
             var notBefore = peer.NotBefore > peer.NoWalkBefore ? peer.NotBefore : peer.NoWalkBefore;
             if (notBefore > context.Now)
             {
-                context.WakeAt(new(SyncTimerKind.Fetch), notBefore);
+                context.ScheduleTimer(new(SyncTimerKind.Fetch), notBefore);
                 continue;
             }
-            if (IsAskedForEntries(peer))
+            if (UsesPackedEntries(peer))
             {
                 // Ask no other peer in the meantime. Otherwise many unresponsive peers could keep a request running forever, and starve this peer.
-                if (peer.IsAskedAlone && _walks.Count > 0) return asked;
-                AskForEntries(peer, start, room);
-                asked = true;
+                if (peer.NeedsExclusiveRequest && _walks.Count > 0) return hasSent;
+                RequestEntries(peer, start, capacity);
+                hasSent = true;
                 continue;
             }
-            bool isLong = goesOn || peer.Kind == PeerKind.Original;
-            if (isLong && _walks.Count > 0) return asked;   // A long request waits until the running requests have ended.
-            Ask(peer, start, isLong, room);
-            asked = true;
+            bool isLong = isContinuation || peer.Kind == PeerKind.Original;
+            if (isLong && _walks.Count > 0) return hasSent;   // A long request waits until the running requests have ended.
+            SendRequests(peer, start, isLong, capacity);
+            hasSent = true;
             if (isLong) break;
         }
-        if (!isWanted && _walks.Count == 0 && pending.Count == 0) IsShared = false;
-        return asked;
+        if (!isWanted && _walks.Count == 0 && pending.Count == 0) SharesPayloads = false;
+        return hasSent;
     }
 
     /// <summary>Returns whether the peer is asked for complete entries instead of headers.</summary>
-    public bool IsAskedForEntries(SyncPeer peer) => peer.TakesEntries && !IsShared;
+    public bool UsesPackedEntries(SyncPeer peer) => peer.TakesEntries && !SharesPayloads;
 
     // The first request may bring all entries. A concurrent request brings only a few, or reports that there are more, because most would be duplicates.
-    private void AskForEntries(SyncPeer peer, ContentHash[] start, int room)
+    private void RequestEntries(SyncPeer peer, ContentHash[] start, int capacity)
     {
         bool isAlone = _walks.Count == 0;
-        int max = Math.Min(room, isAlone ? _settings.HeadersPerResponseMax : FirstHeaders);
+        int max = Math.Min(capacity, isAlone ? _settings.HeadersPerResponseMax : FirstHeaders);
         // A response has no flow control, so a large file would pile up in memory if the disk is slow. Its pieces are requested by hash instead.
-        if (context.Replica.IsAttachment) max = Math.Min(max, PiecesInOneAnswerMax);
-        peer.IsAskedAlone = false;
+        if (context.Replica.IsAttachment) max = Math.Min(max, PiecesPerResponseMax);
+        peer.NeedsExclusiveRequest = false;
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsPacked = true, IsAlone = isAlone });
     }
 
     /// <summary>Handles a reply that the peer has more entries than the request allowed.</summary>
     /// <remarks>If other requests were running, the peer is asked again after they have ended. Otherwise the download switches to headers.</remarks>
-    public void IsTooMuch(Fetch.Headers walk)
+    public void OnTooManyEntries(Fetch.Headers walk)
     {
-        if (walk.IsAlone) IsShared = true;
-        else walk.Peer.IsAskedAlone = true;
+        if (walk.IsAlone) SharesPayloads = true;
+        else walk.Peer.NeedsExclusiveRequest = true;
         Remove(walk);
     }
 
     // Caches a negative result, because this runs for every peer after each response, and each peer may have announced thousands of heads.
-    private bool HasNews(SyncPeer peer)
+    private bool HasNewEntries(SyncPeer peer)
     {
-        if (peer.IsAllHere) return false;
-        if (IsNews(peer.Announced!)) return true;
-        peer.IsAllHere = peer.Announced!.All(context.Replica.Contains);
+        if (peer.IsAnnouncedStored) return false;
+        if (HasUnknown(peer.Announced!)) return true;
+        peer.IsAnnouncedStored = peer.Announced!.All(context.Replica.Contains);
         return false;
     }
 
-    private bool IsAskable(SyncPeer peer) => peer.Announced is not null && !peer.IsPart && !context.IsShunned(peer) && pending.BitOf(peer.Id) != 0;
+    private bool IsAvailable(SyncPeer peer) => peer.Announced is not null && !peer.HasPartialCopy && !context.IsBlocked(peer) && pending.BitOf(peer.Id) != 0;
 
-    private bool IsAskedFor(ContentHash hash) => _walks.Exists(w => w.Reachable.ContainsKey(hash));
+    private bool IsRequested(ContentHash hash) => _walks.Exists(w => w.Reachable.ContainsKey(hash));
 
-    private void Ask(SyncPeer peer, ContentHash[] start, bool isLong, int room)
+    private void SendRequests(SyncPeer peer, ContentHash[] start, bool isLong, int capacity)
     {
         // A TypeScript peer throttles each response, so one request asks for everything. An Hhs.Actors peer applies its own limit.
-        int max = room;
+        int max = capacity;
         if (peer.Kind != PeerKind.Original)
         {
-            int wanted = isLong ? LongWalk(peer) : FirstHeaders;
-            max = Math.Min(room, Math.Min(wanted, _settings.HeadersPerResponseMax));
+            int wanted = isLong ? LongWalkSize(peer) : FirstHeaders;
+            max = Math.Min(capacity, Math.Min(wanted, _settings.HeadersPerResponseMax));
         }
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsLong = isLong });
     }
 
     // Packed headers are requested in larger numbers, because each is at most a third of the size of an entry in a shared download.
-    private static int LongWalk(SyncPeer peer) => peer.TakesEntries ? (int)Math.Min(peer.Speed.WalkHeaders * 4L, int.MaxValue) : peer.Speed.WalkHeaders;
+    private static int LongWalkSize(SyncPeer peer) =>
+        peer.TakesEntries ? (int)Math.Min(peer.Speed.HeadersPerWalk * 4L, int.MaxValue) : peer.Speed.HeadersPerWalk;
 
     private void Send(Fetch.Headers walk)
     {
         var peer = walk.Peer;
         _walks.Add(walk);
-        peer.AskedAt = context.Now;
-        tree.Asking(peer);
+        peer.LastRequestAt = context.Now;
+        tree.OnNewEntriesFrom(peer);
         // Include the peer's own heads in the limits. If this node has written since, the peer knows none of the local heads, and would walk to the root.
-        var limits = peer.Has.Union(context.Replica.Frontier).Concat(peer.Kind == PeerKind.Native ? Sample(peer) : []).Take(WireLimits.HashesMax).ToArray();
+        var limits = peer.KnownHeads.Union(context.Replica.Frontier).Concat(peer.Kind == PeerKind.Native
+            ? SampleLimits(peer)
+            : []).Take(WireLimits.HashesMax).ToArray();
         bool autoPayload = !walk.IsLong || peer.Kind == PeerKind.Original;
         context.Send(peer, new SyncMessage.HeaderRequest(walk.RequestId, context.Replica.Id, walk.Start, limits, walk.MaxHeaders, autoPayload)
         {
@@ -229,34 +232,35 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
 
     // Returns some older local entries as further limits, because with many concurrent writers the peer may know none of the local heads.
     // An Hhs.Actors peer omits the whole history of each limit. A TypeScript peer would walk around the limits, so it gets no samples.
-    private IEnumerable<ContentHash> Sample(SyncPeer peer)
+    private IEnumerable<ContentHash> SampleLimits(SyncPeer peer)
     {
-        if (context.Replica.Frontier.All(peer.Has.Contains)) yield break;
-        for (int back = 1; back < Math.Min(context.Replica.Count, SampleBack); back *= 2) yield return context.Replica.HashAt(context.Replica.Count - 1 - back);
+        if (context.Replica.Frontier.All(peer.KnownHeads.Contains)) yield break;
+        for (int back = 1; back < Math.Min(context.Replica.Count, SampleDepth); back *= 2)
+            yield return context.Replica.HashAt(context.Replica.Count - 1 - back);
     }
 
     // Returns the start hashes for a request: first the missing predecessors that the peer has, then the peer's unknown heads.
-    private ContentHash[] StartFor(SyncPeer peer, out bool goesOn)
+    private ContentHash[] StartFor(SyncPeer peer, out bool isContinuation)
     {
         var start = new List<ContentHash>();
-        foreach (var hash in pending.Wanted)
+        foreach (var hash in pending.MissingHeaders)
         {
-            if (start.Count == StartHashes) break;
-            if (pending.IsHeldBy(hash, peer.Id) && !IsAskedFor(hash)) start.Add(hash);
+            if (start.Count == StartHashesMax) break;
+            if (pending.IsHeldBy(hash, peer.Id) && !IsRequested(hash)) start.Add(hash);
         }
-        goesOn = start.Count > 0;
+        isContinuation = start.Count > 0;
         foreach (var tip in peer.Announced!.Hashes)
         {
-            if (start.Count < StartHashes && pending.IsUnknown(tip) && !IsAskedFor(tip) && !start.Contains(tip)) start.Add(tip);
+            if (start.Count < StartHashesMax && pending.IsUnknown(tip) && !IsRequested(tip) && !start.Contains(tip)) start.Add(tip);
         }
         return [.. start];
     }
 
     private static Reject Unexpected(string detail) => new(RejectCode.UnexpectedMessage, detail);
 
-    private const int PiecesInOneAnswerMax = 128;
+    private const int PiecesPerResponseMax = 128;
     private const int FirstHeaders = 256;
-    private const int SampleBack = 1_024;
-    private const int StartHashes = 1_024;
+    private const int SampleDepth = 1_024;
+    private const int StartHashesMax = 1_024;
     private const int WalksMax = 4;
 }

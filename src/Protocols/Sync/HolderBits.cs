@@ -7,15 +7,15 @@ namespace Hhs.Protocols.Sync;
 internal sealed class HolderBits
 {
     private readonly Dictionary<PeerId, ulong> _bits = [];
-    private ulong _taken;
+    private ulong _usedBits;
 
     /// <summary>Returns the peer's bit, assigning one if necessary. Returns 0 if all bits are in use.</summary>
-    public ulong Of(PeerId peer)
+    public ulong GetOrAssign(PeerId peer)
     {
         if (_bits.TryGetValue(peer, out ulong bit)) return bit;
-        if (_taken == ulong.MaxValue) return 0;
-        bit = 1UL << BitOperations.TrailingZeroCount(~_taken);
-        _taken |= bit;
+        if (_usedBits == ulong.MaxValue) return 0;
+        bit = 1UL << BitOperations.TrailingZeroCount(~_usedBits);
+        _usedBits |= bit;
         _bits.Add(peer, bit);
         return bit;
     }
@@ -24,7 +24,7 @@ internal sealed class HolderBits
     public ulong Free(PeerId peer)
     {
         _bits.Remove(peer, out ulong bit);
-        _taken &= ~bit;
+        _usedBits &= ~bit;
         return bit;
     }
 }

@@ -22,19 +22,19 @@ namespace Hhs.Protocols.Sync;
     private readonly List<PeerId> _peers = [];   // The peers to ask next come first.
     private readonly byte[] _request = Encode(new SyncMessage.InitRequest(id));
     private TimeSpan? _deadline;
-    private readonly TimeSpan _first = every;
-    private TimeSpan _pause;   // The last back-off delay, or zero before the first round.
-    private bool _over;
+    private readonly TimeSpan _firstDelay = every;
+    private TimeSpan _delay;   // The last back-off delay, or zero before the first round.
+    private bool _isFinished;
 
     /// <summary>Processes one input, and returns the effects that the caller must carry out in order.</summary>
     public IReadOnlyList<SyncEffect> Advance(SyncInput input)
     {
         var effects = new List<SyncEffect>();
-        if (_over) return effects;
+        if (_isFinished) return effects;
         if (_deadline is null)
         {
             _deadline = input.Now + within;
-            effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_first, within)));
+            effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_firstDelay, within)));
         }
         switch (input)
         {
@@ -49,30 +49,31 @@ namespace Hhs.Protocols.Sync;
     private void OnJoined(PeerId peer, List<SyncEffect> effects)
     {
         _peers.Add(peer);
-        if (_peers.Count <= AskedAtOnceMax) effects.Add(new SyncEffect.Send(peer, _request));
+        if (_peers.Count <= PeersPerRoundMax) effects.Add(new SyncEffect.Send(peer, _request));
     }
 
     private void OnMessage(SyncInput.MessageArrived input, List<SyncEffect> effects)
     {
-        if (EntriesMessage.IsOne(input.Message.Span) || PartMessage.IsOne(input.Message.Span))
+        if (EntriesMessage.IsEntriesMessage(input.Message.Span) || PartMessage.IsPartMessage(input.Message.Span))
         {
-            OnNews(input.Now, effects);   // The content is ignored, because it matters only once the object syncs.
+            ResetBackOff(input.Now, effects);   // The content is ignored, because it matters only once the object syncs.
             return;
         }
         if (!SyncMessage.TryDecode(input.Message.Span, out var message, out var why))
         {
-            Expel(input.Peer, why, Penalties.Malformed, effects);
+            PenalizeAndRemove(input.Peer, why, Penalties.Malformed, effects);
             return;
         }
-        if (message is SyncMessage.NewFrontier) OnNews(input.Now, effects);
+        if (message is SyncMessage.NewFrontier) ResetBackOff(input.Now, effects);
         if (message is not SyncMessage.InitResponse response || response.ObjectId != id) return;
 
-        if (Entry.First(response.CreatePayload, id) is not { } create)
+        if (Entry.RebuildFirst(response.CreatePayload, id) is not { } create)
         {
-            Expel(input.Peer, new(RejectCode.HashMismatch, $"the create payload does not match the id {id.Short}"), Penalties.HashMismatch, effects);
+            PenalizeAndRemove(input.Peer, new(RejectCode.HashMismatch, $"the create payload does not match the id {id.Short}"),
+                Penalties.HashMismatch, effects);
             return;
         }
-        _over = true;
+        _isFinished = true;
         effects.Add(new SyncEffect.CancelTimer(Timer));
         // The hash matches, so no other peer could send a better create entry, even if this one is invalid.
         bool hasType = response.CreatePayload is Literal.Map map && map.Text("type") is not null;
@@ -82,30 +83,30 @@ namespace Hhs.Protocols.Sync;
     }
 
     // Resets the back-off, because the message shows that a peer has the object. Peers that are also searching send only requests.
-    private void OnNews(TimeSpan now, List<SyncEffect> effects)
+    private void ResetBackOff(TimeSpan now, List<SyncEffect> effects)
     {
-        if (_pause == default || now >= _deadline) return;   // There is no back-off to reset, or the final timer input is about to arrive.
-        _pause = default;
-        effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_first, _deadline!.Value - now)));
+        if (_delay == default || now >= _deadline) return;   // There is no back-off to reset, or the final timer input is about to arrive.
+        _delay = default;
+        effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_firstDelay, _deadline!.Value - now)));
     }
 
     private void OnTimer(TimeSpan now, List<SyncEffect> effects)
     {
         if (now >= _deadline)
         {
-            _over = true;
+            _isFinished = true;
             effects.Add(new SyncEffect.GaveUp(new(RejectCode.TimedOut, $"no peer sent the create payload of {id.Short}")));
             return;
         }
-        PeerId[] next = [.. _peers.Take(AskedAtOnceMax)];
+        PeerId[] next = [.. _peers.Take(PeersPerRoundMax)];
         _peers.RemoveRange(0, next.Length);
         _peers.AddRange(next);   // Rotate the peers, so that unresponsive peers cannot starve the others.
         foreach (var peer in next) effects.Add(new SyncEffect.Send(peer, _request));
-        _pause = Backoff.Next(_pause == default ? _first : _pause, PauseMax);
-        effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_pause, _deadline!.Value - now)));
+        _delay = Backoff.Next(_delay == default ? _firstDelay : _delay, DelayMax);
+        effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_delay, _deadline!.Value - now)));
     }
 
-    private void Expel(PeerId peer, Reject why, int charge, List<SyncEffect> effects)
+    private void PenalizeAndRemove(PeerId peer, Reject why, int charge, List<SyncEffect> effects)
     {
         _peers.Remove(peer);
         effects.Add(new SyncEffect.Misbehaved(peer, why, charge));
@@ -122,6 +123,6 @@ namespace Hhs.Protocols.Sync;
 
     private static readonly SyncTimer Timer = new(SyncTimerKind.Fetch);
 
-    private const int AskedAtOnceMax = 64;
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
+    private const int PeersPerRoundMax = 64;
+    private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(30);
 }

@@ -25,28 +25,28 @@ internal abstract class MachineContext(IRandomSource random, SyncSettings settin
         return taken;
     }
 
-    public void Do(SyncEffect effect) => _effects.Add(effect);
+    public void Emit(SyncEffect effect) => _effects.Add(effect);
 
     /// <summary>Clears and returns the reusable buffer for the next outgoing message.</summary>
-    public JsonBuffer Buffer()
+    public JsonBuffer ResetBuffer()
     {
         _buffer.Clear();
         return _buffer;
     }
 
     /// <summary>Ensures that the timer fires at the given time or earlier. The timer's handler must therefore check the time again.</summary>
-    public void WakeAt(SyncTimer timer, TimeSpan at)
+    public void ScheduleTimer(SyncTimer timer, TimeSpan at)
     {
         if (_armed.TryGetValue(timer, out var armed) && armed <= at) return;
         _armed[timer] = at;
-        Do(new SyncEffect.ArmTimer(timer, at > Now ? at - Now : TimeSpan.Zero));
+        Emit(new SyncEffect.ArmTimer(timer, at > Now ? at - Now : TimeSpan.Zero));
     }
 
-    public void Fired(SyncTimer timer) => _armed.Remove(timer);
+    public void OnTimerFired(SyncTimer timer) => _armed.Remove(timer);
 
     public void Cancel(SyncTimer timer)
     {
-        if (_armed.Remove(timer)) Do(new SyncEffect.CancelTimer(timer));
+        if (_armed.Remove(timer)) Emit(new SyncEffect.CancelTimer(timer));
     }
 
     public string NewRequestId()

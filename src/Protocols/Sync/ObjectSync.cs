@@ -12,20 +12,20 @@ namespace Hhs.Protocols.Sync;
 /// <param name="id">The object's id.</param>
 internal sealed class ObjectSync(ContentHash id)
 {
-    private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _early = [];   // The peers that joined before the object existed locally.
+    private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _bufferedPeers = [];   // The peers that joined before the object existed locally.
     private readonly OrderedDictionary<PeerId, byte[]> _frontiers = [];
     private InitFetch? _fetch;
     private Func<SyncInput, IReadOnlyList<SyncEffect>>? _machine;
 
     /// <summary>Starts to ask peers for the create entry. Does nothing if that download is running, or if the object already syncs.</summary>
-    /// <param name="within">The timeout, or null for none. After a timeout, the method can be called again.</param>
+    /// <param name="timeout">The timeout, or null for none. After a timeout, the method can be called again.</param>
     /// <param name="now">The current time, on the same clock as the inputs.</param>
-    public IReadOnlyList<SyncEffect> Seek(TimeSpan? within, TimeSpan now)
+    public IReadOnlyList<SyncEffect> Seek(TimeSpan? timeout, TimeSpan now)
     {
         if (_fetch is not null || _machine is not null) return [];
-        _fetch = new(id, AskEvery, within ?? Never);
+        _fetch = new(id, RequestInterval, timeout ?? Never);
         List<SyncEffect> effects = [.. _fetch.Advance(new SyncInput.TimerFired(FetchTimer, now))];   // The first input starts the timeout.
-        foreach (var joined in _early.Values) effects.AddRange(_fetch.Advance(joined with { Now = now }));
+        foreach (var joined in _bufferedPeers.Values) effects.AddRange(_fetch.Advance(joined with { Now = now }));
         return effects;
     }
 
@@ -37,9 +37,9 @@ internal sealed class ObjectSync(ContentHash id)
         List<SyncEffect> effects = [];
         if (_fetch is not null) effects.Add(new SyncEffect.CancelTimer(FetchTimer));   // The object may have come from another source.
         (_fetch, _machine) = (null, machine);
-        foreach (var joined in _early.Values) effects.AddRange(machine(joined with { Now = now }));
+        foreach (var joined in _bufferedPeers.Values) effects.AddRange(machine(joined with { Now = now }));
         foreach (var (peer, frontier) in _frontiers) effects.AddRange(machine(new SyncInput.MessageArrived(peer, frontier, now)));
-        _early.Clear();
+        _bufferedPeers.Clear();
         _frontiers.Clear();
         return effects;
     }
@@ -48,7 +48,7 @@ internal sealed class ObjectSync(ContentHash id)
     public IReadOnlyList<SyncEffect> Advance(SyncInput input)
     {
         if (_machine is not null) return _machine(input);
-        Remember(input);
+        BufferInput(input);
         var effects = _fetch?.Advance(input) ?? [];
         if (effects is [.., SyncEffect.GaveUp]) _fetch = null;
         return effects;
@@ -57,34 +57,34 @@ internal sealed class ObjectSync(ContentHash id)
     /// <summary>Returns whether the message announces the sender's frontier.</summary>
     public static bool IsFrontier(ReadOnlySpan<byte> message)
     {
-        if (EntriesMessage.IsNews(message)) return true;
-        return SyncMessage.TryDecode(message, out var said, out _) && said is SyncMessage.NewFrontier;
+        if (EntriesMessage.IsAnnouncement(message)) return true;
+        return SyncMessage.TryDecode(message, out var decoded, out _) && decoded is SyncMessage.NewFrontier;
     }
 
-    private void Remember(SyncInput input)
+    private void BufferInput(SyncInput input)
     {
         switch (input)
         {
-            case SyncInput.MessageArrived arrived when IsToKeep(arrived): _frontiers[arrived.Peer] = arrived.Message.ToArray(); break;
-            case SyncInput.PeerJoined joined: _early[joined.Peer] = joined; break;
+            case SyncInput.MessageArrived arrived when ShouldBuffer(arrived): _frontiers[arrived.Peer] = arrived.Message.ToArray(); break;
+            case SyncInput.PeerJoined joined: _bufferedPeers[joined.Peer] = joined; break;
             case SyncInput.PeerLeft left:
-                _early.Remove(left.Peer);
+                _bufferedPeers.Remove(left.Peer);
                 _frontiers.Remove(left.Peer);
                 break;
         }
     }
 
-    private bool IsToKeep(SyncInput.MessageArrived arrived)
+    private bool ShouldBuffer(SyncInput.MessageArrived arrived)
     {
-        if (!_early.ContainsKey(arrived.Peer) || arrived.Message.Length > FrontierBytesMax) return false;
-        bool hasRoom = _frontiers.Count < FrontiersMax || _frontiers.ContainsKey(arrived.Peer);
-        return hasRoom && IsFrontier(arrived.Message.Span);
+        if (!_bufferedPeers.ContainsKey(arrived.Peer) || arrived.Message.Length > FrontierBytesMax) return false;
+        bool hasCapacity = _frontiers.Count < FrontiersMax || _frontiers.ContainsKey(arrived.Peer);
+        return hasCapacity && IsFrontier(arrived.Message.Span);
     }
 
     private const int FrontiersMax = 64;
     private const int FrontierBytesMax = 256 << 10;   // This is enough for the largest valid frontier.
 
     private static readonly SyncTimer FetchTimer = new(SyncTimerKind.Fetch);
-    private static readonly TimeSpan AskEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RequestInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Never = TimeSpan.MaxValue / 2;   // Half of the maximum, so that adding the current time cannot overflow.
 }

@@ -9,20 +9,20 @@ internal sealed class PeerSpeed
     private TimeSpan _doneAt = TimeSpan.MinValue;
 
     /// <summary>The estimated throughput in entries per second.</summary>
-    public double PerSecond => _perSecond;
+    public double EntriesPerSecond => _perSecond;
 
     /// <summary>
     /// The number of entries per request. It is about a quarter of a second of work, so that another peer can quickly take over a late request.
     /// </summary>
-    public int RequestEntries => (int)Math.Clamp(_perSecond * RequestSeconds, EntriesMin, EntriesMax);
+    public int EntriesPerRequest => (int)Math.Clamp(_perSecond * RequestSeconds, EntriesMin, EntriesMax);
 
     /// <summary>
     /// The maximum number of concurrent requests. A slow or unmeasured peer gets only one, because further requests would just queue up there.
     /// </summary>
-    public int Requests => !_isKnown || RequestEntries <= EntriesSlow ? 1 : RequestsMax;
+    public int ConcurrentRequests => !_isKnown || EntriesPerRequest <= EntriesSlow ? 1 : RequestsMax;
 
     /// <summary>The number of headers per long request. It is about two seconds of work, so that the next request can go to another peer.</summary>
-    public int WalkHeaders => (int)Math.Clamp(_perSecond * WalkSeconds, WalkMin, int.MaxValue);
+    public int HeadersPerWalk => (int)Math.Clamp(_perSecond * WalkSeconds, WalkMin, int.MaxValue);
 
     /// <summary>The number of consecutive requests that timed out with almost no data received.</summary>
     public int Strikes { get; private set; }
@@ -31,23 +31,23 @@ internal sealed class PeerSpeed
     public bool IsBehind { get; private set; }
 
     /// <summary>Counts received bytes of a response, including a response that arrives too late.</summary>
-    public void Brought(int bytes) => _bytes += bytes;
+    public void AddReceivedBytes(int bytes) => _bytes += bytes;
 
     /// <summary>Returns when the peer could start on a request. The peer answers requests in order, so this may be later than the time of sending.</summary>
-    public TimeSpan Since(TimeSpan sent) => sent > _doneAt ? sent : _doneAt;
+    public TimeSpan StartTimeOf(TimeSpan sentAt) => sentAt > _doneAt ? sentAt : _doneAt;
 
     /// <summary>Records a request that was answered in full.</summary>
-    public void Done(int entries, TimeSpan sent, TimeSpan now)
+    public void OnCompleted(int entries, TimeSpan sentAt, TimeSpan now)
     {
-        Learn(entries, sent, now);
+        UpdateEstimate(entries, sentAt, now);
         _doneAt = now;
         (Strikes, IsBehind, _bytes) = (0, false, 0);
     }
 
     /// <summary>Records a request that was cancelled because it took too long.</summary>
-    public void TooLate(int entries, TimeSpan sent, TimeSpan now)
+    public void OnTimedOut(int entries, TimeSpan sentAt, TimeSpan now)
     {
-        Learn(entries, sent, now);
+        UpdateEstimate(entries, sentAt, now);
         _doneAt = now;
         IsBehind = entries < EntriesMin;
         Strikes = IsBehind && _bytes < BytesMin ? Strikes + 1 : 0;   // A few large entries on a slow connection still count as progress.
@@ -55,9 +55,9 @@ internal sealed class PeerSpeed
     }
 
     // Averages the old estimate and the new sample with equal weights. A sample is assumed to take at least one millisecond.
-    private void Learn(int entries, TimeSpan sent, TimeSpan now)
+    private void UpdateEstimate(int entries, TimeSpan sentAt, TimeSpan now)
     {
-        double perSecond = entries / Math.Max((now - Since(sent)).TotalSeconds, 0.001);
+        double perSecond = entries / Math.Max((now - StartTimeOf(sentAt)).TotalSeconds, 0.001);
         _perSecond = _isKnown ? (_perSecond + perSecond) / 2 : perSecond;
         _isKnown = true;
     }

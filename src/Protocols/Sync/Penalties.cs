@@ -19,14 +19,14 @@ internal static class Penalties
     public const int OverLimit = 25;
 
     /// <summary>A request timed out. The penalty is small, because the network may be the cause.</summary>
-    public const int Silent = 2;
+    public const int Timeout = 2;
 
     /// <summary>A response does not match the request.</summary>
     public const int Unexpected = 10;
 
     /// <summary>The peer is repeatedly late, and delivers almost nothing.</summary>
-    public const int Useless = 100;
+    public const int RepeatedlySlow = 100;
 
     /// <summary>The peer announced entries that it could not deliver.</summary>
-    public const int Unfounded = 10;
+    public const int FalseAnnouncement = 10;
 }

@@ -6,19 +6,19 @@ namespace Hhs.Protocols.Sync;
 /// <summary>Buffer of incoming entries whose headers have arrived. Each waits for its payload, its predecessors and validation by the object.</summary>
 /// <remarks>
 /// At the size limit, <see cref="HeaderFetcher"/> stops requesting and <see cref="Fetcher"/> drops entries.
-/// Entries that wait for another object move to <see cref="Waiting"/>, and do not count towards that limit.
+/// Entries that wait for another object move to <see cref="Deferred"/>, and do not count towards that limit.
 /// A predecessor whose header has not arrived gets a placeholder, which is called wanted.
 /// <see cref="PendingOffers"/> queues the entries that are ready for validation, and <see cref="PendingHolders"/> tracks which peers have each entry.
 /// Adding an entry never scans the buffer.
 /// </remarks>
-internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings, WaitingRoom waitingRoom)
+internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings, WaitingEntriesBudget nodeBudget)
 {
     private readonly Dictionary<ContentHash, PendingEntry> _entries = [];
-    private readonly HashSet<ContentHash> _wanted = [];
+    private readonly HashSet<ContentHash> _missingHeaders = [];
     private readonly BoundedSet<ContentHash> _refused = new(settings.RefusedEntriesMax);
     private readonly Dictionary<PeerId, PeerShare> _shares = [];
     private readonly List<PeerShare> _orphans = [];   // The shares of peers that have left or failed, oldest first.
-    private readonly PendingOffers _offers = new(waitingRoom);
+    private readonly PendingOffers _offers = new(nodeBudget);
     private PendingHolders? _holders;
 
     /// <summary>The number of buffered headers.</summary>
@@ -36,27 +36,27 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// <summary>
     /// The limit for <see cref="HeldBytes"/>. It stops a peer that withholds predecessors from filling the memory, even across many objects.
     /// </summary>
-    public int HeldBytesMax => settings.PendingPayloadBytesMax / (waitingRoom.IsCrowded ? 128 : 4);
+    public int HeldBytesMax => settings.PendingPayloadBytesMax / (nodeBudget.IsHeldOverLimit ? 128 : 4);
 
     /// <summary>Returns whether a payload of this size fits into the buffer.</summary>
     /// <remarks>Any payload fits while the object has nothing to validate. Otherwise a payload above the limit would block the download forever.</remarks>
-    public bool HasRoomFor(int bytes) => PayloadBytes == HeldBytes || PayloadBytes + bytes <= settings.PendingPayloadBytesMax;
+    public bool HasCapacityFor(int bytes) => PayloadBytes == HeldBytes || PayloadBytes + bytes <= settings.PendingPayloadBytesMax;
 
     /// <summary>The shares of all peers: first the current peers, then the peers that have left or failed, most recent first.</summary>
     public IEnumerable<PeerShare> Shares => _shares.Values.Concat(_orphans.AsEnumerable().Reverse());
 
     /// <summary>The hashes of predecessors whose headers have not arrived.</summary>
-    public IReadOnlyCollection<ContentHash> Wanted => _wanted;
+    public IReadOnlyCollection<ContentHash> MissingHeaders => _missingHeaders;
 
     /// <summary>The deferred entries, which wait for another object.</summary>
-    public DeferredEntries Waiting { get; } = new(settings, waitingRoom);
+    public DeferredEntries Deferred { get; } = new(settings, nodeBudget);
 
     public bool HasOffers => _offers.Any;
 
     /// <summary>Returns the memory to the node's shared budget. Called when the object stops syncing.</summary>
     public void Release()
     {
-        Waiting.Clear();
+        Deferred.Clear();
         _offers.Release();
     }
 
@@ -69,7 +69,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     public PendingEntry? Find(ContentHash hash) => _entries.TryGetValue(hash, out var entry) && entry.Header is not null ? entry : null;
 
     /// <summary>Returns true if the entry must be requested, because it is not admitted, refused, deferred or pending.</summary>
-    public bool IsUnknown(ContentHash hash) => !replica.Contains(hash) && !IsRefused(hash) && !Waiting.Contains(hash) && Find(hash) is null;
+    public bool IsUnknown(ContentHash hash) => !replica.Contains(hash) && !IsRefused(hash) && !Deferred.Contains(hash) && Find(hash) is null;
 
     /// <summary>Returns true if none of the header's direct predecessors is unknown.</summary>
     public bool IsLinked(Header header)
@@ -90,18 +90,18 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// <summary>
     /// Returns the oldest missing entry that blocks the given entry. Returns null if its payload is already requested or cannot be requested yet.
     /// </summary>
-    public PendingEntry? LowestBelow(PendingEntry entry)
+    public PendingEntry? OldestBlocker(PendingEntry entry)
     {
-        while (Below(entry) is { } below) entry = below;
-        return entry is { State: PendingState.AwaitingPayload, Requested: false } ? entry : null;
+        while (BlockingPredecessor(entry) is { } predecessor) entry = predecessor;
+        return entry is { State: PendingState.AwaitingPayload, IsRequested: false } ? entry : null;
     }
 
-    private PendingEntry? Below(PendingEntry entry)
+    private PendingEntry? BlockingPredecessor(PendingEntry entry)
     {
         if (entry.Header is null) return null;
         foreach (var prev in entry.Header.PrevEntryHashes.Hashes)
         {
-            if (_entries.TryGetValue(prev, out var below) && below.State != PendingState.Offered) return below;
+            if (_entries.TryGetValue(prev, out var predecessor) && predecessor.State != PendingState.Offered) return predecessor;
         }
         return null;
     }
@@ -120,7 +120,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     {
         var hash = header.Hash;
         if (!IsUnknown(hash)) return null;
-        ContentHash? lowest = null;
+        ContentHash? blocker = null;
         foreach (var prev in header.PrevEntryHashes.Hashes)
         {
             if (IsRefused(prev))
@@ -128,16 +128,16 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
                 Drop(hash, null);
                 return null;
             }
-            lowest ??= Waiting.LowestOf(prev);
+            blocker ??= Deferred.BlockerOf(prev);
         }
-        if (lowest is not null)
+        if (blocker is not null)
         {
-            Drop(hash, lowest);
+            Drop(hash, blocker);
             return null;
         }
 
         var entry = GetOrAdd(hash);
-        _wanted.Remove(hash);
+        _missingHeaders.Remove(hash);
         entry.Header = header;
         entry.Source = source;
         entry.State = PendingState.AwaitingPayload;
@@ -146,14 +146,14 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         {
             if (replica.Contains(prev)) continue;
             var predecessor = GetOrAdd(prev);
-            if (predecessor.Header is null && _wanted.Add(prev)) wanted++;
+            if (predecessor.Header is null && _missingHeaders.Add(prev)) wanted++;
             predecessor.Dependents.Add(entry);
-            if (predecessor.State != PendingState.Offered) entry.Missing++;
+            if (predecessor.State != PendingState.Offered) entry.MissingPredecessors++;
         }
-        entry.Weight = (SizeOf(header) + (WantedBytes * Math.Max(wanted - 1, 0))) / HeaderBytes;
+        entry.Weight = (SizeOf(header) + (PlaceholderBytes * Math.Max(wanted - 1, 0))) / HeaderBytes;
         Count++;
         Weight += entry.Weight;
-        source.Headers++;
+        source.HeaderCount++;
         source.Weight += entry.Weight;
         // The placeholder may already have holders from its successors. Mark them again, so that they propagate to the new predecessors.
         ulong holders = entry.Holders | BitOf(source.Peer);
@@ -163,44 +163,44 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     }
 
     /// <summary>Completes a pending entry with its payload, and offers the entry to the object if no predecessor is missing.</summary>
-    public void AddPayload(PendingEntry entry, Entry whole, int bytes, PeerId from)
+    public void AddPayload(PendingEntry entry, Entry complete, int bytes, PeerId from)
     {
-        entry.Whole = whole;
+        entry.CompleteEntry = complete;
         entry.PayloadBytes = bytes;
         entry.PayloadFrom = from;
         entry.State = PendingState.Held;
         PayloadBytes += bytes;
-        _offers.Hold(entry, bytes);
-        if (entry.Missing == 0) _offers.Offer(entry);
+        _offers.AddHeldBytes(entry, bytes);
+        if (entry.MissingPredecessors == 0) _offers.Offer(entry);
     }
 
     /// <summary>Removes an entry that the replica now contains. Returns the peer that supplied the payload, or null if there is none.</summary>
     public PeerId? Admit(ContentHash hash)
     {
-        var waited = Waiting.Remove(hash);
-        if (!_entries.Remove(hash, out var entry)) return waited;
+        var deferredFrom = Deferred.Remove(hash);
+        if (!_entries.Remove(hash, out var entry)) return deferredFrom;
         bool wasOffered = entry.State == PendingState.Offered;
         Forget(entry);
-        if (!wasOffered) _offers.Wake(entry);
+        if (!wasOffered) _offers.OnAdmittedElsewhere(entry);
         return entry.PayloadFrom;
     }
 
     /// <summary>Drops an entry that the object has refused, with all its successors. Returns its sender and size, or null if the sender is unknown.</summary>
     /// <param name="hash">The refused entry.</param>
-    /// <param name="isForGood">Whether to remember the dropped hashes, so that they are not requested again.</param>
-    public (PeerId From, int Bytes)? Refuse(ContentHash hash, bool isForGood = true)
+    /// <param name="isPermanent">Whether to remember the dropped hashes, so that they are not requested again.</param>
+    public (PeerId From, int Bytes)? Refuse(ContentHash hash, bool isPermanent = true)
     {
         var entry = Find(hash);
-        var waited = Waiting.Remove(hash);
-        Drop(hash, null, isForGood);
-        return (entry?.PayloadFrom ?? waited) is { } from ? (from, entry?.PayloadBytes ?? 0) : null;
+        var deferredFrom = Deferred.Remove(hash);
+        Drop(hash, null, isPermanent);
+        return (entry?.PayloadFrom ?? deferredFrom) is { } from ? (from, entry?.PayloadBytes ?? 0) : null;
     }
 
     /// <summary>Moves an entry to the deferred entries. Its successors are dropped, and are downloaded again after the entry is admitted.</summary>
     public void Defer(ContentHash hash, TimeSpan now)
     {
         if (Find(hash) is not { State: PendingState.Offered } entry) return;   // The entry or one of its predecessors is already deferred.
-        Waiting.Add(entry.Whole!, entry.PayloadFrom!.Value, entry.PayloadBytes, now);
+        Deferred.Add(entry.CompleteEntry!, entry.PayloadFrom!.Value, entry.PayloadBytes, now);
         Drop(hash, hash);
     }
 
@@ -209,14 +209,14 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// </summary>
     public void Orphan(PeerId peer, TimeSpan now, bool hasLeft)
     {
-        if (_shares.Remove(peer, out var share) && share.Headers > 0)
+        if (_shares.Remove(peer, out var share) && share.HeaderCount > 0)
         {
             share.OrphanedAt = now;
             _orphans.Add(share);
         }
         if (!Holders.Free(peer)) return;
-        if (share is { Headers: > 0 } && !hasLeft) DropUnheld(share);
-        while (_orphans.Count > 0 && _orphans.Sum(o => o.Headers) > settings.PendingEntriesPerPeerMax && DropUnheld(_orphans[0])) { }
+        if (share is { HeaderCount: > 0 } && !hasLeft) DropUnheld(share);
+        while (_orphans.Count > 0 && _orphans.Sum(o => o.HeaderCount) > settings.PendingEntriesPerPeerMax && DropUnheld(_orphans[0])) { }
     }
 
     /// <summary>Drops the incomplete entries from peers that left before the given time, unless a connected peer has them.</summary>
@@ -231,11 +231,11 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     private bool DropUnheld(PeerShare share) => Drop(share, e => e.Holders == 0);
 
     // Entries that were offered to the object are never dropped. Returns true if any entry was dropped.
-    private bool Drop(PeerShare share, Func<PendingEntry, bool> which)
+    private bool Drop(PeerShare share, Func<PendingEntry, bool> predicate)
     {
         var dropped = _entries.Values
             .Where(e => e.IsLive && e.Source == share)
-            .Where(e => e.State is PendingState.AwaitingPayload or PendingState.Held && which(e))
+            .Where(e => e.State is PendingState.AwaitingPayload or PendingState.Held && predicate(e))
             .ToArray();
         foreach (var entry in dropped)
         {
@@ -251,10 +251,10 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
             var wanted = GetOrAdd(entry.Hash);
             wanted.Dependents.AddRange(entry.Dependents);
             foreach (var dependent in entry.Dependents) wanted.Holders |= dependent.Holders;
-            _wanted.Add(entry.Hash);
+            _missingHeaders.Add(entry.Hash);
         }
-        _wanted.RemoveWhere(hash => !RemainsWanted(hash));
-        if (share.Headers == 0) _orphans.Remove(share);
+        _missingHeaders.RemoveWhere(hash => !RemainsWanted(hash));
+        if (share.HeaderCount == 0) _orphans.Remove(share);
         return dropped.Length > 0;
     }
 
@@ -276,33 +276,33 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     }
 
     // Drops the entry and all its successors. They are remembered as blocked by the given deferred entry, or as refused if that is null.
-    private void Drop(ContentHash hash, ContentHash? lowest, bool isRemembered = true)
+    private void Drop(ContentHash hash, ContentHash? blocker, bool isRemembered = true)
     {
-        if (isRemembered) Remember(hash, lowest);
+        if (isRemembered) Remember(hash, blocker);
         if (!_entries.TryGetValue(hash, out var entry)) return;
         var walk = new Stack<PendingEntry>([entry]);
-        var named = new HashSet<ContentHash>();
+        var predecessors = new HashSet<ContentHash>();
         while (walk.TryPop(out var next))
         {
             if (!next.IsLive && next.Header is not null) continue;
-            if (isRemembered) Remember(next.Hash, lowest);
+            if (isRemembered) Remember(next.Hash, blocker);
             _entries.Remove(next.Hash);
             foreach (var dependent in next.Dependents) { if (dependent.IsLive) walk.Push(dependent); }
-            if (next.Header is not null) named.UnionWith(next.Header.PrevEntryHashes);
+            if (next.Header is not null) predecessors.UnionWith(next.Header.PrevEntryHashes);
             Forget(next);
         }
-        foreach (var name in named) { if (_wanted.Contains(name) && !RemainsWanted(name)) _wanted.Remove(name); }
+        foreach (var name in predecessors) { if (_missingHeaders.Contains(name) && !RemainsWanted(name)) _missingHeaders.Remove(name); }
     }
 
-    private void Remember(ContentHash hash, ContentHash? lowest)
+    private void Remember(ContentHash hash, ContentHash? blocker)
     {
-        if (lowest is { } one) Waiting.Remember(hash, one);
+        if (blocker is { } one) Deferred.RememberBlocked(hash, one);
         else _refused.Add(hash);
     }
 
     private void Forget(PendingEntry entry)
     {
-        if (entry.Header is null) _wanted.Remove(entry.Hash);
+        if (entry.Header is null) _missingHeaders.Remove(entry.Hash);
         else ForgetContent(entry);
         entry.Retire();
     }
@@ -312,16 +312,16 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         Count--;
         PayloadBytes -= entry.PayloadBytes;
         Weight -= entry.Weight;
-        entry.Source.Headers--;
+        entry.Source.HeaderCount--;
         entry.Source.Weight -= entry.Weight;
-        if (entry.State != PendingState.Offered) _offers.Hold(entry, -entry.PayloadBytes);
-        if (entry.Source is { Headers: 0, OrphanedAt: not null } empty) _orphans.Remove(empty);
+        if (entry.State != PendingState.Offered) _offers.AddHeldBytes(entry, -entry.PayloadBytes);
+        if (entry.Source is { HeaderCount: 0, OrphanedAt: not null } empty) _orphans.Remove(empty);
     }
 
     /// <summary>Returns the estimated memory use of a header in bytes, without the payload.</summary>
-    public static int SizeOf(Header header) => HeaderBytes + (NameBytes * header.PrevEntryHashes.Count);
+    public static int SizeOf(Header header) => HeaderBytes + (HashBytes * header.PrevEntryHashes.Count);
 
     private const int HeaderBytes = 150;
-    private const int NameBytes = 32;
-    private const int WantedBytes = 96;   // The extra bytes for the placeholder of an unknown predecessor.
+    private const int HashBytes = 32;
+    private const int PlaceholderBytes = 96;   // The extra bytes for the placeholder of an unknown predecessor.
 }

@@ -26,13 +26,13 @@ internal sealed class PendingEntry(ContentHash hash)
     public Header? Header { get; set; }
 
     /// <summary>The share of the peer that sent the header. It is set together with the header.</summary>
-    public PeerShare Source { get; set; } = PeerShare.Nobody;
+    public PeerShare Source { get; set; } = PeerShare.None;
 
     /// <summary>A bit mask of the peers that have the entry (see <see cref="HolderBits"/>). They sent its header, or announced it or a successor.</summary>
     public ulong Holders { get; set; }
 
     /// <summary>The complete entry, or null until the payload has arrived.</summary>
-    public Entry? Whole { get; set; }
+    public Entry? CompleteEntry { get; set; }
 
     /// <summary>This entry's part of <see cref="PendingEntries.Weight"/>. It is set together with the header.</summary>
     public int Weight { get; set; }
@@ -45,13 +45,13 @@ internal sealed class PendingEntry(ContentHash hash)
     public PendingState State { get; set; }
 
     /// <summary>The number of predecessors that are neither admitted nor offered to the object.</summary>
-    public int Missing { get; set; }
+    public int MissingPredecessors { get; set; }
 
     /// <summary>The entries that name this entry as a predecessor. Some may no longer be pending.</summary>
     public List<PendingEntry> Dependents { get; } = new(1);
 
     /// <summary>Whether a running request covers the payload.</summary>
-    public bool Requested { get; set; }
+    public bool IsRequested { get; set; }
 
     /// <summary>Whether the header has arrived and the entry is still pending.</summary>
     public bool IsLive => !_retired && Header is not null;

@@ -9,7 +9,7 @@ internal sealed class PendingHolders(IReadOnlyDictionary<ContentHash, PendingEnt
     private readonly HolderBits _bits = new();
 
     /// <summary>Returns the peer's bit in <see cref="PendingEntry.Holders"/>.</summary>
-    public ulong BitOf(PeerId peer) => _bits.Of(peer);
+    public ulong BitOf(PeerId peer) => _bits.GetOrAssign(peer);
 
     /// <summary>Returns whether the peer is known to have the pending entry.</summary>
     public bool Has(PeerId peer, ContentHash hash) => entries.TryGetValue(hash, out var entry) && (entry.Holders & BitOf(peer)) != 0;
@@ -32,7 +32,7 @@ internal sealed class PendingHolders(IReadOnlyDictionary<ContentHash, PendingEnt
             if (entry.Header is null) continue;
             foreach (var prev in entry.Header.PrevEntryHashes.Hashes)
             {
-                if (entries.TryGetValue(prev, out var below) && (below.Holders & bits) != bits) (walk ??= new()).Push(below);
+                if (entries.TryGetValue(prev, out var predecessor) && (predecessor.Holders & bits) != bits) (walk ??= new()).Push(predecessor);
             }
         }
     }

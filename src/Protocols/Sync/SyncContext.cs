@@ -10,8 +10,8 @@ namespace Hhs.Protocols.Sync;
 /// </summary>
 internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, SyncSettings settings) : MachineContext(random, settings)
 {
-    private readonly MisfitPeers _misfits = new();
-    private readonly NarrowReplica _narrow = new(replica, hidesWide: true), _former = new(replica, hidesWide: false);
+    private readonly IncompatiblePeers _incompatible = new();
+    private readonly LegacyReplicaView _withoutWideOrRespelled = new(replica, hidesWide: true), _withoutRespelled = new(replica, hidesWide: false);
 
     public ISyncReplica Replica { get; } = replica;
 
@@ -21,10 +21,10 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
     public ISyncReplica ReplicaFor(SyncPeer peer)
     {
         if (peer.TakesWide && peer.TakesRfc8785) return Replica;
-        var readable = peer.TakesWide ? _former : _narrow;
+        var readable = peer.TakesWide ? _withoutRespelled : _withoutWideOrRespelled;
         if (readable.Hidden.Count == 0) return Replica;
-        if (peer.Stage.Skip(readable.Hidden))
-            Charge(peer, new(RejectCode.Unsupported, $"object {Replica.Id.Short} has entries that it cannot read: it needs a newer release"), 0);
+        if (peer.Stage.SkipHidden(readable.Hidden))
+            Penalize(peer, new(RejectCode.Unsupported, $"object {Replica.Id.Short} has entries that it cannot read: it needs a newer release"), 0);
         return readable;
     }
 
@@ -39,60 +39,60 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
 
     public int Send(SyncPeer to, SyncMessage message)
     {
-        var buffer = Buffer();
+        var buffer = ResetBuffer();
         message.Write(buffer);
         return SendBuffer(to);
     }
 
-    /// <summary>Sends the content of <see cref="MachineContext.Buffer"/>, and returns its length.</summary>
+    /// <summary>Sends the content of <see cref="MachineContext.ResetBuffer"/>, and returns its length.</summary>
     public int SendBuffer(SyncPeer to) => SendBytes(to, Written);
 
     /// <summary>Sends an encoded message, and returns its length. The same array may be sent to several peers.</summary>
     public int SendBytes(SyncPeer to, byte[] bytes)
     {
         InFlight -= to.InFlight;
-        to.Unread = to.Unread.With(bytes.Length);
+        to.Unsent = to.Unsent.With(bytes.Length);
         InFlight += to.InFlight;
-        Do(new SyncEffect.Send(to.Id, bytes));
+        Emit(new SyncEffect.Send(to.Id, bytes));
         return bytes.Length;
     }
 
-    public void Charge(SyncPeer peer, Reject why, int charge)
+    public void Penalize(SyncPeer peer, Reject why, int points)
     {
         if (why.Code == RejectCode.OtherVersion)
         {
-            if (!peer.IsMisfit) _misfits.Add(peer.KeyId, why, Now);
-            Part(peer, why);
+            if (!peer.IsIncompatible) _incompatible.Add(peer.KeyId, why, Now);
+            MarkIncompatible(peer, why);
             return;
         }
-        peer.Charged += charge;
-        Do(new SyncEffect.Misbehaved(peer.Id, why, charge));
+        peer.PenaltyPoints += points;
+        Emit(new SyncEffect.Misbehaved(peer.Id, why, points));
     }
 
     /// <summary>Reports a problem with the peer to the operator, without a penalty.</summary>
-    public void Tell(SyncPeer peer, string what) =>
-        Do(new SyncEffect.Misbehaved(peer.Id, new(RejectCode.Unsupported, $"object {Replica.Id.Short}: {what}"), 0));
+    public void ReportIssue(SyncPeer peer, string detail) =>
+        Emit(new SyncEffect.Misbehaved(peer.Id, new(RejectCode.Unsupported, $"object {Replica.Id.Short}: {detail}"), 0));
 
     /// <summary>Marks a joining peer as incompatible if its back-off for this object is still running. Returns whether the peer is incompatible.</summary>
-    public bool IsLeftAlone(SyncPeer peer)
+    public bool CheckIncompatible(SyncPeer peer)
     {
-        if (_misfits.Find(peer.KeyId, Now) is { } why) Part(peer, why);
-        return peer.IsMisfit;
+        if (_incompatible.Find(peer.KeyId, Now) is { } why) MarkIncompatible(peer, why);
+        return peer.IsIncompatible;
     }
 
     // Stops syncing this object with the peer, and reports the reason.
-    private void Part(SyncPeer peer, Reject why)
+    private void MarkIncompatible(SyncPeer peer, Reject why)
     {
-        if (peer.IsMisfit) return;
-        peer.IsMisfit = true;
-        string what = $"object {Replica.Id.Short} is not synced with it: {why.Detail}; both sides have to follow the same version";
-        Do(new SyncEffect.Misbehaved(peer.Id, new(why.Code, what), 0));
+        if (peer.IsIncompatible) return;
+        peer.IsIncompatible = true;
+        string detail = $"object {Replica.Id.Short} is not synced with it: {why.Detail}; both sides have to follow the same version";
+        Emit(new SyncEffect.Misbehaved(peer.Id, new(why.Code, detail), 0));
     }
 
-    public bool IsShunned(SyncPeer peer) => peer.IsMisfit || peer.Charged >= Settings.ChargeMax;
+    public bool IsBlocked(SyncPeer peer) => peer.IsIncompatible || peer.PenaltyPoints >= Settings.ChargeMax;
 
     /// <summary>Returns a random hash, which belongs to no entry.</summary>
-    public ContentHash NewHash()
+    public ContentHash RandomHash()
     {
         Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];
         Random.Fill(digest);
@@ -100,7 +100,7 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
     }
 
     /// <summary>Returns a random number from 0 to one less than the count.</summary>
-    public int Choose(int count)
+    public int RandomIndex(int count)
     {
         Span<byte> bytes = stackalloc byte[4];
         Random.Fill(bytes);

@@ -25,7 +25,7 @@ namespace Hhs.Protocols.Sync;
     /// <param name="Claim">The signed snapshot.</param>
     /// <param name="Ranges">The content of each requested range in that snapshot.</param>
     /// <param name="Own">The locally written entries that the snapshot contains.</param>
-    internal sealed record BaseMoved(StateClaim Claim, IReadOnlyList<HeldRange> Ranges, IReadOnlyList<ContentHash> Own) : SyncEffect;
+    internal sealed record BaseMoved(StateClaim Claim, IReadOnlyList<SnapshotRange> Ranges, IReadOnlyList<ContentHash> Own) : SyncEffect;
 
     /// <summary>Cancels a timer.</summary>
     public sealed record CancelTimer(SyncTimer Timer) : SyncEffect;
@@ -53,8 +53,8 @@ namespace Hhs.Protocols.Sync;
     public sealed record Offer(PeerId From, IReadOnlyList<Entry> Entries) : SyncEffect;
 
     /// <summary>Forwards a request from a peer that has, or wants, a partial copy of the object.</summary>
-    /// <remarks>The caller passes the request to a <see cref="PartServer"/>, and returns the responses as <see cref="SyncInput.PartTold"/>.</remarks>
-    internal sealed record PartAsked(PeerId From, PartMessage Message) : SyncEffect;
+    /// <remarks>The caller passes the request to a <see cref="PartServer"/>, and returns the responses as <see cref="SyncInput.PartResponse"/>.</remarks>
+    internal sealed record PartRequested(PeerId From, PartMessage Message) : SyncEffect;
 
     /// <summary>
     /// Sends a message to the peer on the object's topic. Once it is written, the caller reports its length with <see cref="SyncInput.Drained"/>.

@@ -53,17 +53,17 @@ namespace Hhs.Protocols.Sync;
         internal bool IsFollowing { get; init; }
 
         /// <summary>The peer's reputation from before it lost its slot, or null for a new peer.</summary>
-        internal PeerRecord? Record { get; init; }
+        internal PeerReputation? Reputation { get; init; }
     }
 
     /// <summary>A caller is waiting for peers to confirm the local writes to a partial copy.</summary>
     internal sealed record Awaited(TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>The object has a message for a peer with a partial copy: a response to <see cref="SyncEffect.PartAsked"/>, or a signed snapshot.</summary>
-    internal sealed record PartTold(PeerId Peer, PartMessage Message, TimeSpan Now) : SyncInput(Now)
+    /// <summary>The object has a message for a peer with a partial copy: a response to <see cref="SyncEffect.PartRequested"/>, or a signed snapshot.</summary>
+    internal sealed record PartResponse(PeerId Peer, PartMessage Message, TimeSpan Now) : SyncInput(Now)
     {
         /// <summary>The time that the object needed to compute the response.</summary>
-        public TimeSpan Took { get; init; }
+        public TimeSpan Duration { get; init; }
     }
 
     /// <summary>The peer has left the topic, and all messages in flight on its connection are lost.</summary>

@@ -26,8 +26,8 @@ namespace Hhs.Protocols.Sync;
 /// </para>
 /// <para>
 /// The work is delegated. <see cref="Gossip"/> and <see cref="Plumtree"/> announce and push new entries. <see cref="Fetcher"/> downloads entries,
-/// and <see cref="Server"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies, <see cref="PeerPlaces"/> limits the number of peers,
-/// and <see cref="Rescuer"/> recovers stalled TypeScript peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
+/// and <see cref="SyncResponder"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies, <see cref="PeerSlots"/> limits the number of peers,
+/// and <see cref="StalledPeerRecovery"/> recovers stalled TypeScript peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
 /// </para>
 /// <para>Source: docs/protocol/sync-messages.md, docs/sync.md.</para>
 /// </remarks>
@@ -38,9 +38,9 @@ namespace Hhs.Protocols.Sync;
     private readonly Fetcher _fetcher;
     private readonly Gossip _gossip;
     private readonly PartRequestQueue _parts;
-    private readonly PeerPlaces _places;
-    private readonly Rescuer _rescuer;
-    private readonly Server _server;
+    private readonly PeerSlots _slots;
+    private readonly StalledPeerRecovery _recovery;
+    private readonly SyncResponder _responder;
     private readonly Plumtree _tree;
     private bool _isRetryDue;
     private TimeSpan _retryFrom;
@@ -54,27 +54,27 @@ namespace Hhs.Protocols.Sync;
     /// <summary>
     /// Creates a machine that shares a memory budget for waiting entries with other objects. Call <see cref="Release"/> to return its share.
     /// </summary>
-    internal TopicSync(ISyncReplica replica, IRandomSource random, SyncSettings settings, WaitingRoom waitingRoom)
+    internal TopicSync(ISyncReplica replica, IRandomSource random, SyncSettings settings, WaitingEntriesBudget nodeBudget)
     {
         _context = new(replica, random, settings);
-        _pending = new(replica, settings, waitingRoom);
+        _pending = new(replica, settings, nodeBudget);
         _tree = new(_context);
         _fetcher = new(_context, _pending, _tree);
         _gossip = new(_context, _tree);
-        _server = new(_context);
-        _parts = new(_context, _gossip, _server);
-        _rescuer = new(_context, _gossip, _server);
-        _places = new(_context, Entered, Left);
+        _responder = new(_context);
+        _parts = new(_context, _gossip, _responder);
+        _recovery = new(_context, _gossip, _responder);
+        _slots = new(_context, OnActivated, OnDeactivated);
     }
 
     /// <summary>The number of incoming entries that are not admitted yet, including deferred entries.</summary>
-    public int PendingEntries => _pending.Count + _pending.Waiting.Count;
+    public int PendingEntries => _pending.Count + _pending.Deferred.Count;
 
     /// <summary>The size in bytes of the buffered payloads that are not admitted yet.</summary>
     public int PendingPayloadBytes => _pending.PayloadBytes;
 
     /// <summary>The number of known predecessor hashes whose headers have not arrived.</summary>
-    internal int WantedNames => _pending.Wanted.Count;
+    internal int MissingHeaderCount => _pending.MissingHeaders.Count;
 
     /// <summary>The number of peers that are syncing the object, without the peers that wait for a slot.</summary>
     public int Peers => _context.Peers.Count;
@@ -88,8 +88,8 @@ namespace Hhs.Protocols.Sync;
     /// No peer is subscribed to snapshots, and no recovery of a TypeScript peer is in progress.
     /// </remarks>
     public bool IsIdle =>
-        _pending.Count == 0 && _pending.Waiting.Entries.Count == 0 && !_fetcher.IsBusy
-        && _context.Peers.Values.All(IsQuiet);
+        _pending.Count == 0 && _pending.Deferred.Entries.Count == 0 && !_fetcher.IsBusy
+        && _context.Peers.Values.All(IsPeerIdle);
 
     /// <summary>Returns the progress of the sync with the connected peers at the given time.</summary>
     public SyncProgress ProgressAt(TimeSpan now) => ProgressAt(now, keys: null);
@@ -97,7 +97,7 @@ namespace Hhs.Protocols.Sync;
     /// <summary>Returns the progress of the sync with the peers that have one of the keys, or with all peers if the keys are null.</summary>
     internal SyncProgress ProgressAt(TimeSpan now, IReadOnlyList<ContentHash>? keys)
     {
-        int heard = 0, unheard = 0, behind = 0;
+        int announcedPeers = 0, silentPeers = 0, behind = 0;
         bool inParts = _context.Replica.Count >= _context.Settings.NativeStageEntries;
         foreach (var peer in _context.Peers.Values)
         {
@@ -105,23 +105,23 @@ namespace Hhs.Protocols.Sync;
             if (peer.Announced is not { } announced)
             {
                 // After this time, assume that the peer will not announce, or has failed to deliver its entries.
-                if (now - peer.JoinedAt < UnheardFor) unheard++;
+                if (now - peer.JoinedAt < FirstFrontierTimeout) silentPeers++;
                 continue;
             }
-            heard++;
+            announcedPeers++;
             if (announced.Any(tip => _pending.IsUnknown(tip))) behind++;
             inParts |= announced.Count == WireLimits.HashesMax;
         }
-        int untaken = _context.Replica.Frontier.Count(tip => !IsAnnounced(tip));
-        bool expectsNextPart = inParts && now - LastActive < NextPartWithin;
-        return new(heard, unheard, behind, PendingEntries, _fetcher.IsBusy || expectsNextPart) { Untaken = untaken };
+        int unconfirmed = _context.Replica.Frontier.Count(tip => !IsAnnounced(tip));
+        bool expectsNextPart = inParts && now - LastActive < NextStageTimeout;
+        return new(announcedPeers, silentPeers, behind, PendingEntries, _fetcher.IsBusy || expectsNextPart) { Untaken = unconfirmed };
 
         bool IsAnnounced(ContentHash tip) =>
             _context.Peers.Values.Any(p => p.Announced?.Contains(tip) == true && Counts(p));
 
-        bool Counts(SyncPeer peer) => !_context.IsShunned(peer) && !peer.IsPart && IsMeant(peer.KeyId);
+        bool Counts(SyncPeer peer) => !_context.IsBlocked(peer) && !peer.HasPartialCopy && IsSelected(peer.KeyId);
 
-        bool IsMeant(KeyId? id) => keys is null || (id is { } key && keys.Contains(key.Hash));
+        bool IsSelected(KeyId? id) => keys is null || (id is { } key && keys.Contains(key.Hash));
     }
 
     /// <summary>Processes one input, and returns the effects that the caller must carry out in order.</summary>
@@ -135,24 +135,24 @@ namespace Hhs.Protocols.Sync;
             case SyncInput.EntryDeferred i: OnDeferred(i); break;
             case SyncInput.EntryRefused i: OnRefused(i); break;
             case SyncInput.MessageArrived i: OnMessage(i); break;
-            case SyncInput.PartTold i:
-                if (_context.Peers.TryGetValue(i.Peer, out var told)) _parts.Told(told, i.Message, i.Took);
+            case SyncInput.PartResponse i:
+                if (_context.Peers.TryGetValue(i.Peer, out var recipient)) _parts.SendResult(recipient, i.Message, i.Duration);
                 break;
-            case SyncInput.PeerJoined i: _places.Join(i); break;
+            case SyncInput.PeerJoined i: _slots.Join(i); break;
             case SyncInput.PeerLeft i: OnLeft(i); break;
-            case SyncInput.RetryDeferred: Retry(); break;
+            case SyncInput.RetryDeferred: RetryDeferred(); break;
             case SyncInput.TimerFired i: OnTimer(i.Timer); break;
             default: throw new UnreachableException(input.GetType().Name);
         }
-        if (_pending.HasOffers) Offer();
-        _fetcher.Pump();
+        if (_pending.HasOffers) OfferReady();
+        _fetcher.SendDueRequests();
         return _context.TakeEffects();
     }
 
     /// <summary>Returns the peer's last announced frontier if it equals the local frontier, and otherwise null.</summary>
     internal Position? AgreedWith(PeerId id)
     {
-        if (!_context.Peers.TryGetValue(id, out var peer) || _context.IsShunned(peer)) return null;
+        if (!_context.Peers.TryGetValue(id, out var peer) || _context.IsBlocked(peer)) return null;
         return _context.Replica.Frontier.Equals(peer.Announced) ? peer.Announced : null;
     }
 
@@ -163,30 +163,30 @@ namespace Hhs.Protocols.Sync;
     /// <summary>Returns the machine's memory to the shared budget. Call it when the machine is no longer used.</summary>
     internal void Release() => _pending.Release();
 
-    private bool IsQuiet(SyncPeer peer)
+    private bool IsPeerIdle(SyncPeer peer)
     {
-        if (peer.Responding is not null || peer.Requests.Count != 0) return false;
-        if (peer.Questions.IsFollowing || peer.Questions.Count != 0) return false;
-        if (peer.Rescue.Step is not (RescueStep.Waiting or RescueStep.Resting)) return false;
-        return peer.Announced is null || _context.IsShunned(peer) || !peer.Announced.Any(_pending.IsUnknown);
+        if (peer.CurrentResponse is not null || peer.Requests.Count != 0) return false;
+        if (peer.PartRequests.IsFollowing || peer.PartRequests.Count != 0) return false;
+        if (peer.Recovery.Step is not (RecoveryStep.Waiting or RecoveryStep.Resting)) return false;
+        return peer.Announced is null || _context.IsBlocked(peer) || !peer.Announced.Any(_pending.IsUnknown);
     }
 
     private void OnDrained(SyncInput.Drained input)
     {
         if (!_context.Peers.TryGetValue(input.Peer, out var peer))
         {
-            _places.Drained(input.Peer, input.Bytes);
+            _slots.OnDrained(input.Peer, input.Bytes);
             return;
         }
-        bool allWaited = _context.InFlight >= _context.Settings.InFlightBytesMax;
+        bool wasSharedLimitReached = _context.InFlight >= _context.Settings.InFlightBytesMax;
         int before = peer.InFlight;
-        peer.Unread = peer.Unread.Without(input.Bytes);
-        peer.Drained += before - peer.InFlight;
+        peer.Unsent = peer.Unsent.Without(input.Bytes);
+        peer.DrainedBytes += before - peer.InFlight;
         _context.InFlight -= before - peer.InFlight;
-        _gossip.Drained(peer);
+        _gossip.OnDrained(peer);
         _parts.Pump(peer);
-        if (allWaited) _server.PumpAll();
-        else _server.Pump(peer);
+        if (wasSharedLimitReached) _responder.PumpAll();
+        else _responder.Pump(peer);
     }
 
     private void OnAdmitted(SyncInput.EntriesAdmitted input)
@@ -195,19 +195,19 @@ namespace Hhs.Protocols.Sync;
         foreach (var entry in input.Entries)
         {
             if (_pending.Admit(entry) is not { } from || !_context.Peers.TryGetValue(from, out var peer)) continue;
-            (peer.IsProven, peer.Failures) = (true, 0);
+            (peer.HasDelivered, peer.Failures) = (true, 0);
             peer.UsefulAt = input.Now;
         }
-        AskForReleased();
-        _fetcher.Relieved();
-        _gossip.Grew(input.Entries);
-        _rescuer.Watch();
+        RequestUnblocked();
+        _fetcher.ResumeIfPossible();
+        _gossip.OnEntriesAdded(input.Entries);
+        _recovery.ScheduleCheck();
     }
 
     private void OnDeferred(SyncInput.EntryDeferred input)
     {
         _pending.Defer(input.Entry, input.Now);
-        _fetcher.Relieved();
+        _fetcher.ResumeIfPossible();
     }
 
     // A peer that forwards an invalid entry gets no penalty points, because it may be unable to validate. The work counts against its budget instead.
@@ -215,122 +215,122 @@ namespace Hhs.Protocols.Sync;
     {
         bool isOtherVersion = input.Why.Code == RejectCode.OtherVersion;
         // An entry of another version is not refused permanently. Its sender gets a back-off instead.
-        var brought = _pending.Refuse(input.Entry, isForGood: !isOtherVersion);
-        AskForReleased();
-        _fetcher.Relieved();
-        if (brought is not var (from, bytes)) return;
-        if (!_context.Peers.TryGetValue(from, out var peer) || peer.IsMisfit) return;
-        bool isFirstRefusal = peer.Refused++ == 0;
-        if (isFirstRefusal || isOtherVersion) Charge(peer, input.Why, Penalties.InvalidEntry);
-        peer.Vain.Spend(VainWork.Verdict + VainWork.Reading(bytes), input.Now);
+        var source = _pending.Refuse(input.Entry, isPermanent: !isOtherVersion);
+        RequestUnblocked();
+        _fetcher.ResumeIfPossible();
+        if (source is not var (from, bytes)) return;
+        if (!_context.Peers.TryGetValue(from, out var peer) || peer.IsIncompatible) return;
+        bool isFirstRefusal = peer.RefusedCount++ == 0;
+        if (isFirstRefusal || isOtherVersion) Penalize(peer, input.Why, Penalties.InvalidEntry);
+        peer.WastedWork.Spend(WastedWorkBudget.ValidationCost + WastedWorkBudget.ParseCost(bytes), input.Now);
     }
 
     // Requests the successors of formerly deferred entries again, because only their hashes were remembered.
-    private void AskForReleased()
+    private void RequestUnblocked()
     {
-        if (_pending.Waiting.ForgetNames()) _fetcher.Released();
+        if (_pending.Deferred.ForgetUnblocked()) _fetcher.OnDeferredReleased();
     }
 
     // Offers the deferred entries again, because another object has grown. The more entries are deferred, the less often this happens.
-    private void Retry()
+    private void RetryDeferred()
     {
         _isRetryDue = _context.Now < _retryFrom;
         if (_isRetryDue)
         {
-            _context.WakeAt(new(SyncTimerKind.Fetch), _retryFrom);
+            _context.ScheduleTimer(new(SyncTimerKind.Fetch), _retryFrom);
             return;
         }
-        _pending.Waiting.Grew();
-        AskForReleased();
-        OfferWaiting();
+        _pending.Deferred.OnOtherObjectGrew();
+        RequestUnblocked();
+        OfferDeferred();
     }
 
-    private void OfferWaiting()
+    private void OfferDeferred()
     {
-        var waiting = _pending.Waiting.Entries;
-        _retryFrom = _context.Now + (10 * waiting.Count * VainWork.Verdict);
-        foreach (var some in waiting.GroupBy(entry => entry.From))
-            _context.Do(new SyncEffect.Offer(some.Key, [.. some.Select(entry => entry.Entry)]));
+        var waiting = _pending.Deferred.Entries;
+        _retryFrom = _context.Now + (10 * waiting.Count * WastedWorkBudget.ValidationCost);
+        foreach (var group in waiting.GroupBy(entry => entry.From))
+            _context.Emit(new SyncEffect.Offer(group.Key, [.. group.Select(entry => entry.Entry)]));
     }
 
-    private void Entered(SyncPeer peer, SyncInput.PeerJoined joined)
+    private void OnActivated(SyncPeer peer, SyncInput.PeerJoined joined)
     {
-        if (_context.IsLeftAlone(peer)) return;
+        if (_context.CheckIncompatible(peer)) return;
         if (joined.IsFollowing) _parts.Follow(peer);   // The peer has missed snapshots while it had no slot.
-        _gossip.Joined(peer);
-        _rescuer.Joined(peer);
+        _gossip.OnPeerJoined(peer);
+        _recovery.OnPeerJoined(peer);
     }
 
-    private void Left(SyncPeer peer)
+    private void OnDeactivated(SyncPeer peer)
     {
         _context.Cancel(new(SyncTimerKind.Pace, peer.Id));
         _fetcher.Abandon(peer, hasLeft: true);
-        _server.PumpAll();
+        _responder.PumpAll();
     }
 
     private void OnLeft(SyncInput.PeerLeft input)
     {
-        if (!_places.Leave(input.Peer)) return;
-        _pending.Waiting.Left(input.Peer, _context.Now);
-        _places.Fill();
+        if (!_slots.Leave(input.Peer)) return;
+        _pending.Deferred.OnPeerLeft(input.Peer, _context.Now);
+        _slots.FillFreeSlot();
     }
 
     private void OnTimer(SyncTimer timer)
     {
-        _context.Fired(timer);
+        _context.OnTimerFired(timer);
         switch (timer.Kind)
         {
-            case SyncTimerKind.Announce: _gossip.Announce(); break;
+            case SyncTimerKind.Announce: _gossip.AnnounceToAll(); break;
             case SyncTimerKind.Fetch:
-                _fetcher.TimePassed();
-                if (_isRetryDue) Retry();
-                ReadPutAside();
-                _places.GiveTurns();
+                _fetcher.CheckTimeouts();
+                if (_isRetryDue) RetryDeferred();
+                ProcessPostponed();
+                _slots.RotateIdlePeers();
                 break;
             case SyncTimerKind.KeepAlive:
-                _pending.Waiting.TimePassed(_context.Now);
-                OfferWaiting();   // Some deferred entries wait for this object itself.
+                _pending.Deferred.EvictExpired(_context.Now);
+                OfferDeferred();   // Some deferred entries wait for this object itself.
                 _fetcher.ForgetOrphans();
-                _fetcher.Announced();
-                _gossip.KeepUp();
-                Forgive();
-                bool hasPendingEntries = _pending.Count + _pending.Waiting.Entries.Count > 0;
-                if (hasPendingEntries) _context.WakeAt(timer, _context.Now + _context.Settings.KeepAliveEvery);
+                _fetcher.OnAnnounced();
+                _gossip.RepeatAnnouncements();
+                DecayPenalties();
+                bool hasPendingEntries = _pending.Count + _pending.Deferred.Entries.Count > 0;
+                if (hasPendingEntries) _context.ScheduleTimer(timer, _context.Now + _context.Settings.KeepAliveEvery);
                 break;
-            case SyncTimerKind.Lazy: _gossip.TellLazy(); break;
+            case SyncTimerKind.Lazy: _gossip.AnnounceToLazyPeers(); break;
             case SyncTimerKind.Pace:
                 if (timer.Peer is not { } id || !_context.Peers.TryGetValue(id, out var peer)) break;
-                _server.Pump(peer);
+                _responder.Pump(peer);
                 _parts.Pump(peer);
                 break;
-            case SyncTimerKind.Part: _gossip.TellNextPart(); break;
-            case SyncTimerKind.Receipt: _gossip.TellReceipts(); break;
-            case SyncTimerKind.Rescue: _rescuer.TimePassed(); break;
+            case SyncTimerKind.Part: _gossip.AnnounceNextPart(); break;
+            case SyncTimerKind.Receipt: _gossip.SendReceipts(); break;
+            case SyncTimerKind.Rescue: _recovery.CheckAll(); break;
             default: throw new UnreachableException(timer.Kind.ToString());
         }
     }
 
     // Removes one penalty point from each peer, so that occasional lost responses do not add up over days and block an honest peer.
-    private void Forgive()
+    private void DecayPenalties()
     {
         foreach (var peer in _context.Peers.Values)
         {
-            peer.Refused = 0;
-            if (peer.Charged > 0 && !_context.IsShunned(peer)) peer.Charged--;
+            peer.RefusedCount = 0;
+            if (peer.PenaltyPoints > 0 && !_context.IsBlocked(peer)) peer.PenaltyPoints--;
         }
     }
 
-    private void ReadPutAside()
+    private void ProcessPostponed()
     {
-        foreach (var peer in _context.Peers.Values.Where(p => p.PutAside is not null).ToArray())
+        foreach (var peer in _context.Peers.Values.Where(p => p.PostponedAnnouncement is not null).ToArray())
         {
-            if (peer.Vain.IsOverdrawn(_context.Now))
+            if (peer.WastedWork.IsOverdrawn(_context.Now))
             {
-                _context.WakeAt(new(SyncTimerKind.Fetch), peer.Vain.PaidAt);   // The timer is shared, and has fired for another purpose.
+                _context.ScheduleTimer(new(SyncTimerKind.Fetch), peer.WastedWork.AvailableAt);   // The timer is shared, and has fired for another purpose.
                 continue;
             }
-            var message = peer.PutAside!;
-            peer.PutAside = null;
+            var message = peer.PostponedAnnouncement!;
+            peer.PostponedAnnouncement = null;
             OnMessage(new(peer.Id, message, _context.Now));
         }
     }
@@ -339,136 +339,136 @@ namespace Hhs.Protocols.Sync;
     {
         if (!_context.Peers.TryGetValue(input.Peer, out var peer))
         {
-            if (!_places.TryGet(input.Peer)) return;
+            if (!_slots.TryReplaceIdle(input.Peer)) return;
             if (!_context.Peers.TryGetValue(input.Peer, out peer)) return;
         }
-        if (_context.IsShunned(peer)) return;
-        if (EntriesMessage.IsOne(input.Message.Span))
+        if (_context.IsBlocked(peer)) return;
+        if (EntriesMessage.IsEntriesMessage(input.Message.Span))
         {
             OnEntries(peer, input.Message);
             return;
         }
-        if (peer.Kind == PeerKind.Native && PartMessage.IsOne(input.Message.Span))
+        if (peer.Kind == PeerKind.Native && PartMessage.IsPartMessage(input.Message.Span))
         {
             LastActive = input.Now;
-            if (_parts.Arrived(peer, input.Message) is var (wrong, charge)) Charge(peer, wrong, charge);
+            if (_parts.Receive(peer, input.Message) is var (error, points)) Penalize(peer, error, points);
             return;
         }
         if (!SyncMessage.TryDecode(input.Message.Span, out var message, out var why))
         {
-            Charge(peer, why, Penalties.Malformed);
+            Penalize(peer, why, Penalties.Malformed);
             return;
         }
         bool isActivity = message is not (SyncMessage.NewFrontier or SyncMessage.Prune or SyncMessage.Unknown);
         if (isActivity) LastActive = input.Now;
         switch (message)
         {
-            case SyncMessage.CancelRequest m: _server.CancelRequest(peer, m.RequestId); break;
-            case SyncMessage.HeaderBatch m: _fetcher.HeaderBatch(peer, m); break;
+            case SyncMessage.CancelRequest m: _responder.CancelRequest(peer, m.RequestId); break;
+            case SyncMessage.HeaderBatch m: _fetcher.OnHeaderBatch(peer, m); break;
             case SyncMessage.HeaderRequest m:
-                _tree.AskedBy(peer);
-                _rescuer.AskedBy(peer);
-                _server.Request(peer, m);
+                _tree.OnHeaderRequest(peer);
+                _recovery.OnHeaderRequest(peer);
+                _responder.OnRequest(peer, m);
                 break;
-            case SyncMessage.HeaderResponseMeta m: _fetcher.HeaderMeta(peer, m); break;
-            case SyncMessage.InitRequest m: _server.Init(peer, m); break;
+            case SyncMessage.HeaderResponseMeta m: _fetcher.OnHeaderMeta(peer, m); break;
+            case SyncMessage.InitRequest m: _responder.OnInitRequest(peer, m); break;
             case SyncMessage.InitResponse: break;   // The create entry is requested from several peers, so late responses are normal.
             case SyncMessage.NewFrontier m:
                 // The TypeScript version can send the frontiers of several objects on one topic. Ignore those of other objects.
                 if (m.DagId != _context.Replica.Id) break;
-                if (peer.Vain.IsOverdrawn(_context.Now)) PutAside(peer, input.Message);
-                else OnFrontier(peer, m.Frontier, _fetcher.IsNews(m.Frontier));
+                if (peer.WastedWork.IsOverdrawn(_context.Now)) Postpone(peer, input.Message);
+                else OnFrontier(peer, m.Frontier, _fetcher.HasUnknown(m.Frontier));
                 break;
-            case SyncMessage.PayloadMsg m: _fetcher.Payload(peer, m, input.Message.Length); break;
-            case SyncMessage.PayloadRequest m: _server.Request(peer, m); break;
-            case SyncMessage.PayloadResponseMeta m: _fetcher.PayloadMeta(peer, m); break;
-            case SyncMessage.Prune: _tree.PrunedBy(peer); break;
+            case SyncMessage.PayloadMsg m: _fetcher.OnPayload(peer, m, input.Message.Length); break;
+            case SyncMessage.PayloadRequest m: _responder.OnRequest(peer, m); break;
+            case SyncMessage.PayloadResponseMeta m: _fetcher.OnPayloadMeta(peer, m); break;
+            case SyncMessage.Prune: _tree.OnPrune(peer); break;
             case SyncMessage.Unknown: break;
             default: throw new UnreachableException(message.GetType().Name);
         }
-        if (_context.IsShunned(peer)) Shun(peer);
+        if (_context.IsBlocked(peer)) Block(peer);
     }
 
     private void OnEntries(SyncPeer peer, ReadOnlyMemory<byte> bytes)
     {
-        if (EntriesMessage.IsNews(bytes.Span) && peer.Vain.IsOverdrawn(_context.Now))
+        if (EntriesMessage.IsAnnouncement(bytes.Span) && peer.WastedWork.IsOverdrawn(_context.Now))
         {
-            PutAside(peer, bytes);
+            Postpone(peer, bytes);
             return;
         }
         if (!EntriesMessage.TryOpen(bytes, out var message, out var why))
-            _context.Charge(peer, why, Penalties.Malformed);
+            _context.Penalize(peer, why, Penalties.Malformed);
         else if (message.Kind == EntriesMessage.Headers)
         {
             LastActive = _context.Now;
             if (message.TryReadHeaders(out var headers, out why))
-                _fetcher.HeaderBatch(peer, new(message.RequestId!, message.Number, headers));
-            else _context.Charge(peer, why, Penalties.Malformed);
+                _fetcher.OnHeaderBatch(peer, new(message.RequestId!, message.Number, headers));
+            else _context.Penalize(peer, why, Penalties.Malformed);
         }
-        else if (message.Kind == EntriesMessage.Answer)
+        else if (message.Kind == EntriesMessage.Response)
         {
             LastActive = _context.Now;
-            _fetcher.Answered(peer, message);
+            _fetcher.OnPackedResponse(peer, message);
         }
         else if (!message.TryRead(out var entries, out var frontier, out why))
-            _context.Charge(peer, why, Penalties.Malformed);
+            _context.Penalize(peer, why, Penalties.Malformed);
         else
         {
-            bool isNews = _fetcher.IsNews(frontier);
+            bool hasUnknown = _fetcher.HasUnknown(frontier);
             if (entries.Count > 0)
             {
                 LastActive = _context.Now;
-                if (!_fetcher.Pushed(peer, entries)) _tree.SentInVain(peer);
+                if (!_fetcher.OnPushedEntries(peer, entries)) _tree.OnDuplicatePush(peer);
             }
-            OnFrontier(peer, frontier, isNews);
+            OnFrontier(peer, frontier, hasUnknown);
         }
-        if (_context.IsShunned(peer)) Shun(peer);
+        if (_context.IsBlocked(peer)) Block(peer);
     }
 
     // Postpones an announcement until the peer's budget has recovered. Only the latest is needed, because its frontier leads to all missing entries.
-    private void PutAside(SyncPeer peer, ReadOnlyMemory<byte> news)
+    private void Postpone(SyncPeer peer, ReadOnlyMemory<byte> announcement)
     {
-        peer.PutAside = news.ToArray();
-        _context.WakeAt(new(SyncTimerKind.Fetch), peer.Vain.PaidAt);
+        peer.PostponedAnnouncement = announcement.ToArray();
+        _context.ScheduleTimer(new(SyncTimerKind.Fetch), peer.WastedWork.AvailableAt);
     }
 
-    private void OnFrontier(SyncPeer peer, Position frontier, bool isNews)
+    private void OnFrontier(SyncPeer peer, Position frontier, bool hasUnknown)
     {
-        if (peer.IsPart)
+        if (peer.HasPartialCopy)
         {
-            _parts.Heard(peer, frontier);
+            _parts.OnHeads(peer, frontier);
             return;
         }
         // A message of four bytes can trigger a comparison with thousands of local heads, so a redundant announcement counts as wasted work.
-        if (!isNews)
+        if (!hasUnknown)
         {
             int compared = Math.Min(_context.Replica.Frontier.Count, WireLimits.HashesMax);
-            peer.Vain.Spend(VainWork.Walking(compared), _context.Now);
+            peer.WastedWork.Spend(WastedWorkBudget.TraversalCost(compared), _context.Now);
         }
-        _gossip.Heard(peer, frontier, isNews);
-        _rescuer.Watch();
-        _fetcher.Announced(peer, frontier);
+        _gossip.OnFrontier(peer, frontier, hasUnknown);
+        _recovery.ScheduleCheck();
+        _fetcher.OnAnnounced(peer, frontier);
     }
 
-    private void Charge(SyncPeer peer, Reject why, int charge)
+    private void Penalize(SyncPeer peer, Reject why, int points)
     {
-        _context.Charge(peer, why, charge);
-        if (_context.IsShunned(peer)) Shun(peer);
+        _context.Penalize(peer, why, points);
+        if (_context.IsBlocked(peer)) Block(peer);
     }
 
-    private void Shun(SyncPeer peer)
+    private void Block(SyncPeer peer)
     {
         // Withdraw the last announcement. Otherwise the peer would keep requesting the entries that it lacks.
-        if (peer.IsMisfit) _gossip.LeaveAlone(peer);
+        if (peer.IsIncompatible) _gossip.WithdrawFromIncompatible(peer);
         peer.Announced = null;
         _fetcher.Abandon(peer, hasLeft: false);
         peer.Requests.Clear();
-        peer.Questions.Clear();
-        peer.Responding = null;
+        peer.PartRequests.Clear();
+        peer.CurrentResponse = null;
     }
 
     // Passes the ready entries to the object. Consecutive entries from one peer form one batch, so that the object can store them together.
-    private void Offer()
+    private void OfferReady()
     {
         List<Entry>? run = null;
         PeerId? from = null;
@@ -479,12 +479,12 @@ namespace Hhs.Protocols.Sync;
             {
                 run = [];
                 from = entry.PayloadFrom;
-                _context.Do(new SyncEffect.Offer(from!.Value, run));
+                _context.Emit(new SyncEffect.Offer(from!.Value, run));
             }
-            run.Add(entry.Whole!);
+            run.Add(entry.CompleteEntry!);
         }
     }
 
-    private static readonly TimeSpan UnheardFor = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan NextPartWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FirstFrontierTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan NextStageTimeout = TimeSpan.FromSeconds(3);
 }

@@ -16,12 +16,12 @@ namespace Hhs.Protocols.Wire;
 /// </remarks>
 internal sealed class EntriesMessage
 {
-    private readonly ReadOnlyMemory<byte> _run;
+    private readonly ReadOnlyMemory<byte> _data;
 
-    private EntriesMessage(byte kind, string? requestId, int number, ReadOnlyMemory<byte> run) =>
-        (Kind, RequestId, Number, _run) = (kind, requestId, number, run);
+    private EntriesMessage(byte kind, string? requestId, int number, ReadOnlyMemory<byte> data) =>
+        (Kind, RequestId, Number, _data) = (kind, requestId, number, data);
 
-    /// <summary>The kind of message: <see cref="News"/>, <see cref="Answer"/> or <see cref="Headers"/>.</summary>
+    /// <summary>The kind of message: <see cref="Announcement"/>, <see cref="Response"/> or <see cref="Headers"/>.</summary>
     public byte Kind { get; }
 
     /// <summary>The id of the answered request, or null for an announcement.</summary>
@@ -32,24 +32,24 @@ internal sealed class EntriesMessage
     public int Number { get; }
 
     /// <summary>The length in bytes of the packed data, without the message's prefix.</summary>
-    public int Length => _run.Length;
+    public int Length => _data.Length;
 
     /// <summary>Returns whether the bytes start like a message of packed entries.</summary>
-    public static bool IsOne(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] is News or Answer or Headers;
+    public static bool IsEntriesMessage(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] is Announcement or Response or Headers;
 
     /// <summary>Returns whether the bytes start like a packed announcement of the sender's frontier.</summary>
-    public static bool IsNews(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] == News;
+    public static bool IsAnnouncement(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] == Announcement;
 
     /// <summary>Parses the message's prefix, but not the entries. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</summary>
     public static bool TryOpen(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out EntriesMessage? message, out Reject why)
     {
         message = null;
-        why = Broken;
+        why = Malformed;
         if (bytes.Length > WireLimits.MessageBytesMax)
             return Reject.Refuse(RejectCode.OverLimit, $"a sync message of {bytes.Length} bytes, at most {WireLimits.MessageBytesMax} allowed", out why);
-        if (!IsOne(bytes.Span)) return false;
+        if (!IsEntriesMessage(bytes.Span)) return false;
         var rest = bytes.Span[1..];
-        if (bytes.Span[0] == News) message = new(News, null, 0, bytes[1..]);
+        if (bytes.Span[0] == Announcement) message = new(Announcement, null, 0, bytes[1..]);
         else
         {
             if (rest.Length < RequestIdBytes) return false;
@@ -70,18 +70,18 @@ internal sealed class EntriesMessage
     {
         entries = [];
         frontier = Position.Empty;
-        var rest = _run.Span;
-        if (!TryShape(ref rest, out var names, out int[][] links, out why)) return false;
+        var rest = _data.Span;
+        if (!TryReadStructure(ref rest, out var names, out int[][] links, out why)) return false;
         var tips = Array.Empty<int>();
-        if (Kind == News && !TryReferences(ref rest, links.Length, names.Outside, WireLimits.HashesMax, out tips))
+        if (Kind == Announcement && !TryReadReferences(ref rest, links.Length, names.Outside, WireLimits.HashesMax, out tips))
         {
-            why = Broken;
+            why = Malformed;
             return false;
         }
-        if (links.Length > 0 && !TryTexts(_run[^rest.Length..], names, links, entries, out why)) return false;
+        if (links.Length > 0 && !TryReadPayloads(_data[^rest.Length..], names, links, entries, out why)) return false;
         if (links.Length == 0 && rest.Length > 0)
         {
-            why = Broken;
+            why = Malformed;
             return false;
         }
         frontier = names.PositionOf(tips);
@@ -92,11 +92,11 @@ internal sealed class EntriesMessage
     public bool TryReadHeaders(out NamedHeader[] headers, out Reject why)
     {
         headers = [];
-        var rest = _run.Span;
-        if (!TryShape(ref rest, out var names, out int[][] links, out why)) return false;
+        var rest = _data.Span;
+        if (!TryReadStructure(ref rest, out var names, out int[][] links, out why)) return false;
         if (rest.Length != links.Length * ContentHash.SizeBytes)
         {
-            why = Broken;
+            why = Malformed;
             return false;
         }
         headers = new NamedHeader[links.Length];
@@ -109,18 +109,18 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    private static bool TryShape(ref ReadOnlySpan<byte> rest, out Names names, out int[][] links, out Reject why)
+    private static bool TryReadStructure(ref ReadOnlySpan<byte> rest, out HashesByNumber names, out int[][] links, out Reject why)
     {
         names = default;
         links = [];
-        why = Broken;
+        why = Malformed;
         if (!Varint.TryTake(ref rest, out int outside) || outside > rest.Length / ContentHash.SizeBytes) return false;
         var hashes = new List<ContentHash>(outside);
         for (int i = outside - 1; i >= 0; i--) hashes.Add(ContentHash.FromDigest(rest.Slice(i * ContentHash.SizeBytes, ContentHash.SizeBytes)));
         rest = rest[(outside * ContentHash.SizeBytes)..];
         if (!Varint.TryTake(ref rest, out int count)) return false;
         if (count > CountMax) return Reject.Refuse(RejectCode.OverLimit, $"{count} entries in a message, at most {CountMax} allowed", out why);
-        if (!TryLinks(ref rest, outside, count, out links)) return false;
+        if (!TryReadPredecessors(ref rest, outside, count, out links)) return false;
         hashes.EnsureCapacity(outside + count);
         names = new(hashes, outside);
         why = default;
@@ -128,7 +128,7 @@ internal sealed class EntriesMessage
     }
 
     // Reads each entry's predecessors. Entries in the message are numbered 0, 1, 2, ..., and entries outside it -1, -2, ...
-    private static bool TryLinks(ref ReadOnlySpan<byte> rest, int outside, int count, out int[][] links)
+    private static bool TryReadPredecessors(ref ReadOnlySpan<byte> rest, int outside, int count, out int[][] links)
     {
         links = new int[count][];
         int at = 0;
@@ -139,14 +139,14 @@ internal sealed class EntriesMessage
             if (chained > 0 && hasNothingBefore) return false;
             for (int end = at + chained; at < end; at++) links[at] = [at - 1];
             if (at == count) break;
-            if (!TryReferences(ref rest, at, outside, Limits.PrevEntryHashesReadMax, out links[at])) return false;
+            if (!TryReadReferences(ref rest, at, outside, Limits.PrevEntryHashesReadMax, out links[at])) return false;
             at++;
         }
         return true;
     }
 
     // Reads a list of entry numbers, each encoded as its distance back from the given number.
-    private static bool TryReferences(ref ReadOnlySpan<byte> rest, int before, int outside, int countMax, out int[] references)
+    private static bool TryReadReferences(ref ReadOnlySpan<byte> rest, int before, int outside, int countMax, out int[] references)
     {
         references = [];
         if (!Varint.TryTake(ref rest, out int count) || count > countMax || count > rest.Length) return false;
@@ -159,31 +159,32 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    private static bool TryTexts(ReadOnlyMemory<byte> packed, Names names, int[][] links, List<(Entry Entry, int Bytes)> entries, out Reject why)
+    private static bool TryReadPayloads(ReadOnlyMemory<byte> packed, HashesByNumber names, int[][] links,
+        List<(Entry Entry, int Bytes)> entries, out Reject why)
     {
         if (!TextUnpacker.TryOpen(packed, TextBytesMax, out var texts, out why)) return false;
         if (texts.Count != links.Length)
         {
-            why = Broken;
+            why = Malformed;
             return false;
         }
-        for (int number = 1; number <= names.Outside; number++) texts.Know(names[-number]);
+        for (int number = 1; number <= names.Outside; number++) texts.RegisterHash(names[-number]);
         foreach (int[] link in links)
         {
-            if (!texts.TryNext(out var json, out why)) return false;
+            if (!texts.TryReadNext(out var json, out why)) return false;
             Entry entry;
-            if (PieceJson.BoxOf(json) is { } box) entry = Entry.Make(AttachmentPayloads.Piece(box), names.PositionOf(link));
+            if (PieceJson.CiphertextOf(json) is { } box) entry = Entry.Make(AttachmentPayloads.Piece(box), names.PositionOf(link));
             else if (!LiteralReader.TryRead(json.Span, out var payload, out why)) return false;
             else entry = Entry.Make(payload, names.PositionOf(link), json.Span[0] == RespelledMark ? Spelling.Rfc8785 : Spelling.Ours);
             names.Add(entry.Hash);
-            texts.Know(entry.Hash);
+            texts.RegisterHash(entry.Hash);
             entries.Add((entry, json.Length));
         }
         return true;
     }
 
     // Maps entry numbers to hashes. The list has the external hashes in reverse order, followed by the hashes of the message's entries.
-    private readonly struct Names(List<ContentHash> hashes, int outside)
+    private readonly struct HashesByNumber(List<ContentHash> hashes, int outside)
     {
         public int Outside => outside;
 
@@ -201,7 +202,7 @@ internal sealed class EntriesMessage
     }
 
     /// <summary>The first byte of each kind of message.</summary>
-    public const byte News = 1, Answer = 2, Headers = 3;
+    public const byte Announcement = 1, Response = 2, Headers = 3;
 
     /// <summary>The space character that precedes a payload hashed in the JSON spelling of RFC 8785.</summary>
     public const byte RespelledMark = (byte)' ';
@@ -215,5 +216,5 @@ internal sealed class EntriesMessage
     /// <summary>The maximum total size in bytes of a message's unpacked payloads. It allows for the largest payload and some others.</summary>
     public const int TextBytesMax = 2 * Limits.PayloadBytesMax;
 
-    private static readonly Reject Broken = new(RejectCode.Malformed, "a message of entries that is not well formed");
+    private static readonly Reject Malformed = new(RejectCode.Malformed, "a message of entries that is not well formed");
 }

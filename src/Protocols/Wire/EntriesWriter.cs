@@ -20,32 +20,33 @@ internal static class EntriesWriter
     /// <summary>
     /// Writes an announcement of a frontier, with any pushed entries. The peer is expected to have all other predecessors of those entries.
     /// </summary>
-    public static void News(Position frontier, IReadOnlyList<EntryText> entries, JsonBuffer to)
+    public static void WriteAnnouncement(Position frontier, IReadOnlyList<EntryText> entries, JsonBuffer to)
     {
-        to.Add(EntriesMessage.News);
-        Texts(entries, Shape(entries, frontier, to), to);
+        to.Add(EntriesMessage.Announcement);
+        WritePayloads(entries, WriteStructure(entries, frontier, to), to);
     }
 
     /// <summary>Returns whether the request id fits into a packed response, which requires 16 lowercase hexadecimal digits.</summary>
-    public static bool CanAnswer(string requestId) => requestId.Length == 2 * EntriesMessage.RequestIdBytes && requestId.All(char.IsAsciiHexDigitLower);
+    public static bool IsPackableRequestId(string requestId) =>
+        requestId.Length == 2 * EntriesMessage.RequestIdBytes && requestId.All(char.IsAsciiHexDigitLower);
 
     /// <summary>Writes one message of a response with entries, including the number of entries that remain.</summary>
-    public static void Answer(string requestId, int left, IReadOnlyList<EntryText> entries, JsonBuffer to)
+    public static void WriteResponse(string requestId, int remaining, IReadOnlyList<EntryText> entries, JsonBuffer to)
     {
-        Open(EntriesMessage.Answer, requestId, left, to);
-        Texts(entries, Shape(entries, null, to), to);
+        WritePrefix(EntriesMessage.Response, requestId, remaining, to);
+        WritePayloads(entries, WriteStructure(entries, null, to), to);
     }
 
     /// <summary>Writes a batch of headers, which are given newest first.</summary>
-    public static void Headers(string requestId, int sequence, IReadOnlyList<NamedHeader> headers, JsonBuffer to)
+    public static void WriteHeaders(string requestId, int sequence, IReadOnlyList<NamedHeader> headers, JsonBuffer to)
     {
-        Open(EntriesMessage.Headers, requestId, sequence, to);
+        WritePrefix(EntriesMessage.Headers, requestId, sequence, to);
         Header[] ascending = [.. headers.Select(h => h.Header).Reverse()];
-        Shape([.. ascending.Select(header => new EntryText(header, default))], null, to);
+        WriteStructure([.. ascending.Select(header => new EntryText(header, default))], null, to);
         foreach (var header in ascending) to.AddHash(header.PayloadHash);
     }
 
-    private static void Open(byte kind, string requestId, int number, JsonBuffer to)
+    private static void WritePrefix(byte kind, string requestId, int number, JsonBuffer to)
     {
         to.Add(kind);
         to.Add(Convert.FromHexString(requestId));
@@ -53,14 +54,14 @@ internal static class EntriesWriter
     }
 
     // Writes the predecessors of the entries, and any frontier. Returns the referenced hashes that are outside the message.
-    private static List<ContentHash> Shape(IReadOnlyList<EntryText> entries, Position? frontier, JsonBuffer to)
+    private static List<ContentHash> WriteStructure(IReadOnlyList<EntryText> entries, Position? frontier, JsonBuffer to)
     {
         var numbers = new Dictionary<ContentHash, int>(entries.Count + 1);
         for (int i = 0; i < entries.Count; i++) numbers.Add(entries[i].Name, i);
         // External hashes are numbered -1, -2, ..., so that the first entry's predecessor has the number before it, as in the rest of a chain.
         var outside = new List<ContentHash>();
-        foreach (var entry in entries) Number(entry.Prev);
-        if (frontier is not null) Number(frontier);
+        foreach (var entry in entries) AssignNumbers(entry.Prev);
+        if (frontier is not null) AssignNumbers(frontier);
 
         Varint.Write(outside.Count, to);
         foreach (var name in outside) to.AddHash(name);
@@ -71,37 +72,37 @@ internal static class EntriesWriter
             while (at + chained < entries.Count && IsChained(at + chained)) chained++;
             Varint.Write(chained, to);
             at += chained;
-            if (at < entries.Count) References(entries[at].Prev, at);
+            if (at < entries.Count) WriteReferences(entries[at].Prev, at);
         }
-        if (frontier is not null) References(frontier, entries.Count);
+        if (frontier is not null) WriteReferences(frontier, entries.Count);
         return outside;
 
-        void Number(Position names)
+        void AssignNumbers(Position names)
         {
             foreach (var name in names.Hashes) if (numbers.TryAdd(name, ~outside.Count)) outside.Add(name);
         }
 
         bool IsChained(int at) => entries[at].Prev is { Count: 1 } prev && numbers[prev[0]] == at - 1;
 
-        void References(Position names, int before)
+        void WriteReferences(Position names, int before)
         {
             Varint.Write(names.Count, to);
             foreach (var name in names.Hashes) Varint.Write(before - numbers[name], to);
         }
     }
 
-    private static void Texts(IReadOnlyList<EntryText> entries, List<ContentHash> outside, JsonBuffer to)
+    private static void WritePayloads(IReadOnlyList<EntryText> entries, List<ContentHash> outside, JsonBuffer to)
     {
         if (entries.Count == 0) return;
         var texts = new TextPacker(outside.Count + entries.Count);
         // Reserve space for all payloads and their markers, because growing in steps would allocate twice as much. A single entry, such as a piece
         // of an attachment, does not need that.
         if (entries.Count > 1) texts.Reserve(entries.Sum(entry => entry.Json.Length + 2));
-        foreach (var name in outside) texts.Know(name);
+        foreach (var name in outside) texts.RegisterHash(name);
         foreach (var entry in entries)
         {
             texts.Add(entry.IsRespelled ? (byte[])[EntriesMessage.RespelledMark, .. entry.Json.Span] : entry.Json);
-            texts.Know(entry.Name);
+            texts.RegisterHash(entry.Name);
         }
         to.Add(texts.ToArray());
     }

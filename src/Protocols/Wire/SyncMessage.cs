@@ -49,7 +49,7 @@ namespace Hhs.Protocols.Wire;
     {
         /// <summary>Appends this kind of message to the buffer, for a payload that is already JSON text.</summary>
         public static void Write(string requestId, int sequence, ContentHash hash, ReadOnlySpan<byte> payloadJson, JsonBuffer to) =>
-            SyncMessageWriter.PayloadMsg(requestId, sequence, hash, payloadJson, to);
+            SyncMessageWriter.WritePayloadMsg(requestId, sequence, hash, payloadJson, to);
     }
 
     /// <summary>Requests the payloads of the given entries.</summary>

@@ -22,20 +22,20 @@ internal ref struct SyncMessageReader
         if (utf8.Length > WireLimits.MessageBytesMax)
             return Reject.Refuse(RejectCode.OverLimit, $"a sync message of {utf8.Length} bytes, at most {WireLimits.MessageBytesMax} allowed", out why);
         var reader = new SyncMessageReader();
-        if (reader.Cut(utf8)) message = reader.Message();
+        if (reader.SplitFields(utf8)) message = reader.ReadMessage();
         why = reader._why;
         return message is not null;
     }
 
-    private bool Cut(ReadOnlySpan<byte> utf8)
+    private bool SplitFields(ReadOnlySpan<byte> utf8)
     {
-        var parts = JsonParts.OfMap(utf8);
-        while (parts.Next(out var key, out var value)) Keep(key, value);
-        return !parts.Broken || Fail("not one JSON object");
+        var parts = JsonSlicer.OfMap(utf8);
+        while (parts.Next(out var key, out var value)) StoreField(key, value);
+        return !parts.IsMalformed || Fail("not one JSON object");
     }
 
     // If a key occurs twice, the last value wins, as in JSON.parse.
-    private void Keep(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    private void StoreField(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         switch (key[1..^1])
         {
@@ -61,7 +61,7 @@ internal ref struct SyncMessageReader
         }
     }
 
-    private SyncMessage? Message()
+    private SyncMessage? ReadMessage()
     {
         if (!TryText(_type, "type", WireLimits.MessageBytesMax, out var type)) return null;
         return type switch
@@ -113,7 +113,7 @@ internal ref struct SyncMessageReader
         TryRequestId(out var id) && TryHash(_dagId, "dagId", out var dagId) && TryHashes(_hashes, "hashes", out var hashes)
             ? new(id, dagId, hashes) { Packed = IsPacked(id) } : null;
 
-    private bool IsPacked(string requestId) => _packed.SequenceEqual("true"u8) && EntriesWriter.CanAnswer(requestId);
+    private bool IsPacked(string requestId) => _packed.SequenceEqual("true"u8) && EntriesWriter.IsPackableRequestId(requestId);
 
     private SyncMessage.PayloadResponseMeta? PayloadResponseMeta() =>
         TryRequestId(out var id) && TryCount(_payloadCount, "payloadCount", out int payloads) ? new(id, payloads) : null;
@@ -122,22 +122,22 @@ internal ref struct SyncMessageReader
     {
         headers = [];
         var read = new List<NamedHeader>(256);
-        var items = JsonParts.OfArray(_headers);
+        var items = JsonSlicer.OfArray(_headers);
         while (items.Next(out var item))
         {
             if (read.Count == WireLimits.HeadersPerBatchMax) return TooMany("headers", WireLimits.HeadersPerBatchMax);
             ReadOnlySpan<byte> hashText = default, headerText = default;
-            var fields = JsonParts.OfMap(item);
+            var fields = JsonSlicer.OfMap(item);
             while (fields.Next(out var key, out var value))
             {
                 if (key.SequenceEqual("\"hash\""u8)) hashText = value;
                 else if (key.SequenceEqual("\"header\""u8)) headerText = value;
             }
-            if (fields.Broken) return Fail("an item of headers is not a map");
+            if (fields.IsMalformed) return Fail("an item of headers is not a map");
             if (!TryHash(hashText, "hash", out var hash) || !TryHeader(headerText, out var header)) return false;
             read.Add(new(hash, header));
         }
-        if (items.Broken) return Fail("headers is not an array");
+        if (items.IsMalformed) return Fail("headers is not an array");
         headers = [.. read];
         return true;
     }
@@ -148,14 +148,15 @@ internal ref struct SyncMessageReader
         header = null;
         ReadOnlySpan<byte> payloadText = default, prevText = default;
         int count = 0;
-        var fields = JsonParts.OfMap(text);
+        var fields = JsonSlicer.OfMap(text);
         while (fields.Next(out var key, out var value))
         {
             count++;
             if (key.SequenceEqual("\"payloadHash\""u8)) payloadText = value;
             else if (key.SequenceEqual("\"prevEntryHashes\""u8)) prevText = value;
         }
-        if (fields.Broken || count != 2 || payloadText.IsEmpty || prevText.IsEmpty) return Fail("a header has the two fields payloadHash and prevEntryHashes");
+        if (fields.IsMalformed || count != 2 || payloadText.IsEmpty || prevText.IsEmpty)
+            return Fail("a header has the two fields payloadHash and prevEntryHashes");
         if (!TryHash(payloadText, "payloadHash", out var payloadHash) || !TryHashSet(prevText, out var prev)) return false;
         header = new(payloadHash, prev);
         return true;
@@ -164,7 +165,7 @@ internal ref struct SyncMessageReader
     private bool TryHashSet(ReadOnlySpan<byte> text, out Position set)
     {
         set = Position.Empty;
-        var parts = JsonParts.OfMap(text);
+        var parts = JsonSlicer.OfMap(text);
         ContentHash only = default;
         List<ContentHash>? more = null;
         int count = 0;
@@ -176,7 +177,7 @@ internal ref struct SyncMessageReader
             if (count == 1) only = hash;
             else (more ??= [only]).Add(hash);
         }
-        if (parts.Broken) return Fail("prevEntryHashes is not a map");
+        if (parts.IsMalformed) return Fail("prevEntryHashes is not a map");
         if (more is not null) set = Position.Of([.. more]);
         else if (count == 1) set = [only];
         return true;
@@ -186,14 +187,14 @@ internal ref struct SyncMessageReader
     {
         hashes = [];
         var read = new List<ContentHash>();
-        var items = JsonParts.OfArray(text);
+        var items = JsonSlicer.OfArray(text);
         while (items.Next(out var item))
         {
             if (read.Count == WireLimits.HashesMax) return TooMany(name, WireLimits.HashesMax);
             if (!TryHash(item, name, out var hash)) return false;
             read.Add(hash);
         }
-        if (items.Broken) return Fail($"{name} is not an array");
+        if (items.IsMalformed) return Fail($"{name} is not an array");
         hashes = [.. read];
         return true;
     }

@@ -13,64 +13,64 @@ internal static class SyncMessageWriter
         switch (message)
         {
             case SyncMessage.CancelRequest m:
-                Open("cancel-request"u8, to);
-                RequestId(m.RequestId, to);
+                WriteStart("cancel-request"u8, to);
+                WriteRequestId(m.RequestId, to);
                 break;
             case SyncMessage.HeaderBatch m:
-                Open("header-batch"u8, to);
-                RequestId(m.RequestId, to);
-                Count(",\"sequence\":"u8, m.Sequence, to);
-                Headers(m.Headers, to);
+                WriteStart("header-batch"u8, to);
+                WriteRequestId(m.RequestId, to);
+                WriteCount(",\"sequence\":"u8, m.Sequence, to);
+                WriteHeaders(m.Headers, to);
                 break;
             case SyncMessage.HeaderRequest m:
-                Open("header-request"u8, to);
-                RequestId(m.RequestId, to);
-                Hash(",\"dagId\":"u8, m.DagId, to);
-                Hashes(",\"start\":"u8, m.Start, to);
-                Hashes(",\"limits\":"u8, m.Limits, to);
-                Count(",\"maxHeaders\":"u8, m.MaxHeaders, to);
-                Flag(",\"autoPayload\":"u8, m.AutoPayload, to);
-                if (m.Packed) Flag(",\"packed\":"u8, true, to);
+                WriteStart("header-request"u8, to);
+                WriteRequestId(m.RequestId, to);
+                WriteHash(",\"dagId\":"u8, m.DagId, to);
+                WriteHashes(",\"start\":"u8, m.Start, to);
+                WriteHashes(",\"limits\":"u8, m.Limits, to);
+                WriteCount(",\"maxHeaders\":"u8, m.MaxHeaders, to);
+                WriteFlag(",\"autoPayload\":"u8, m.AutoPayload, to);
+                if (m.Packed) WriteFlag(",\"packed\":"u8, true, to);
                 break;
             case SyncMessage.HeaderResponseMeta m:
-                Open("header-response-meta"u8, to);
-                RequestId(m.RequestId, to);
-                Count(",\"headerCount\":"u8, m.HeaderCount, to);
-                Flag(",\"complete\":"u8, m.Complete, to);
-                Count(",\"payloadCount\":"u8, m.PayloadCount, to);
+                WriteStart("header-response-meta"u8, to);
+                WriteRequestId(m.RequestId, to);
+                WriteCount(",\"headerCount\":"u8, m.HeaderCount, to);
+                WriteFlag(",\"complete\":"u8, m.Complete, to);
+                WriteCount(",\"payloadCount\":"u8, m.PayloadCount, to);
                 break;
             case SyncMessage.InitRequest m:
-                Open("init-request"u8, to);
-                Hash(",\"objectId\":"u8, m.ObjectId, to);
+                WriteStart("init-request"u8, to);
+                WriteHash(",\"objectId\":"u8, m.ObjectId, to);
                 break;
             case SyncMessage.InitResponse m:
-                Open("init-response"u8, to);
-                Hash(",\"objectId\":"u8, m.ObjectId, to);
+                WriteStart("init-response"u8, to);
+                WriteHash(",\"objectId\":"u8, m.ObjectId, to);
                 to.Add(",\"createPayload\":"u8);
                 JsonText.Write(m.CreatePayload, to);
                 break;
             case SyncMessage.NewFrontier m:
-                Open("new-frontier"u8, to);
-                Hash(",\"dagId\":"u8, m.DagId, to);
-                Hashes(",\"frontier\":"u8, m.Frontier, to);
+                WriteStart("new-frontier"u8, to);
+                WriteHash(",\"dagId\":"u8, m.DagId, to);
+                WriteHashes(",\"frontier\":"u8, m.Frontier, to);
                 break;
             case SyncMessage.PayloadMsg m:
-                OpenPayload(m.RequestId, m.Sequence, m.Hash, to);
+                WritePayloadStart(m.RequestId, m.Sequence, m.Hash, to);
                 JsonText.Write(m.Payload, to);
                 break;
             case SyncMessage.PayloadRequest m:
-                Open("payload-request"u8, to);
-                RequestId(m.RequestId, to);
-                Hash(",\"dagId\":"u8, m.DagId, to);
-                Hashes(",\"hashes\":"u8, m.Hashes, to);
-                if (m.Packed) Flag(",\"packed\":"u8, true, to);
+                WriteStart("payload-request"u8, to);
+                WriteRequestId(m.RequestId, to);
+                WriteHash(",\"dagId\":"u8, m.DagId, to);
+                WriteHashes(",\"hashes\":"u8, m.Hashes, to);
+                if (m.Packed) WriteFlag(",\"packed\":"u8, true, to);
                 break;
             case SyncMessage.PayloadResponseMeta m:
-                Open("payload-response-meta"u8, to);
-                RequestId(m.RequestId, to);
-                Count(",\"payloadCount\":"u8, m.PayloadCount, to);
+                WriteStart("payload-response-meta"u8, to);
+                WriteRequestId(m.RequestId, to);
+                WriteCount(",\"payloadCount\":"u8, m.PayloadCount, to);
                 break;
-            case SyncMessage.Prune: Open("prune"u8, to); break;
+            case SyncMessage.Prune: WriteStart("prune"u8, to); break;
             case SyncMessage.Unknown m:
                 to.Add("{\"type\":"u8);
                 JsonText.WriteString(m.Type, to);
@@ -80,42 +80,42 @@ internal static class SyncMessageWriter
         to.Add((byte)'}');
     }
 
-    public static void PayloadMsg(string requestId, int sequence, ContentHash hash, ReadOnlySpan<byte> payloadJson, JsonBuffer to)
+    public static void WritePayloadMsg(string requestId, int sequence, ContentHash hash, ReadOnlySpan<byte> payloadJson, JsonBuffer to)
     {
-        OpenPayload(requestId, sequence, hash, to);
+        WritePayloadStart(requestId, sequence, hash, to);
         to.Add(payloadJson);
         to.Add((byte)'}');
     }
 
-    private static void OpenPayload(string requestId, int sequence, ContentHash hash, JsonBuffer to)
+    private static void WritePayloadStart(string requestId, int sequence, ContentHash hash, JsonBuffer to)
     {
-        Open("payload-msg"u8, to);
-        RequestId(requestId, to);
-        Count(",\"sequence\":"u8, sequence, to);
-        Hash(",\"hash\":"u8, hash, to);
+        WriteStart("payload-msg"u8, to);
+        WriteRequestId(requestId, to);
+        WriteCount(",\"sequence\":"u8, sequence, to);
+        WriteHash(",\"hash\":"u8, hash, to);
         to.Add(",\"payload\":"u8);
     }
 
-    private static void Open(ReadOnlySpan<byte> type, JsonBuffer to)
+    private static void WriteStart(ReadOnlySpan<byte> type, JsonBuffer to)
     {
         to.Add("{\"type\":\""u8);
         to.Add(type);
         to.Add((byte)'"');
     }
 
-    private static void RequestId(string id, JsonBuffer to)
+    private static void WriteRequestId(string id, JsonBuffer to)
     {
         to.Add(",\"requestId\":"u8);
         JsonText.WriteString(id, to);
     }
 
-    private static void Headers(IReadOnlyList<NamedHeader> headers, JsonBuffer to)
+    private static void WriteHeaders(IReadOnlyList<NamedHeader> headers, JsonBuffer to)
     {
         to.Add(",\"headers\":["u8);
         for (int i = 0; i < headers.Count; i++)
         {
             to.Add(i == 0 ? "{\"hash\":"u8 : ",{\"hash\":"u8);
-            Quoted(headers[i].Hash, to);
+            WriteQuoted(headers[i].Hash, to);
             to.Add(",\"header\":"u8);
             headers[i].Header.Write(to);
             to.Add((byte)'}');
@@ -123,41 +123,41 @@ internal static class SyncMessageWriter
         to.Add((byte)']');
     }
 
-    private static void Hashes(ReadOnlySpan<byte> name, IReadOnlyList<ContentHash> hashes, JsonBuffer to)
+    private static void WriteHashes(ReadOnlySpan<byte> name, IReadOnlyList<ContentHash> hashes, JsonBuffer to)
     {
         to.Add(name);
         to.Add((byte)'[');
         for (int i = 0; i < hashes.Count; i++)
         {
             if (i > 0) to.Add((byte)',');
-            Quoted(hashes[i], to);
+            WriteQuoted(hashes[i], to);
         }
         to.Add((byte)']');
     }
 
-    private static void Hash(ReadOnlySpan<byte> name, ContentHash hash, JsonBuffer to)
+    private static void WriteHash(ReadOnlySpan<byte> name, ContentHash hash, JsonBuffer to)
     {
         to.Add(name);
-        Quoted(hash, to);
+        WriteQuoted(hash, to);
     }
 
-    private static void Quoted(ContentHash hash, JsonBuffer to)
+    private static void WriteQuoted(ContentHash hash, JsonBuffer to)
     {
-        var room = to.Room(ContentHash.TextLength + 2);
-        room[0] = (byte)'"';
-        hash.FormatTo(room[1..]);
-        room[ContentHash.TextLength + 1] = (byte)'"';
+        var destination = to.Room(ContentHash.TextLength + 2);
+        destination[0] = (byte)'"';
+        hash.FormatTo(destination[1..]);
+        destination[ContentHash.TextLength + 1] = (byte)'"';
         to.Advance(ContentHash.TextLength + 2);
     }
 
-    private static void Count(ReadOnlySpan<byte> name, int count, JsonBuffer to)
+    private static void WriteCount(ReadOnlySpan<byte> name, int count, JsonBuffer to)
     {
         to.Add(name);
         count.TryFormat(to.Room(11), out int written, default, CultureInfo.InvariantCulture);
         to.Advance(written);
     }
 
-    private static void Flag(ReadOnlySpan<byte> name, bool value, JsonBuffer to)
+    private static void WriteFlag(ReadOnlySpan<byte> name, bool value, JsonBuffer to)
     {
         to.Add(name);
         to.Add(value ? "true"u8 : "false"u8);

@@ -29,7 +29,7 @@ public sealed class AttachmentStore
     public async Task<Attachment> AddAsync(
         string path, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default)
     {
-        path = Resolved(Given.NotNull(path));
+        path = ResolvePath(ArgumentChecks.NotNull(path));
         if (Directory.Exists(path)) throw new IOException($"{path} is a folder: name a file in it");
         var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
         await using (file.ConfigureAwait(false)) return await AddAsync(file, Path.GetFileName(path), type, preview, progress, cancel).ConfigureAwait(false);
@@ -47,7 +47,7 @@ public sealed class AttachmentStore
         Stream content, string name, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(content);
-        (name, type) = AttachmentWriter.Described(Given.NotNull(name), type);
+        (name, type) = AttachmentWriter.NormalizeNameAndType(ArgumentChecks.NotNull(name), type);
         // Use the thread pool, because a memory stream completes synchronously, and the caller may be a UI thread.
         if (content.CanSeek) return await Task.Run(() => _writer.AddAsync(content, name, type, preview, progress, cancel), cancel).ConfigureAwait(false);
         var copy = await SpoolAsync(content, name, cancel).ConfigureAwait(false);
@@ -59,7 +59,7 @@ public sealed class AttachmentStore
     /// No peer has sent a piece within <c>hhs.objects.fetch-timeout</c> (<see cref="RejectCode.TimedOut"/>), or the reference does not match the file
     /// (<see cref="RejectCode.BadCiphertext"/>). Reading the stream can throw the same exceptions.
     /// </exception>
-    public Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel = default) => _reader.OpenAsync(Given.NotNull(attachment), cancel);
+    public Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel = default) => _reader.OpenAsync(ArgumentChecks.NotNull(attachment), cancel);
 
     /// <summary>
     /// Saves a file in a folder under its <see cref="Attachment.SafeName"/>, and returns the path. A partly written file never has that name.
@@ -74,57 +74,57 @@ public sealed class AttachmentStore
     public async Task<string> SaveAsync(Attachment attachment, string folder, IProgress<long>? progress = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(attachment);
-        folder = Resolved(Given.NotNull(folder));
+        folder = ResolvePath(ArgumentChecks.NotNull(folder));
         if (!Directory.Exists(folder)) throw new DirectoryNotFoundException($"there is no folder {folder}: make it first, or name another one");
         var content = await OpenAsync(attachment, cancel).ConfigureAwait(false);
-        string draft = DraftFile.Beside(Path.Join(folder, "attachment"));
+        string tempPath = TempFiles.PathNextTo(Path.Join(folder, "attachment"));
         try
         {
-            var file = new FileStream(draft, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0);
+            var file = new FileStream(tempPath, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0);
             await using (file.ConfigureAwait(false))
             {
                 await CopyAsync(content, file, bytes => progress?.Report(bytes), cancel).ConfigureAwait(false);
                 FileFlush.Flush(file);
             }
-            return MoveToFreeName(draft, folder, attachment.SafeName);
+            return MoveToFreeName(tempPath, folder, attachment.SafeName);
         }
         finally
         {
             await content.DisposeAsync().ConfigureAwait(false);
-            if (File.Exists(draft)) File.Delete(draft);
+            if (File.Exists(tempPath)) File.Delete(tempPath);
         }
     }
 
     /// <summary>Returns how much of a file is on this device, and whether another device has all of it. It fetches nothing.</summary>
     /// <exception cref="HhsException">The reference does not match the file.</exception>
     public Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel = default) =>
-        _reader.StatusAsync(Given.NotNull(attachment), cancel);
+        _reader.StatusAsync(ArgumentChecks.NotNull(attachment), cancel);
 
     /// <summary>
     /// Deletes the files that no object on this device refers to, without the usual wait of 30 days. Undo does not restore them, and peers keep their copies.
     /// </summary>
     /// <remarks>It reads the whole store. A file that was added within the last hour stays if its reference was never stored.</remarks>
-    public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _host.Kept.FreeForAppAsync(cancel);
+    public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _host.Manager.FreeForAppAsync(cancel);
 
     /// <summary>Returns the path for the n-th file with the same name: <c>fern.jpg</c>, <c>fern (2).jpg</c>, and so on.</summary>
     internal static string PathIn(string folder, string name, int number) =>
         Path.Join(folder, number == 1 ? name : $"{Path.GetFileNameWithoutExtension(name)} ({number}){Path.GetExtension(name)}");
 
-    private static string Resolved(string path) =>
+    private static string ResolvePath(string path) =>
         HomeFolder.Resolve(path) ?? throw new DirectoryNotFoundException($"there is no home folder for {path}: give the whole path");
 
     private static async Task<FileStream> SpoolAsync(Stream content, string name, CancellationToken cancel)
     {
-        string path = DraftFile.Beside(Path.Join(Path.GetTempPath(), "hhs-attachment"));
+        string path = TempFiles.PathNextTo(Path.Join(Path.GetTempPath(), "hhs-attachment"));
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0 };
         if (OperatingSystem.IsWindows()) options.Options = FileOptions.DeleteOnClose;
-        else options.UnixCreateMode = DraftFile.OwnerOnly;
+        else options.UnixCreateMode = TempFiles.OwnerOnly;
         var copy = new FileStream(path, options);
         try
         {
             // Unlink the open file, so that it disappears even if the process is killed.
             if (!OperatingSystem.IsWindows()) File.Delete(path);
-            await CopyAsync(content, copy, bytes => AttachmentWriter.RequireRoom(name, bytes, isAll: false), cancel).ConfigureAwait(false);
+            await CopyAsync(content, copy, bytes => AttachmentWriter.CheckSize(name, bytes, isFinalSize: false), cancel).ConfigureAwait(false);
             copy.Position = 0;
             return copy;
         }
@@ -137,7 +137,7 @@ public sealed class AttachmentStore
 
     private static async Task CopyAsync(Stream from, Stream to, Action<long> copied, CancellationToken cancel)
     {
-        var buffer = new byte[Pieces.Bytes];
+        var buffer = new byte[PieceCodec.Bytes];
         long bytes = 0;
         for (int read; (read = await from.ReadAsync(buffer, cancel).ConfigureAwait(false)) > 0;)
         {
@@ -146,14 +146,14 @@ public sealed class AttachmentStore
         }
     }
 
-    private static string MoveToFreeName(string draft, string folder, string name)
+    private static string MoveToFreeName(string tempPath, string folder, string name)
     {
         for (int number = 1; ; number++)
         {
             string path = PathIn(folder, name, number);
             if (TryReserve(path))
             {
-                File.Move(draft, path, overwrite: true);
+                File.Move(tempPath, path, overwrite: true);
                 FolderFlush.Flush(folder);
                 return path;
             }

@@ -14,7 +14,7 @@ internal sealed class KeyFile(string path) : IKeyFile
     public static KeyFile? In(string? directory) => directory is null ? null : new(Path.GetFullPath(Path.Combine(directory, FileName)));
 
     /// <summary>Returns the key file of a SQLite store. Each store has its own, because an app can have several stores in one folder.</summary>
-    public static KeyFile Beside(string store) => Path.GetFileName(store) == NodeStore ? In(Path.GetDirectoryName(store))! : new(store + ".key");
+    public static KeyFile ForStore(string store) => Path.GetFileName(store) == NodeStore ? In(Path.GetDirectoryName(store))! : new(store + ".key");
 
     public string Name => path;
 
@@ -59,7 +59,7 @@ internal sealed class KeyFile(string path) : IKeyFile
         File.Delete(path);
     });
 
-    private void Change(string how, Action change)
+    private void Change(string action, Action change)
     {
         try
         {
@@ -67,13 +67,13 @@ internal sealed class KeyFile(string path) : IKeyFile
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw Failed(how, failure);
+            throw Failed(action, failure);
         }
     }
 
-    private JournalException Failed(string how, Exception failure) => new(
+    private JournalException Failed(string action, Exception failure) => new(
         failure is IOException ? JournalFault.InputOutput : JournalFault.Unwritable,
-        $"The file {path} has half of your recovery phrase, and cannot be {how}: {failure.Message}", failure);
+        $"The file {path} has half of your recovery phrase, and cannot be {action}: {failure.Message}", failure);
 
     private const int BytesMax = 4096;
 }

@@ -13,16 +13,16 @@ internal sealed class CopiedRecord
     private readonly ReplicatedRecord _record;
     private readonly DagVersion _at;
     private readonly RecordView _view;
-    private readonly HashSet<string> _written;
+    private readonly HashSet<string> _writtenFields;
     private readonly bool _isMap;
 
     public CopiedRecord(ReplicatedRecord record, DagVersion at)
     {
         (_record, _at, _view) = (record, at, record.View(at));
-        _written = record.FieldsEver.ToHashSet(StringComparer.Ordinal);
+        _writtenFields = record.AllFieldNames.ToHashSet(StringComparer.Ordinal);
         // Field names in a plain record can contain slashes too. Such a record must not be mistaken for a map, or those fields would be lost.
-        _isMap = _written.All(field => field == ItemLayout.Order || ItemLayout.Of(field).Key is not null)
-            && _written.Any(field => ItemLayout.Of(field) is (not null, "") && HasProperties(_view.LastValue(field)));
+        _isMap = _writtenFields.All(field => field == ItemLayout.Order || ItemLayout.ParseField(field).Key is not null)
+            && _writtenFields.Any(field => ItemLayout.ParseField(field) is (not null, "") && HasProperties(_view.LastValue(field)));
     }
 
     /// <summary>The property fields that were overwritten under a name in different case, with their old values. <see cref="Fields"/> omits them.</summary>
@@ -32,22 +32,22 @@ internal sealed class CopiedRecord
     public Literal.Map Fields()
     {
         var fields = new List<KeyValuePair<string, Literal>>();
-        foreach (string field in _written)
+        foreach (string field in _writtenFields)
             if (ValueOf(field) is { } value) fields.Add(new(field, value));
         return Literal.Map.FromPairs([.. fields]);
     }
 
     /// <summary>Returns the elements of a nested list to copy. For the order of a typed list, it drops the keys of removed items.</summary>
     public IEnumerable<Literal> Elements(string field, IEnumerable<Literal> all) =>
-        _isMap && field == ItemLayout.Order ? all.Where(element => element is not Literal.String key || Added(key.Value) is not null) : all;
+        _isMap && field == ItemLayout.Order ? all.Where(element => element is not Literal.String key || AddedValueOf(key.Value) is not null) : all;
 
     private Literal? ValueOf(string field)
     {
         var value = _view.Value(field);
-        if (ItemLayout.Of(field) is not ({ } key, var property)) return value;
+        if (ItemLayout.ParseField(field) is not ({ } key, var property)) return value;
         // A field whose item was never written is kept, because it may be a plain record's field with a slash in its name.
-        if (!ItemPatch.IsOfItem(_record, _at, field)) return value;
-        var added = Added(key);
+        if (!ItemPatch.IsItemField(_record, _at, field)) return value;
+        var added = AddedValueOf(key);
         if (OldSpellings.Has(field)) return null;
         if (property.Length > 0) return HasProperties(added) && !ItemLayout.Absent.Equals(value) ? value : null;
         if (_view.Child(field) is not null) return null;
@@ -56,28 +56,28 @@ internal sealed class CopiedRecord
         return unchanged.Length > 0 ? Literal.Map.FromPairs(unchanged) : Literal.Boolean.True;
     }
 
-    private Literal? Added(string key) =>
-        ItemLayout.Field(key, "") is var field && _written.Contains(field) ? ItemLayout.AddedAs(_view.Candidates(field)) : null;
+    private Literal? AddedValueOf(string key) =>
+        ItemLayout.Field(key, "") is var field && _writtenFields.Contains(field) ? ItemLayout.AddedValueOf(_view.Candidates(field)) : null;
 
     private bool IsChanged(string key, string property)
     {
         if (property.Length == 0) return false;
         string field = ItemLayout.Field(key, property);
-        return OldSpellings.Has(field) || (_written.Contains(field) && _view.Summed(field).Count > 0);
+        return OldSpellings.Has(field) || (_writtenFields.Contains(field) && _view.SummedCandidates(field).Count > 0);
     }
 
     private Literal.Map FindOldSpellings()
     {
         var fields = new List<KeyValuePair<string, Literal>>();
-        var changed = _written.Where(field => !_record.IsAmount(field)).Select(ItemLayout.Of).Where(field => field is (not null, not ""));
+        var changed = _writtenFields.Where(field => !_record.IsAmountField(field)).Select(ItemLayout.ParseField).Where(field => field is (not null, not ""));
         foreach (var item in changed.GroupBy(field => field.Key!, field => field.Property, StringComparer.Ordinal))
         {
-            if (Added(item.Key) is not { } added || !HasProperties(added)) continue;
+            if (AddedValueOf(item.Key) is not { } added || !HasProperties(added)) continue;
             foreach (var (name, value) in new ItemSpellings(_record, _view, item.Key).Overwritten(added, item))
                 fields.Add(new(ItemLayout.Field(item.Key, name), value));
         }
         return Literal.Map.FromPairs([.. fields]);
     }
 
-    private static bool HasProperties(Literal? added) => added is not null && ItemLayout.Itself(added).Equals(Literal.Boolean.True);
+    private static bool HasProperties(Literal? added) => added is not null && ItemLayout.WithoutProperties(added).Equals(Literal.Boolean.True);
 }

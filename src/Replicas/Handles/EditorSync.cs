@@ -16,18 +16,18 @@ internal sealed class EditorSync(ObjectHandle handle)
             && await handle.AskAsync<int>(new EditMessages.GetLength(), shown, cancel).ConfigureAwait(false) != expected)
         {
             if (typed.Count > 0) throw new HhsException(new(RejectCode.Declined, "the editor's text does not match its version: open it again"));
-            var (all, now) = await SinceAsync(Position.Empty, wasFrontier: false, cancel).ConfigureAwait(false);
+            var (all, now) = await SplicesSinceAsync(Position.Empty, wasFrontier: false, cancel).ConfigureAwait(false);
             return new(shown, now, [new(0, expected, string.Concat(all.Select(splice => splice.Inserted)))]);
         }
-        var written = typed.Count == 0 ? shown : await WriteGrantedAsync(shown, typed, mark, cancel).ConfigureAwait(false);
-        var (splices, version) = await SinceAsync(written, wasFrontier: typed.Count == 0, cancel).ConfigureAwait(false);
+        var written = typed.Count == 0 ? shown : await WriteWithRetryAsync(shown, typed, mark, cancel).ConfigureAwait(false);
+        var (splices, version) = await SplicesSinceAsync(written, wasFrontier: typed.Count == 0, cancel).ConfigureAwait(false);
         return new(written, version, splices);
     }
 
     // Retries a refused write at the latest version if the text there is the same. Granting a permission changes no text, so the editor
     // is not notified, and its version may lack the grant.
     // A partly written edit is not retried: its entries may not be durable yet, so a second attempt could miss them and write them twice.
-    private async Task<Position> WriteGrantedAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
+    private async Task<Position> WriteWithRetryAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
     {
         try
         {
@@ -35,7 +35,7 @@ internal sealed class EditorSync(ObjectHandle handle)
         }
         catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation && shown.Count > 0 && refused.Written is null or [])
         {
-            var (splices, now) = await SinceAsync(shown, wasFrontier: true, cancel).ConfigureAwait(false);
+            var (splices, now) = await SplicesSinceAsync(shown, wasFrontier: true, cancel).ConfigureAwait(false);
             if (splices.Count > 0 || now.Equals(shown)) throw;
             return await WriteAsync(now, typed, mark, cancel).ConfigureAwait(false);
         }
@@ -45,13 +45,13 @@ internal sealed class EditorSync(ObjectHandle handle)
     {
         var (found, missing) = await handle.AskAsync<EditMessages.Planned>(new EditMessages.Plan(typed, mark), shown, cancel).ConfigureAwait(false);
         var writer = handle.At(shown);
-        if (found is [.., var last]) writer.HasWritten(last);
+        if (found is [.., var last]) writer.AdvancePast(last);
         StepRecorder.AddToStep(writer, found);
         if (missing.Count > 0) await writer.ApplyAllAsync(missing, new Byline(Mark: mark), cancel).ConfigureAwait(false);
         return writer.Version!;
     }
 
-    private async Task<(IReadOnlyList<TextSplice> Splices, Position Version)> SinceAsync(Position version, bool wasFrontier, CancellationToken cancel)
+    private async Task<(IReadOnlyList<TextSplice> Splices, Position Version)> SplicesSinceAsync(Position version, bool wasFrontier, CancellationToken cancel)
     {
         var (change, now) = await handle.ChangedSinceAsync(version, wasFrontier, cancel).ConfigureAwait(false);
         return change switch

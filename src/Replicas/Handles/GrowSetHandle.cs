@@ -20,14 +20,14 @@ public sealed partial class GrowSetHandle(ObjectHandle handle) : TypedHandle<Gro
     public async Task<ContentHash> AddAsync(IReadOnlyList<Literal> elements, CancellationToken cancel)
     {
         ContentHash entry = default;
-        foreach (var part in PayloadSplitter.Of(Given.Items(elements), GrowSetPayloads.ElementsMax))
+        foreach (var part in PayloadSplitter.Split(ArgumentChecks.CopyNotNull(elements), GrowSetPayloads.ElementsMax))
             entry = await Object.ApplyAsync(new GrowSetMessages.Add(part), cancel).ConfigureAwait(false);
         return entry;
     }
 
     /// <summary>Returns whether the set contains the element.</summary>
     public Task<bool> ContainsAsync(Literal element, [Optional] Position? at, CancellationToken cancel) =>
-        Object.AskAsync<bool>(new GrowSetMessages.Contains(Given.NotNull(element)), at, cancel);
+        Object.AskAsync<bool>(new GrowSetMessages.Contains(ArgumentChecks.NotNull(element)), at, cancel);
 
     /// <summary>Returns the elements, in ordinal order of their hashes.</summary>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>

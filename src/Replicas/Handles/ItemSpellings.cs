@@ -34,11 +34,11 @@ internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, st
                 if (!ValueOf(name).Equals(ValueOf(latest)) && !AreDistinct(name, latest)) yield return new(name, ValueOf(name));
         }
 
-        Literal ValueOf(string name) => ItemLayout.ValueOf(added, name, view.Summed(ItemLayout.Field(key, name)));
+        Literal ValueOf(string name) => ItemLayout.ValueOf(added, name, view.SummedCandidates(ItemLayout.Field(key, name)));
 
         // A writer that gives two spellings different values at once, such as a dictionary, means two properties.
         bool AreDistinct(string a, string b) => EntryOf(a) == EntryOf(b) || (first[a] is { } one && first[b] is { } other && !one.Equals(other));
     }
 
-    private int? EntryOf(string property) => view.Entries(ItemLayout.Field(key, property)) is [_, ..] entries ? entries[ConflictWinner.Index] : null;
+    private int? EntryOf(string property) => view.LatestWrites(ItemLayout.Field(key, property)) is [_, ..] entries ? entries[ConflictWinner.Index] : null;
 }

@@ -14,7 +14,7 @@ public sealed partial class LogHandle(ObjectHandle handle) : TypedHandle<LogDelt
 
     /// <summary>Appends a record, and returns the entry's hash.</summary>
     public Task<ContentHash> AppendAsync(Literal value, CancellationToken cancel = default) =>
-        Object.ApplyAsync(new LogMessages.Append(Given.NotNull(value)), cancel);
+        Object.ApplyAsync(new LogMessages.Append(ArgumentChecks.NotNull(value)), cancel);
 
     /// <summary>Returns the number of records.</summary>
     public Task<int> CountAsync([Optional] Position? at, CancellationToken cancel) => Object.AskAsync<int>(new LogMessages.GetCount(), at, cancel);

@@ -34,7 +34,7 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
             var value = ValueOf(target, at);
             // Fields that a schema requires must exist from the first entry on, so the contents go into the create payload.
             return schema is not null ? new ObjectCopy(empty.With("schema", schema).With("initial", value!), [])
-                : new ObjectCopy(empty, [.. OperationsFor(type.Name, value), .. lists.SelectMany(list => ListIn(list.Field, list.Items))]);
+                : new ObjectCopy(empty, [.. OperationsFor(type.Name, value), .. lists.SelectMany(list => OperationsForList(list.Field, list.Items))]);
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         return lists;
     }
 
-    private static IEnumerable<IObjectCommand> ListIn(string field, Literal.Array items) =>
+    private static IEnumerable<IObjectCommand> OperationsForList(string field, Literal.Array items) =>
     [
         new RecordMessages.Add(field, SequencePayloads.Create(field)), .. OperationsFor("list", items).Select(insert => new InField(field, insert)),
     ];
@@ -112,15 +112,15 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
     {
         (_, null) => [],
         ("counter", _) => [new ObjectMessages.Do("add", value)],
-        ("list", Literal.Array items) => items.Items.ToArray().Chunk(ItemsAtOnce).Select(some => new ObjectMessages.Do("insert", [End, .. some])),
+        ("list", Literal.Array items) => items.Items.ToArray().Chunk(ItemsPerOperation).Select(chunk => new ObjectMessages.Do("insert", [End, .. chunk])),
         ("log", Literal.Array records) => records.Items.ToArray().Select(record => new ObjectMessages.Do("append", record)),
         ("record", Literal.Map fields) => fields.Entries.ToArray().Select(field => new ObjectMessages.Do("set", field.Key, field.Value)),
         ("register", _) => [new ObjectMessages.Do("set", value)],
-        ("text", Literal.String text) => Node.PayloadSplitter.Of(text.Value).Select(part => new ObjectMessages.Do("insert", End, part)),
+        ("text", Literal.String text) => Node.PayloadSplitter.Split(text.Value).Select(part => new ObjectMessages.Do("insert", End, part)),
         (_, Literal.Array elements) => elements.Items.ToArray().Select(element => new ObjectMessages.Do("add", element)),
         _ => throw new System.Diagnostics.UnreachableException(type),
     };
 
     private static readonly Literal End = -1;
-    private const int ItemsAtOnce = 64;
+    private const int ItemsPerOperation = 64;
 }

@@ -40,7 +40,7 @@ namespace Hhs.Actors.Node;
 public sealed partial class ObjectHandle
 {
     private readonly IObjectHost _host;
-    private Seen? _seen;
+    private PinnedVersion? _pinned;
     private ObjectPresence? _presence;
 
     // Null: the caller accepts any object. False: the caller requires a private object, which is not checked yet. True: the check passed.
@@ -59,7 +59,7 @@ public sealed partial class ObjectHandle
     public string TypeId { get; internal set; } = "";
 
     /// <summary>The version at which this handle reads and writes; null if it uses the latest local version. See <see cref="At"/>.</summary>
-    public Position? Version => _seen?.Version;
+    public Position? Version => _pinned?.Version;
 
     /// <summary>
     /// Returns a handle that reads and writes at the given version, such as the version that an editor shows while other people keep writing.
@@ -73,8 +73,8 @@ public sealed partial class ObjectHandle
     /// <param name="version">A version from <see cref="ObjectDelta.Version"/> or <see cref="ObjectProtocol.Status.Frontier"/>.</param>
     public ObjectHandle At(Position version) => new(_host, Id)
     {
-        Root = Root, Path = Path, TypeId = TypeId, Followed = Followed,
-        _seen = new(Given.NotNull(version)), _isPrivate = _isPrivate,
+        Root = Root, Path = Path, TypeId = TypeId, ExpectedTypeId = ExpectedTypeId,
+        _pinned = new(ArgumentChecks.NotNull(version)), _isPrivate = _isPrivate,
     };
 
     /// <summary>Returns a handle to an object that is nested in this set or record. This object may itself be nested.</summary>
@@ -83,7 +83,7 @@ public sealed partial class ObjectHandle
     {
         var nested = new ObjectHandle(_host, child)
         {
-            Root = Root, Path = [.. Path, child], _seen = _seen, _isPrivate = _isPrivate,
+            Root = Root, Path = [.. Path, child], _pinned = _pinned, _isPrivate = _isPrivate,
         };
         nested.TypeId = await nested.AskAsync<string>(new ObjectMessages.GetTypeId(), null, cancel).ConfigureAwait(false);
         return nested;
@@ -99,14 +99,14 @@ public sealed partial class ObjectHandle
     internal ObjectHandle RootHandle => new(_host, Root);
 
     // For an object opened before its data arrived: the expected type id, or empty for any type. Null if the object was already stored locally.
-    internal string? Followed { get; init; }
+    internal string? ExpectedTypeId { get; init; }
 
     /// <summary>
     /// Returns a handle to the same object that throws unless the object is private. An id, a name or an invitation does not prove that it is.
     /// </summary>
-    internal ObjectHandle OnlyPrivate() => new(_host, Id)
+    internal ObjectHandle RequirePrivate() => new(_host, Id)
     {
-        Root = Root, Path = Path, TypeId = TypeId, Followed = Followed, _seen = _seen, _isPrivate = false,
+        Root = Root, Path = Path, TypeId = TypeId, ExpectedTypeId = ExpectedTypeId, _pinned = _pinned, _isPrivate = false,
     };
 
     /// <summary>
@@ -131,7 +131,7 @@ public sealed partial class ObjectHandle
     /// <param name="cancel">Cancels the wait, but the write may still happen. If the token is already cancelled, nothing is written.</param>
     /// <exception cref="HhsException">The operation is refused, or could not be stored.</exception>
     public Task<ContentHash> ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
-        EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(Whole(command)), cancel));
+        EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(WrapForRoot(command)), cancel));
 
     /// <summary>Resolves a conflict by writing the chosen candidate, and returns the entry's hash.</summary>
     /// <param name="conflict">A conflict from <see cref="ConflictsAsync(Position?, CancellationToken)"/>.</param>
@@ -139,7 +139,7 @@ public sealed partial class ObjectHandle
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">There is no such candidate, the conflict has changed, or you lack a permission.</exception>
     public Task<ContentHash> ResolveAsync(Conflict conflict, int choice, CancellationToken cancel = default) =>
-        ApplyAsync(new ObjectMessages.Resolve(Given.NotNull(conflict), choice), cancel);
+        ApplyAsync(new ObjectMessages.Resolve(ArgumentChecks.NotNull(conflict), choice), cancel);
 
     /// <summary>Applies the latest locally known state of the object's permissions object to this object.</summary>
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) =>
@@ -147,19 +147,19 @@ public sealed partial class ObjectHandle
 
     /// <summary>Writes an operation with the given writer name and mark in its stamp.</summary>
     internal Task<ContentHash> ApplyAsync(IObjectCommand command, Byline by) =>
-        EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(Whole(command)) { By = by }, CancellationToken.None));
+        EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(WrapForRoot(command)) { By = by }, CancellationToken.None));
 
     /// <summary>Writes several operations in sequence, and completes when all are durable. If one is refused, the earlier operations stay written.</summary>
     internal Task ApplyAllAsync(IReadOnlyList<IObjectCommand> commands, CancellationToken cancel = default) =>
-        WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(Whole)]), cancel);
+        WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(WrapForRoot)]), cancel);
 
     /// <summary>Writes several operations with the given writer name and mark in their stamps, and returns the new entries.</summary>
     internal async Task<IReadOnlyList<ContentHash>> ApplyAllAsync(
         IReadOnlyList<IObjectCommand> commands, Byline by, CancellationToken cancel = default) =>
-        (await WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(Whole)]) { By = by }, cancel).ConfigureAwait(false)).Entries!;
+        (await WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(WrapForRoot)]) { By = by }, cancel).ConfigureAwait(false)).Entries!;
 
     /// <summary>Advances a handle from <see cref="At"/> past an entry that an earlier attempt wrote at its version.</summary>
-    internal void HasWritten(ContentHash entry) => _seen!.Add(entry);
+    internal void AdvancePast(ContentHash entry) => _pinned!.Add(entry);
 
     // Reading
 
@@ -177,12 +177,12 @@ public sealed partial class ObjectHandle
     /// <exception cref="HhsException">The query does not fit the object's type, or the version is not known locally.</exception>
     public async Task<T> AskAsync<T>(IObjectQuery query, Position? at, CancellationToken cancel)
     {
-        var whole = Path.Reverse()
-            .Aggregate(Given.NotNull(query), (inner, child) => new ObjectMessages.AskNested(child, inner));
-        if (IsAsMembersSee) whole = new AccessMessages.AsMembersSee(whole);
-        var request = new ObjectProtocol.Ask(whole, at ?? Version);
-        var answer = (await SendAsync<ObjectProtocol.Answered>(request, cancel).ConfigureAwait(false)).Value;
-        return answer is Reject why ? throw new HhsException(why) : (T)answer;
+        var wrapped = Path.Reverse()
+            .Aggregate(ArgumentChecks.NotNull(query), (inner, child) => new ObjectMessages.AskNested(child, inner));
+        if (IsAsMembersSee) wrapped = new AccessMessages.AsMembersSee(wrapped);
+        var request = new ObjectProtocol.Ask(wrapped, at ?? Version);
+        var result = (await SendAsync<ObjectProtocol.Answered>(request, cancel).ConfigureAwait(false)).Value;
+        return result is Reject why ? throw new HhsException(why) : (T)result;
     }
 
     /// <summary>Returns the conflicts between concurrent operations. The list is empty for types that have no conflicts.</summary>
@@ -194,14 +194,14 @@ public sealed partial class ObjectHandle
     /// </summary>
     public Task<IReadOnlyList<bool>> CountingAsync(
         IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
-        AskAsync<IReadOnlyList<bool>>(new ObjectMessages.Counting(Given.Items(entries)), null, cancel);
+        AskAsync<IReadOnlyList<bool>>(new ObjectMessages.Counting(ArgumentChecks.CopyNotNull(entries)), null, cancel);
 
     /// <summary>Returns the log's entries in the order in which they arrived. For a nested object, it returns the log of the root.</summary>
     public async IAsyncEnumerable<Entry> LogAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
         for (int from = 0; ;)
         {
-            var request = new ObjectProtocol.GetLog(from, LogPage);
+            var request = new ObjectProtocol.GetLog(from, LogPageSize);
             var page = await SendAsync<ObjectProtocol.Log>(request).WaitAsync(cancel).ConfigureAwait(false);
             foreach (var entry in page.Entries) yield return entry;
             from += page.Entries.Count;
@@ -219,8 +219,8 @@ public sealed partial class ObjectHandle
     /// The object has stopped or is moving to another node, or its node is gone. Subscribe again, and reread the contents in case you missed a change.
     /// </exception>
     public IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, CancellationToken cancel = default) =>
-        Followed is null
-            ? SubscribeAsync<T>(Given.NotNull(delta), null, cancel)
+        ExpectedTypeId is null
+            ? SubscribeAsync<T>(ArgumentChecks.NotNull(delta), null, cancel)
             : ChangesAsync<T>(delta, Position.Empty, cancel);
 
     /// <summary>Resumes from a saved version: streams everything since that version as one change, and then each new change until cancelled.</summary>
@@ -236,17 +236,17 @@ public sealed partial class ObjectHandle
         ArgumentNullException.ThrowIfNull(delta);
         ArgumentNullException.ThrowIfNull(since);
         await WhenHereAsync(cancel).ConfigureAwait(false);
-        bool begun = false;
-        var catchUp = new ObjectMessages.Since(Whole(delta), since);
-        await foreach (object told in SubscribeAsync<object>(delta, catchUp, cancel).ConfigureAwait(false))
+        bool isCaughtUp = false;
+        var catchUp = new ObjectMessages.Since(WrapForRoot(delta), since);
+        await foreach (object item in SubscribeAsync<object>(delta, catchUp, cancel).ConfigureAwait(false))
         {
-            if (told is Reject why) throw new HhsException(why);
-            if (told is ObjectMessages.Changed so)
+            if (item is Reject why) throw new HhsException(why);
+            if (item is ObjectMessages.Changed catchUpResult)
             {
-                begun = true;
-                if (so.Change is T all) yield return all;
+                isCaughtUp = true;
+                if (catchUpResult.Change is T all) yield return all;
             }
-            else if (begun) yield return (T)told;   // Changes before the catch-up result are skipped, because that result includes them.
+            else if (isCaughtUp) yield return (T)item;   // Changes before the catch-up result are skipped, because that result includes them.
         }
     }
 
@@ -255,7 +255,7 @@ public sealed partial class ObjectHandle
         IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
     {
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
-        await foreach (object change in _host.ChangesAsync(Root, Whole(delta), first, cancel).ConfigureAwait(false))
+        await foreach (object change in _host.ChangesAsync(Root, WrapForRoot(delta), first, cancel).ConfigureAwait(false))
             yield return (T)change;
     }
 
@@ -268,10 +268,10 @@ public sealed partial class ObjectHandle
     internal async Task<ObjectMessages.Changed> ChangedSinceAsync(
         Position version, bool wasFrontier, CancellationToken cancel)
     {
-        var since = new ObjectMessages.Since(Whole(new ObjectMessages.Changes()), version) { WasFrontier = wasFrontier };
+        var since = new ObjectMessages.Since(WrapForRoot(new ObjectMessages.Changes()), version) { WasFrontier = wasFrontier };
         var request = new ObjectProtocol.Ask(since);
-        var answer = (await SendAsync<ObjectProtocol.Answered>(request, cancel).ConfigureAwait(false)).Value;
-        return answer is Reject why ? throw new HhsException(why) : (ObjectMessages.Changed)answer;
+        var result = (await SendAsync<ObjectProtocol.Answered>(request, cancel).ConfigureAwait(false)).Value;
+        return result is Reject why ? throw new HhsException(why) : (ObjectMessages.Changed)result;
     }
 
     // Status and sync
@@ -289,9 +289,9 @@ public sealed partial class ObjectHandle
     /// <exception cref="HhsException">The object has a different type than the type that you opened it as.</exception>
     public async Task WhenHereAsync(CancellationToken cancel = default)
     {
-        if (Followed is null || TypeId.Length > 0) return;
+        if (ExpectedTypeId is null || TypeId.Length > 0) return;
         var status = await _host.WhenHereAsync(Id, cancel).ConfigureAwait(false);
-        RequireType(Id, status.TypeId, Followed);
+        RequireType(Id, status.TypeId, ExpectedTypeId);
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
         TypeId = status.TypeId;
     }
@@ -303,7 +303,7 @@ public sealed partial class ObjectHandle
     public async Task WhenSyncedAsync(CancellationToken cancel = default)
     {
         await WhenHereAsync(cancel).ConfigureAwait(false);
-        await new SyncWait(SyncGoal.WeHaveTheirs).ForAsync(this, cancel).ConfigureAwait(false);
+        await new SyncWait(SyncGoal.WeHaveTheirs).WaitAsync(this, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Returns the release of the TypeScript version with which the object is shared. For a nested object, it returns that of the root.</summary>
@@ -318,7 +318,7 @@ public sealed partial class ObjectHandle
     /// The release is unknown, or the log was written for another release. In that case, create a new object and write the contents again.
     /// </exception>
     public Task ShareWithOriginalAsync(string original, CancellationToken cancel = default) =>
-        SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShareWith(Given.NotNull(original)), cancel);
+        SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShareWith(ArgumentChecks.NotNull(original)), cancel);
 
     /// <summary>Returns the sync progress of a full copy with only the peers that have one of these key ids; null means all peers.</summary>
     internal Task<SyncProgress> ProgressWithAsync(ContentHash[]? keys, CancellationToken cancel) =>
@@ -346,7 +346,7 @@ public sealed partial class ObjectHandle
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The object is a partial copy, or the version is not known locally.</exception>
     public Task<IReadOnlyList<HistoryChange>> HistoryAsync(Position? at = null, CancellationToken cancel = default) =>
-        AskOfHistoryAsync<IReadOnlyList<HistoryChange>>(now => new HistoryMessages.GetChanges(now), at, cancel);
+        QueryHistoryAsync<IReadOnlyList<HistoryChange>>(now => new HistoryMessages.GetChanges(now), at, cancel);
 
     /// <summary>Returns the difference between two versions, in the same form in which the type reports its changes.</summary>
     /// <param name="from">The old version, such as <see cref="HistoryChange.Before"/>. It may also be newer than <paramref name="to"/>.</param>
@@ -360,7 +360,7 @@ public sealed partial class ObjectHandle
     internal async Task<T?> CompareAsync<T>(
         IObjectDelta delta, Position from, Position to, CancellationToken cancel = default) where T : class
     {
-        var (since, end) = (new ObjectMessages.Since(Whole(delta), Given.NotNull(from)), Given.NotNull(to));
+        var (since, end) = (new ObjectMessages.Since(WrapForRoot(delta), ArgumentChecks.NotNull(from)), ArgumentChecks.NotNull(to));
         await RequireHistoryAsync(cancel).ConfigureAwait(false);
         return (T?)(await RootHandle.AskAsync<ObjectMessages.Changed>(since, end, cancel).ConfigureAwait(false)).Change;
     }
@@ -375,7 +375,7 @@ public sealed partial class ObjectHandle
         ChangeFinder.FindAsync(this, entry, cancel);
 
     /// <summary>Runs a query of <see cref="HistoryMessages"/>. The function builds the query from the current Unix time in milliseconds.</summary>
-    internal async Task<T> AskOfHistoryAsync<T>(Func<long, IObjectQuery> query, Position? at, CancellationToken cancel)
+    internal async Task<T> QueryHistoryAsync<T>(Func<long, IObjectQuery> query, Position? at, CancellationToken cancel)
     {
         await RequireHistoryAsync(cancel).ConfigureAwait(false);
         return await AskAsync<T>(query(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()), at, cancel).ConfigureAwait(false);
@@ -389,7 +389,7 @@ public sealed partial class ObjectHandle
     /// <returns>The entries that were written; empty if the object already has those contents.</returns>
     /// <exception cref="HhsException">The type does not support undo, the version is not known locally, or you lack a permission.</exception>
     public Task<IReadOnlyList<ContentHash>> RestoreAsync(Position version, CancellationToken cancel = default) =>
-        PatchAsync(new PatchMessages.Restore(Given.NotNull(version)), cancel);
+        PatchAsync(new PatchMessages.Restore(ArgumentChecks.NotNull(version)), cancel);
 
     /// <summary>Reverts one change, and leaves later changes in place.</summary>
     /// <param name="change">A change from <see cref="HistoryAsync"/>.</param>
@@ -397,7 +397,7 @@ public sealed partial class ObjectHandle
     /// <returns>The entries that were written; empty if nothing of the change is left. A counter's change is subtracted again with each call.</returns>
     /// <exception cref="HhsException">The type does not support undo, the change is not known locally, or you lack a permission.</exception>
     public Task<IReadOnlyList<ContentHash>> RevertAsync(HistoryChange change, CancellationToken cancel = default) =>
-        RevertAsync(Given.NotNull(change).Version, change.Before, cancel);
+        RevertAsync(ArgumentChecks.NotNull(change).Version, change.Before, cancel);
 
     /// <summary>Reverts the entries that are in <paramref name="version"/> but not in <paramref name="before"/>, and returns the new entries.</summary>
     internal Task<IReadOnlyList<ContentHash>> RevertAsync(
@@ -416,7 +416,7 @@ public sealed partial class ObjectHandle
     /// <summary>Returns the members of a private object, ordered by key id.</summary>
     /// <exception cref="HhsException">The object is not private. It has no members, and anyone who knows its id can read it.</exception>
     public async Task<IReadOnlyList<ObjectMember>> MembersAsync(CancellationToken cancel = default) =>
-        await NamedAsync((await AllPeopleAsync(cancel).ConfigureAwait(false)).Persons).ConfigureAwait(false);
+        await WithNamesAsync((await AllPeopleAsync(cancel).ConfigureAwait(false)).Persons).ConfigureAwait(false);
 
     /// <summary>Returns the guests who did not become members, because another device closed their invitation while they were joining.</summary>
     /// <remarks>
@@ -425,7 +425,7 @@ public sealed partial class ObjectHandle
     /// </remarks>
     /// <exception cref="HhsException">The object is not private.</exception>
     public async Task<IReadOnlyList<ObjectMember>> LateGuestsAsync(CancellationToken cancel = default) =>
-        await NamedAsync((await AllPeopleAsync(cancel).ConfigureAwait(false)).Late).ConfigureAwait(false);
+        await WithNamesAsync((await AllPeopleAsync(cancel).ConfigureAwait(false)).Late).ConfigureAwait(false);
 
     /// <summary>Adds a person to a private object, with the device on a card. A member who already has a higher right retains it.</summary>
     /// <remarks>Devices of the person that are known to be revoked, in any private object on this device, get no access.</remarks>
@@ -437,7 +437,7 @@ public sealed partial class ObjectHandle
         string card, MemberRight right = MemberRight.Write, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(card);
-        MembershipEditor.CheckGiven(right);
+        MembershipEditor.CheckGrantable(right);
         return CardText.TryRead(card, out var read, out var why)
             ? EntryAsync(AddAsync(read, right, cancel))
             : Task.FromException<ContentHash>(new HhsException(why));
@@ -451,7 +451,7 @@ public sealed partial class ObjectHandle
     public Task<ContentHash> AddKnownMemberAsync(
         KeyId key, MemberRight? right = null, CancellationToken cancel = default)
     {
-        if (right is { } given) MembershipEditor.CheckGiven(given);
+        if (right is { } given) MembershipEditor.CheckGrantable(given);
         return EntryAsync(AddAsync(key, right, cancel));
     }
 
@@ -474,15 +474,15 @@ public sealed partial class ObjectHandle
     {
         await WhenHereAsync(cancel).ConfigureAwait(false);
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
-        var news = new ObjectMessages.Something();
-        ObjectProtocol.Status? told = null;
-        var changes = RootHandle.SubscribeAsync<object>(news, new ObjectMessages.Since(news, Position.Empty), cancel);
+        var anyChange = new ObjectMessages.Something();
+        ObjectProtocol.Status? previous = null;
+        var changes = RootHandle.SubscribeAsync<object>(anyChange, new ObjectMessages.Since(anyChange, Position.Empty), cancel);
         await foreach (object _ in changes.ConfigureAwait(false))
         {
-            var now = await StatusAsync(cancel).ConfigureAwait(false);
-            bool hasChanged = told is null
-                || (told.Access, told.EndedBy, told.OnlyHere) != (now.Access, now.EndedBy, now.OnlyHere);
-            if (hasChanged) yield return told = now;
+            var status = await StatusAsync(cancel).ConfigureAwait(false);
+            bool hasChanged = previous is null
+                || (previous.Access, previous.EndedBy, previous.OnlyHere) != (status.Access, status.EndedBy, status.OnlyHere);
+            if (hasChanged) yield return previous = status;
         }
     }
 
@@ -551,9 +551,9 @@ public sealed partial class ObjectHandle
     /// <summary>Returns the invitations that still give access to a private object: they are neither closed nor used up.</summary>
     /// <exception cref="HhsException">The object is not private.</exception>
     public async Task<IReadOnlyList<ObjectLink>> LinksAsync(CancellationToken cancel = default) =>
-        [.. (await AllLinksAsync(cancel).ConfigureAwait(false)).Links
-            .Where(one => one.IsOpen && one.Used < one.Uses)
-            .Select(one => new ObjectLink(KeyId.Parse(one.Link), (MemberRight)one.Right, one.Uses, one.Used, KeyId.Parse(one.By)))];
+        [.. (await AllInvitationsAsync(cancel).ConfigureAwait(false)).Links
+            .Where(link => link.IsOpen && link.Used < link.Uses)
+            .Select(link => new ObjectLink(KeyId.Parse(link.Link), (MemberRight)link.Right, link.Uses, link.Used, KeyId.Parse(link.By)))];
 
     /// <summary>
     /// Closes an invitation. Members who joined by it stay, but a guest whose join has not reached this device yet does not become a member.
@@ -565,16 +565,16 @@ public sealed partial class ObjectHandle
         Membership.CloseLinkAsync(link, cancel);
 
     /// <summary>Returns all invitations that were ever opened, including closed ones.</summary>
-    internal Task<LinkList> AllLinksAsync(CancellationToken cancel) =>
+    internal Task<LinkList> AllInvitationsAsync(CancellationToken cancel) =>
         RootHandle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel);
 
-    /// <inheritdoc cref="MembershipEditor.OpenLinkAsync"/>
-    internal Task OpenLinkAsync(SecretKey link, AccessInvitationTerms terms, CancellationToken cancel = default) =>
-        Membership.OpenLinkAsync(link, terms, cancel);
+    /// <inheritdoc cref="MembershipEditor.OpenInvitationAsync"/>
+    internal Task OpenInvitationAsync(SecretKey link, AccessInvitationTerms terms, CancellationToken cancel = default) =>
+        Membership.OpenInvitationAsync(link, terms, cancel);
 
-    /// <inheritdoc cref="MembershipEditor.ComeInAsync"/>
-    internal Task ComeInAsync(SecretKey link, Card card, CancellationToken cancel) =>
-        Membership.ComeInAsync(link, card, cancel);
+    /// <inheritdoc cref="MembershipEditor.JoinByInvitationAsync"/>
+    internal Task JoinByInvitationAsync(SecretKey link, Card card, CancellationToken cancel) =>
+        Membership.JoinByInvitationAsync(link, card, cancel);
 
     // Checks
 
@@ -605,7 +605,7 @@ public sealed partial class ObjectHandle
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
         var status = await StatusAsync(cancel).ConfigureAwait(false);
         if (status.Part is not null) throw new HhsException(HistoryMessages.OnlyPart);
-        if (status.TypeId == SealedType.Id) throw new HhsException(LocalObject.NotForUs);
+        if (status.TypeId == SealedType.Id) throw new HhsException(LocalObject.NoReadAccess);
     }
 
     // Sending to the host
@@ -629,48 +629,48 @@ public sealed partial class ObjectHandle
         var applied = await StepRecorder.SendWriteAsync(this, message, cancel).ConfigureAwait(false);
         // A write without effect returns no entry, or returns the create entry if the write concerned members.
         bool wroteEntry = applied.Entry != default && applied.Entry != Root;
-        if (wroteEntry) _seen?.Add(applied.Entry);
+        if (wroteEntry) _pinned?.Add(applied.Entry);
         return applied;
     }
 
     private Task<IReadOnlyList<ContentHash>> PatchAsync(PatchMessages.Patching patch, CancellationToken cancel) =>
         ApplyAllAsync([patch], new Byline(Mark: Stamp.NewUndoMark(SystemRandom.Instance)), cancel);
 
-    private IObjectDelta Whole(IObjectDelta delta) =>
+    private IObjectDelta WrapForRoot(IObjectDelta delta) =>
         Path.Reverse().Aggregate(delta, (inner, child) => new ObjectMessages.ChangesNested(child, inner));
 
     // Wraps a command in the path from the root. A chosen nonce stays outermost, because it belongs to the entry in the root's log.
-    private IObjectCommand Whole(IObjectCommand command)
+    private IObjectCommand WrapForRoot(IObjectCommand command)
     {
         var marked = command as ObjectMessages.Marked;
-        var whole = marked?.Command ?? Given.NotNull(command);
-        for (int i = Path.Count - 1; i >= 0; i--) whole = new ObjectMessages.Update(Path[i], whole);
-        if (marked is not null) whole = marked with { Command = whole };
-        return _seen is null ? whole : new ObjectMessages.At(_seen.Version, whole);
+        var wrapped = marked?.Command ?? ArgumentChecks.NotNull(command);
+        for (int i = Path.Count - 1; i >= 0; i--) wrapped = new ObjectMessages.Update(Path[i], wrapped);
+        if (marked is not null) wrapped = marked with { Command = wrapped };
+        return _pinned is null ? wrapped : new ObjectMessages.At(_pinned.Version, wrapped);
     }
 
     // Helpers
 
     private MembershipEditor Membership => new(this);
 
-    private async Task<IReadOnlyList<ObjectMember>> NamedAsync(MemberList.Listed[] people)
+    private async Task<IReadOnlyList<ObjectMember>> WithNamesAsync(MemberList.Listed[] people)
     {
         var names = await _host.Notes.NamesAsync(RootHandle).ConfigureAwait(false);
-        return [.. people.Select(one => ObjectMember.Of(one).Named(names))];
+        return [.. people.Select(person => ObjectMember.Of(person).Named(names))];
     }
 
     private static async Task<ContentHash> EntryOfAsync(Task<ObjectProtocol.Applied> write) =>
         (await write.ConfigureAwait(false)).Entry;
 
-    private static async Task<ContentHash> EntryAsync(Task<MembershipResult> deciding) =>
-        (await deciding.ConfigureAwait(false)).Entry;
+    private static async Task<ContentHash> EntryAsync(Task<MembershipResult> change) =>
+        (await change.ConfigureAwait(false)).Entry;
 
     // The version of a handle from At, which advances with each write. Handles of nested objects share it, because they write to the same log.
-    private sealed class Seen(Position shown)
+    private sealed class PinnedVersion(Position shown)
     {
-        private ContentHash? _own;
+        private ContentHash? _lastWritten;
 
-        public Position Version => _own switch
+        public Position Version => _lastWritten switch
         {
             null => shown,
             { } own when shown.Count <= Limits.PrevEntryHashesMax => [own],
@@ -678,8 +678,8 @@ public sealed partial class ObjectHandle
         };
 
         // Only the latest own entry is needed. An entry always follows the previous own entry, and also follows the shown heads if they fit its header.
-        public void Add(ContentHash entry) => _own = entry;
+        public void Add(ContentHash entry) => _lastWritten = entry;
     }
 
-    private const int LogPage = 1024;
+    private const int LogPageSize = 1024;
 }

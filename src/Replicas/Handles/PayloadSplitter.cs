@@ -8,24 +8,24 @@ namespace Hhs.Actors.Node;
 internal static class PayloadSplitter
 {
     /// <summary>Splits a text, never in the middle of a character.</summary>
-    public static IEnumerable<string> Of(string text) => TextPayloads.PartsOf(text);
+    public static IEnumerable<string> Split(string text) => TextPayloads.SplitIntoInserts(text);
 
     /// <summary>Splits a list into parts that have at most <paramref name="itemsMax"/> items and fit into one payload.</summary>
-    public static IEnumerable<Literal[]> Of(IReadOnlyList<Literal> items, int itemsMax)
+    public static IEnumerable<Literal[]> Split(IReadOnlyList<Literal> items, int itemsMax)
     {
         var part = new List<Literal>();
         int bytes = 0;
         foreach (var item in items)
         {
-            int more = JsonText.Write(item).Length + 1;
-            if (part.Count == itemsMax || (part.Count > 0 && bytes + more > BytesMax))
+            int itemBytes = JsonText.Write(item).Length + 1;
+            if (part.Count == itemsMax || (part.Count > 0 && bytes + itemBytes > BytesMax))
             {
                 yield return [.. part];
                 part.Clear();
                 bytes = 0;
             }
             part.Add(item);
-            bytes += more;
+            bytes += itemBytes;
         }
         yield return [.. part];
     }

@@ -20,14 +20,14 @@ public sealed partial class RecordHandle(ObjectHandle handle) : TypedHandle<Reco
 
     /// <summary>Writes 1 to 64 fields in one operation. The token cancels the wait, but the write may still happen.</summary>
     public Task<ContentHash> SetAsync(IReadOnlyList<(string Field, Literal Value)> fields, CancellationToken cancel) =>
-        Object.ApplyAsync(new RecordMessages.Set(Array.ConvertAll(Given.Items(fields), one => Checked(one.Field, one.Value))), cancel);
+        Object.ApplyAsync(new RecordMessages.Set(Array.ConvertAll(ArgumentChecks.CopyNotNull(fields), one => Checked(one.Field, one.Value))), cancel);
 
     /// <summary>Removes 1 to 64 fields in one operation.</summary>
     public Task<ContentHash> RemoveAsync(params IReadOnlyList<string> fields) => RemoveAsync(fields, CancellationToken.None);
 
     /// <summary>Removes 1 to 64 fields in one operation. The token cancels the wait, but the write may still happen.</summary>
     public Task<ContentHash> RemoveAsync(IReadOnlyList<string> fields, CancellationToken cancel) =>
-        Object.ApplyAsync(new RecordMessages.Remove(Given.Items(fields)), cancel);
+        Object.ApplyAsync(new RecordMessages.Remove(ArgumentChecks.CopyNotNull(fields)), cancel);
 
     /// <summary>Returns the value of a field; null if the field has no value or holds a nested object.</summary>
     public async Task<Literal?> ValueAsync(string field, [Optional] Position? at, CancellationToken cancel) =>
@@ -42,7 +42,8 @@ public sealed partial class RecordHandle(ObjectHandle handle) : TypedHandle<Reco
     /// <summary>Creates a nested object of any type from its create payload, stores it in the field, and returns its handle.</summary>
     public async Task<ObjectHandle> AddNestedAsync(string field, Literal.Map create, CancellationToken cancel = default)
     {
-        var child = await Object.ApplyAsync(new RecordMessages.Add(Given.NotNull(field), Given.NotNull(create)), cancel).ConfigureAwait(false);
+        var child = await Object.ApplyAsync(new RecordMessages.Add(ArgumentChecks.NotNull(field), ArgumentChecks.NotNull(create)), cancel)
+            .ConfigureAwait(false);
         // The write has succeeded, so cancellation is ignored from this point on.
         return await Object.NestedAsync(child, CancellationToken.None).ConfigureAwait(false);
     }
@@ -60,5 +61,5 @@ public sealed partial class RecordHandle(ObjectHandle handle) : TypedHandle<Reco
         return (await FieldsAsync(at, cancel).ConfigureAwait(false)).FirstOrDefault(f => f.Name == field);
     }
 
-    private static (string, Literal) Checked(string field, Literal value) => (Given.NotNull(field), Given.NotNull(value));
+    private static (string, Literal) Checked(string field, Literal value) => (ArgumentChecks.NotNull(field), ArgumentChecks.NotNull(value));
 }

@@ -15,7 +15,7 @@ public sealed partial class RegisterHandle(ObjectHandle handle) : TypedHandle<Re
 
     /// <summary>Writes a value.</summary>
     public Task<ContentHash> SetAsync(Literal value, CancellationToken cancel = default) =>
-        Object.ApplyAsync(new RegisterMessages.Set(Given.NotNull(value)), cancel);
+        Object.ApplyAsync(new RegisterMessages.Set(ArgumentChecks.NotNull(value)), cancel);
 
     /// <summary>Removes the value.</summary>
     public Task<ContentHash> ClearAsync(CancellationToken cancel = default) => Object.ApplyAsync(new RegisterMessages.Clear(), cancel);

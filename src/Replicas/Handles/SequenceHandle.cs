@@ -30,7 +30,7 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     {
         ContentHash entry = default;
         int length = 0;
-        foreach (var part in PayloadSplitter.Of(Given.Items(items), SequencePayloads.ItemsMax))
+        foreach (var part in PayloadSplitter.Split(ArgumentChecks.CopyNotNull(items), SequencePayloads.ItemsMax))
         {
             IObjectCommand insert = length == 0
                 ? new SequenceMessages.Insert(index, part)
@@ -68,5 +68,5 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The object is a partial copy, or the version is not known locally.</exception>
     public Task<IReadOnlyList<Authorship>> AuthorsAsync(Position? at = null, CancellationToken cancel = default) =>
-        Object.AskOfHistoryAsync<IReadOnlyList<Authorship>>(now => new HistoryMessages.ListAuthors(now), at, cancel);
+        Object.QueryHistoryAsync<IReadOnlyList<Authorship>>(now => new HistoryMessages.ListAuthors(now), at, cancel);
 }

@@ -13,22 +13,22 @@ namespace Hhs.Actors.Node;
 public sealed class SequenceTyping : IAsyncDisposable
 {
     private readonly SequenceHandle _list;
-    private readonly Strokes _strokes;
+    private readonly ItemBuffer _buffer;
 
-    internal SequenceTyping(SequenceHandle list, TimeSpan? pause) => (_list, _strokes) = (list, new(list, pause));
+    internal SequenceTyping(SequenceHandle list, TimeSpan? pause) => (_list, _buffer) = (list, new(list, pause));
 
     /// <summary>Inserts items before an index.</summary>
     /// <exception cref="HhsException">The insert is refused, together with the other inserts of its batch.</exception>
     public Task InsertAsync(int index, params IReadOnlyList<Literal> items)
     {
-        var inserted = Given.Items(items);
+        var inserted = ArgumentChecks.CopyNotNull(items);
         ArgumentOutOfRangeException.ThrowIfZero(inserted.Length, nameof(items));
-        return _strokes.InsertAsync(index, inserted);
+        return _buffer.InsertAsync(index, inserted);
     }
 
     /// <summary>Deletes <paramref name="count"/> items, starting at an index.</summary>
     /// <exception cref="HhsException">The deletion is refused, together with the other deletions of its batch.</exception>
-    public Task DeleteAsync(int index, int count) => _strokes.DeleteAsync(index, count);
+    public Task DeleteAsync(int index, int count) => _buffer.DeleteAsync(index, count);
 
     /// <summary>
     /// Writes the buffered edits, and returns the items in order. A refused edit is missing from the result, and only that edit's own task fails.
@@ -40,12 +40,12 @@ public sealed class SequenceTyping : IAsyncDisposable
     }
 
     /// <summary>Writes the buffered edits, and completes when they are stored.</summary>
-    public Task SaveAsync() => _strokes.SaveAsync();
+    public Task SaveAsync() => _buffer.SaveAsync();
 
     /// <summary>Writes the buffered edits.</summary>
     public ValueTask DisposeAsync() => new(SaveAsync());
 
-    private sealed class Strokes(SequenceHandle list, TimeSpan? pause) : Typing<Literal>(list.Object, pause)
+    private sealed class ItemBuffer(SequenceHandle list, TimeSpan? pause) : EditBuffer<Literal>(list.Object, pause)
     {
         protected override int SizeMax => PayloadSplitter.BytesMax;
 
@@ -53,12 +53,12 @@ public sealed class SequenceTyping : IAsyncDisposable
         protected override int SizeOf(IEnumerable<Literal> units) =>
             units.Sum(item => Math.Max(JsonText.Write(item).Length + 1, PayloadSplitter.BytesMax / SequencePayloads.ItemsMax));
 
-        protected override Literal.Map With(Literal.Map plan, List<Literal> units) => plan.With("items", new Literal.Array([.. units]));
+        protected override Literal.Map WithUnits(Literal.Map plan, List<Literal> units) => plan.With("items", new Literal.Array([.. units]));
 
         protected override IObjectQuery PlanInsert(int index, IReadOnlyList<Literal> units) => new SequenceMessages.PlanInsert(index, units);
 
         protected override IObjectQuery PlanDelete(int index, int count) => new SequenceMessages.PlanDelete(index, count);
 
-        protected override Task InsertAtOnceAsync(int index, IReadOnlyList<Literal> units) => list.InsertAsync(index, units, CancellationToken.None);
+        protected override Task InsertUnbufferedAsync(int index, IReadOnlyList<Literal> units) => list.InsertAsync(index, units, CancellationToken.None);
     }
 }

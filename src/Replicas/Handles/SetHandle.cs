@@ -23,11 +23,11 @@ public sealed partial class SetHandle(ObjectHandle handle)
     /// Adds an element, and returns the entry's hash once the entry is durable. If the element is a nested object, that hash is the object's id.
     /// </summary>
     public Task<ContentHash> AddAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) =>
-        handle.ApplyAsync(new SetMessages.Add(Given.NotNull(element), barrier), cancel);
+        handle.ApplyAsync(new SetMessages.Add(ArgumentChecks.NotNull(element), barrier), cancel);
 
     /// <summary>Removes an element, and returns the entry's hash once the entry is durable.</summary>
     public Task<ContentHash> RemoveAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) =>
-        handle.ApplyAsync(SetMessages.RemoveAny(Given.NotNull(element), barrier), cancel);
+        handle.ApplyAsync(SetMessages.RemoveAny(ArgumentChecks.NotNull(element), barrier), cancel);
 
     /// <summary>Removes an element by its hash, or a nested object by its id.</summary>
     public Task<ContentHash> RemoveByHashAsync(ContentHash element, [Optional] bool barrier, CancellationToken cancel) =>
@@ -35,22 +35,22 @@ public sealed partial class SetHandle(ObjectHandle handle)
 
     /// <summary>Returns whether the set contains the element.</summary>
     public async Task<bool> ContainsAsync(Literal element, CancellationToken cancel = default) =>
-        (await handle.AskAsync<IReadOnlyList<bool>>(new SetMessages.ContainsAll([Given.NotNull(element)]), null, cancel).ConfigureAwait(false))[0];
+        (await handle.AskAsync<IReadOnlyList<bool>>(new SetMessages.ContainsAll([ArgumentChecks.NotNull(element)]), null, cancel).ConfigureAwait(false))[0];
 
     /// <summary>Returns all elements with their hashes.</summary>
     public Task<SetContents> ContentsAsync(CancellationToken cancel = default) => handle.AskAsync<SetContents>(new SetMessages.Contents(), null, cancel);
 
     /// <summary>Adds a nested set, and returns its id.</summary>
     public Task<ContentHash> AddNestedSetAsync(SetOptions options, CancellationToken cancel = default) =>
-        AddAsync(SetPayloads.Create(Given.NotNull(options)), cancel: cancel);
+        AddAsync(SetPayloads.Create(ArgumentChecks.NotNull(options)), cancel: cancel);
 
     /// <summary>Adds an element to a nested set.</summary>
     public Task<ContentHash> AddToNestedAsync(ContentHash child, Literal element, CancellationToken cancel = default) =>
-        handle.ApplyAsync(new SetMessages.Update(child, new SetMessages.Add(Given.NotNull(element))), cancel);
+        handle.ApplyAsync(new SetMessages.Update(child, new SetMessages.Add(ArgumentChecks.NotNull(element))), cancel);
 
     /// <summary>Removes an element from a nested set.</summary>
     public Task<ContentHash> RemoveFromNestedAsync(ContentHash child, Literal element, CancellationToken cancel = default) =>
-        handle.ApplyAsync(new SetMessages.Update(child, SetMessages.RemoveAny(Given.NotNull(element))), cancel);
+        handle.ApplyAsync(new SetMessages.Update(child, SetMessages.RemoveAny(ArgumentChecks.NotNull(element))), cancel);
 
     /// <summary>Returns all elements of a nested set.</summary>
     public Task<SetContents> NestedContentsAsync(ContentHash child, CancellationToken cancel = default) =>

@@ -10,58 +10,58 @@ internal sealed class SyncWait(SyncGoal goal)
     public ContentHash[]? Keys { get; init; }
 
     /// <summary>The time after which the wait returns false if the goal is still not met.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.MaxValue;
+    public TimeSpan Timeout { get; init; } = TimeSpan.MaxValue;
 
     /// <summary>A shorter timeout that applies while no peer syncs the object.</summary>
-    public TimeSpan PatienceAlone { get; init; } = TimeSpan.MaxValue;
+    public TimeSpan TimeoutWithoutPeers { get; init; } = TimeSpan.MaxValue;
 
     /// <summary>The delay after which the goal must still be met, because a peer that has just connected may be about to announce more entries.</summary>
-    public TimeSpan Settle { get; init; } = goal == SyncGoal.PeerHasOurs ? TimeSpan.Zero : Pause;
+    public TimeSpan ConfirmDelay { get; init; } = goal == SyncGoal.PeerHasOurs ? TimeSpan.Zero : PollInterval;
 
     /// <summary>A callback that receives the progress several times a second. It returns true to end the wait.</summary>
-    public Func<SyncProgress, Task<bool>>? EndsAsync { get; init; }
+    public Func<SyncProgress, Task<bool>>? ShouldStopAsync { get; init; }
 
     /// <summary>Waits, and returns whether the goal was met when the wait ended.</summary>
-    public async Task<bool> ForAsync(ObjectHandle handle, CancellationToken cancel = default)
+    public async Task<bool> WaitAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
-        var (question, time) = (new ObjectProtocol.AwaitProgress(goal, Keys), handle.Host.Time);
-        long began = time.GetTimestamp();
+        var (request, time) = (new ObjectProtocol.AwaitProgress(goal, Keys), handle.Host.Time);
+        long started = time.GetTimestamp();
         var progress = await handle.ProgressWithAsync(Keys, cancel).ConfigureAwait(false);
         for (bool wasMet = false; ;)
         {
-            bool isMet = question.IsMetBy(progress);
-            if (isMet && (wasMet || Settle == TimeSpan.Zero)) return true;
-            if (EndsAsync is not null && await EndsAsync(progress).ConfigureAwait(false)) return isMet;
-            var waited = time.GetElapsedTime(began);
-            if (!isMet && (waited >= Patience || (progress is { Peers: 0, Unheard: 0 } && waited >= PatienceAlone))) return false;
-            progress = await (isMet ? LookAfterAsync(handle, Settle, cancel) : NextAsync(handle, question, cancel)).ConfigureAwait(false);
+            bool isMet = request.IsMetBy(progress);
+            if (isMet && (wasMet || ConfirmDelay == TimeSpan.Zero)) return true;
+            if (ShouldStopAsync is not null && await ShouldStopAsync(progress).ConfigureAwait(false)) return isMet;
+            var waited = time.GetElapsedTime(started);
+            if (!isMet && (waited >= Timeout || (progress is { Peers: 0, Unheard: 0 } && waited >= TimeoutWithoutPeers))) return false;
+            progress = await (isMet ? PollAfterAsync(handle, ConfirmDelay, cancel) : LongPollAsync(handle, request, cancel)).ConfigureAwait(false);
             wasMet = isMet;
         }
     }
 
     // Long-polls, and falls back to a plain poll. The response is lost if the object stops or moves. Nodes of earlier releases and a node's
     // partial copies refuse the long poll.
-    private async Task<SyncProgress> NextAsync(ObjectHandle handle, ObjectProtocol.AwaitProgress question, CancellationToken cancel)
+    private async Task<SyncProgress> LongPollAsync(ObjectHandle handle, ObjectProtocol.AwaitProgress request, CancellationToken cancel)
     {
-        using var lost = new CancellationTokenSource(LostAfter, handle.Host.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, lost.Token);
+        using var timeout = new CancellationTokenSource(LongPollTimeout, handle.Host.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try
         {
-            return await handle.Host.AskAsync<SyncProgress>(handle.Root, question, either.Token).ConfigureAwait(false);
+            return await handle.Host.AskAsync<SyncProgress>(handle.Root, request, linked.Token).ConfigureAwait(false);
         }
         // If the failure is permanent, the plain poll throws it again.
         catch (Exception failure) when (failure is HhsException or OperationCanceledException)
         {
-            return await LookAfterAsync(handle, Pause, cancel).ConfigureAwait(false);
+            return await PollAfterAsync(handle, PollInterval, cancel).ConfigureAwait(false);
         }
     }
 
-    private async Task<SyncProgress> LookAfterAsync(ObjectHandle handle, TimeSpan pause, CancellationToken cancel)
+    private async Task<SyncProgress> PollAfterAsync(ObjectHandle handle, TimeSpan pause, CancellationToken cancel)
     {
         await Task.Delay(pause, handle.Host.Time, cancel).ConfigureAwait(false);
         return await handle.ProgressWithAsync(Keys, cancel).ConfigureAwait(false);
     }
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LostAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LongPollTimeout = TimeSpan.FromSeconds(1);
 }

@@ -28,7 +28,7 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     {
         ContentHash entry = default;
         int length = 0;
-        foreach (string part in PayloadSplitter.Of(Given.NotNull(text)))
+        foreach (string part in PayloadSplitter.Split(ArgumentChecks.NotNull(text)))
         {
             IObjectCommand insert = length == 0
                 ? new TextMessages.Insert(index, part)
@@ -76,7 +76,7 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The object is a partial copy, or the version is not known locally.</exception>
     public Task<IReadOnlyList<TextAuthorship>> AuthorsAsync(Position? at = null, CancellationToken cancel = default) =>
-        Object.AskOfHistoryAsync<IReadOnlyList<TextAuthorship>>(now => new HistoryMessages.TextAuthors(now), at, cancel);
+        Object.QueryHistoryAsync<IReadOnlyList<TextAuthorship>>(now => new HistoryMessages.TextAuthors(now), at, cancel);
 
     /// <summary>Writes an editor's splices at the version that the editor shows, and returns the changes that other writers have made since.</summary>
     /// <param name="shown">The version that the editor shows. Pass <see cref="Position.Empty"/> in the first call to get the whole text.</param>
@@ -89,9 +89,9 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     /// <exception cref="HhsException">The write is refused. If a splice does not fit the text, or you lack a permission, nothing is written.</exception>
     public Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, int? length = null, CancellationToken cancel = default)
     {
-        var splices = Given.Items(typed);
-        foreach (var splice in splices) Given.NotNull(splice.Inserted, nameof(typed));
-        return EditAsync(Given.NotNull(shown), splices, length, mark: null, cancel);
+        var splices = ArgumentChecks.CopyNotNull(typed);
+        foreach (var splice in splices) ArgumentChecks.NotNull(splice.Inserted, nameof(typed));
+        return EditAsync(ArgumentChecks.NotNull(shown), splices, length, mark: null, cancel);
     }
 
     /// <summary>Writes an edit with the given mark as the random part of its stamps. A retry with the same mark writes no entry twice.</summary>

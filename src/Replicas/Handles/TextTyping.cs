@@ -14,21 +14,21 @@ namespace Hhs.Actors.Node;
 public sealed class TextTyping : IAsyncDisposable
 {
     private readonly TextHandle _text;
-    private readonly Strokes _strokes;
+    private readonly CharBuffer _buffer;
 
-    internal TextTyping(TextHandle text, TimeSpan? pause) => (_text, _strokes) = (text, new(text, pause));
+    internal TextTyping(TextHandle text, TimeSpan? pause) => (_text, _buffer) = (text, new(text, pause));
 
     /// <summary>Inserts text before an index.</summary>
     /// <exception cref="HhsException">The insert is refused, together with the other keystrokes of its batch.</exception>
     public Task InsertAsync(int index, string text)
     {
         ArgumentException.ThrowIfNullOrEmpty(text);
-        return _strokes.InsertAsync(index, text.ToCharArray());
+        return _buffer.InsertAsync(index, text.ToCharArray());
     }
 
     /// <summary>Deletes <paramref name="count"/> code units, starting at an index.</summary>
     /// <exception cref="HhsException">The deletion is refused, together with the other deletions of its batch.</exception>
-    public Task DeleteAsync(int index, int count) => _strokes.DeleteAsync(index, count);
+    public Task DeleteAsync(int index, int count) => _buffer.DeleteAsync(index, count);
 
     /// <summary>
     /// Writes the buffered keystrokes, and returns the whole text. A refused keystroke is missing from the result, and only its own task fails.
@@ -40,25 +40,25 @@ public sealed class TextTyping : IAsyncDisposable
     }
 
     /// <summary>Writes the buffered keystrokes, and completes when they are stored.</summary>
-    public Task SaveAsync() => _strokes.SaveAsync();
+    public Task SaveAsync() => _buffer.SaveAsync();
 
     /// <summary>Writes the buffered keystrokes.</summary>
     public ValueTask DisposeAsync() => new(SaveAsync());
 
-    private sealed class Strokes(TextHandle text, TimeSpan? pause) : Typing<char>(text.Object, pause)
+    private sealed class CharBuffer(TextHandle text, TimeSpan? pause) : EditBuffer<char>(text.Object, pause)
     {
         protected override int SizeMax => TextPayloads.UnitsMax;
 
         protected override int SizeOf(IEnumerable<char> units) => units.Count();
 
-        protected override bool CanPart(List<char> units, int at) => at == 0 || at == units.Count || !char.IsLowSurrogate(units[at]);
+        protected override bool CanSplit(List<char> units, int at) => at == 0 || at == units.Count || !char.IsLowSurrogate(units[at]);
 
-        protected override Literal.Map With(Literal.Map plan, List<char> units) => plan.With("text", new string([.. units]));
+        protected override Literal.Map WithUnits(Literal.Map plan, List<char> units) => plan.With("text", new string([.. units]));
 
         protected override IObjectQuery PlanInsert(int index, IReadOnlyList<char> units) => new TextMessages.PlanInsert(index, new([.. units]));
 
         protected override IObjectQuery PlanDelete(int index, int count) => new TextMessages.PlanDelete(index, count);
 
-        protected override Task InsertAtOnceAsync(int index, IReadOnlyList<char> units) => text.InsertAsync(index, new([.. units]), CancellationToken.None);
+        protected override Task InsertUnbufferedAsync(int index, IReadOnlyList<char> units) => text.InsertAsync(index, new([.. units]), CancellationToken.None);
     }
 }

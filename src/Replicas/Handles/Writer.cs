@@ -10,17 +10,17 @@ namespace Hhs.Actors.Node;
 /// <param name="name">The author name in the history, at most 47 characters; null for the node's name. The name is not authenticated.</param>
 public sealed class Writer(string? name = null)
 {
-    private readonly SemaphoreSlim _turn = new(1, 1);
-    private readonly Steps _done = new(), _undone = new();
+    private readonly SemaphoreSlim _gate = new(1, 1);
+    private readonly StepStack _undoStack = new(), _redoStack = new();
 
     /// <summary>The name that was passed to the constructor; null means the node's name.</summary>
     public string? Name => name;
 
     /// <summary>Whether there is a step to undo. The undo can still have no effect if other people have overwritten the step.</summary>
-    public bool CanUndo => _done.HasAny;
+    public bool CanUndo => _undoStack.HasAny;
 
     /// <summary>Whether there is an undone step to redo. A new step clears the redo stack.</summary>
-    public bool CanRedo => _undone.HasAny;
+    public bool CanRedo => _redoStack.HasAny;
 
     /// <summary>Runs a function as one undo step: all its writes, in any objects, are undone together.</summary>
     /// <remarks>
@@ -45,9 +45,9 @@ public sealed class Writer(string? name = null)
     {
         ArgumentNullException.ThrowIfNull(work);
         cancel.ThrowIfCancellationRequested();
-        if (OpenStep.Enter(this) is { } outer) return await outer.JoinAsync(work).ConfigureAwait(false);
-        await _turn.WaitAsync(cancel).ConfigureAwait(true);   // Resume in the caller's context, because the work may access the UI.
-        var step = new OpenStep(this);
+        if (ActiveUndoStep.Enter(this) is { } outer) return await outer.JoinAsync(work).ConfigureAwait(false);
+        await _gate.WaitAsync(cancel).ConfigureAwait(true);   // Resume in the caller's context, because the work may access the UI.
+        var step = new ActiveUndoStep(this);
         try
         {
             return await step.RunAsync(work).ConfigureAwait(false);
@@ -55,9 +55,9 @@ public sealed class Writer(string? name = null)
         finally
         {
             var undoable = await step.UndoableAsync().ConfigureAwait(false);
-            if (undoable.Count > 0) _undone.Clear();
-            _done.Push(undoable);
-            _turn.Release();
+            if (undoable.Count > 0) _redoStack.Clear();
+            _undoStack.Push(undoable);
+            _gate.Release();
         }
     }
 
@@ -68,21 +68,21 @@ public sealed class Writer(string? name = null)
     /// An object refused the undo. That object's part of the step is dropped, unless the cause was a storage failure.
     /// </exception>
     /// <exception cref="InvalidOperationException">The method was called inside a step of this writer.</exception>
-    public Task<bool> UndoAsync(CancellationToken cancel = default) => TakeBackAsync(_done, _undone, cancel);
+    public Task<bool> UndoAsync(CancellationToken cancel = default) => UndoLatestAsync(_undoStack, _redoStack, cancel);
 
     /// <summary>Redoes the most recently undone step.</summary>
     /// <inheritdoc cref="UndoAsync"/>
-    public Task<bool> RedoAsync(CancellationToken cancel = default) => TakeBackAsync(_undone, _done, cancel);
+    public Task<bool> RedoAsync(CancellationToken cancel = default) => UndoLatestAsync(_redoStack, _undoStack, cancel);
 
-    private async Task<bool> TakeBackAsync(Steps from, Steps to, CancellationToken cancel)
+    private async Task<bool> UndoLatestAsync(StepStack from, StepStack to, CancellationToken cancel)
     {
-        if (OpenStep.Enter(this) is { } outer)
+        if (ActiveUndoStep.Enter(this) is { } outer)
         {
             outer.Leave();
             throw new InvalidOperationException("a writer cannot undo or redo within one of its steps: it would wait for itself");
         }
-        await _turn.WaitAsync(cancel).ConfigureAwait(false);
-        var step = new OpenStep(this);
+        await _gate.WaitAsync(cancel).ConfigureAwait(false);
+        var step = new ActiveUndoStep(this);
         try
         {
             return await step.RunAsync(async () =>
@@ -94,12 +94,12 @@ public sealed class Writer(string? name = null)
         finally
         {
             to.Push(step.Written);
-            _turn.Release();
+            _gate.Release();
         }
     }
 
     // After a failure, the parts of the step that were not undone are pushed back onto their stack.
-    private static async Task UndoStepAsync(List<StepPart> step, Steps from)
+    private static async Task UndoStepAsync(List<UndoStepPart> step, StepStack from)
     {
         try
         {
@@ -125,10 +125,10 @@ public sealed class Writer(string? name = null)
     }
 
     /// <summary>A bounded stack of undo steps that drops its oldest steps.</summary>
-    private sealed class Steps
+    private sealed class StepStack
     {
         private readonly Lock _lock = new();   // Needed because HasAny is read without the writer's semaphore.
-        private readonly List<List<StepPart>> _steps = [];
+        private readonly List<List<UndoStepPart>> _steps = [];
 
         public bool HasAny
         {
@@ -138,7 +138,7 @@ public sealed class Writer(string? name = null)
             }
         }
 
-        public void Push(List<StepPart> step)
+        public void Push(List<UndoStepPart> step)
         {
             lock (_lock)
             {
@@ -147,7 +147,7 @@ public sealed class Writer(string? name = null)
             }
         }
 
-        public List<StepPart>? Pop()
+        public List<UndoStepPart>? Pop()
         {
             lock (_lock)
             {

@@ -20,7 +20,7 @@ internal interface IBlockJournal : IJournal
 internal static class BlockJournal
 {
     public static StoredLog ReadLog(this IJournal journal, ContentHash objectId) =>
-        journal is IBlockJournal blocks ? blocks.ReadLog(objectId) : new(LogStart.Empty, journal.ReadIndex(objectId));
+        journal is IBlockJournal blocks ? blocks.ReadLog(objectId) : new(StoredLogData.Empty, journal.ReadIndex(objectId));
 
     public static bool TryReadPayload(this IJournal journal, ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload) =>
         journal is IBlockJournal blocks ? blocks.TryReadPayload(objectId, entry, number, out payload) : journal.TryReadPayload(objectId, entry, out payload);

@@ -5,7 +5,7 @@ namespace Hhs.Actors.Journal;
 /// <summary>An index record as read from the store, not checked yet. Its spans are valid until the store reads the next record.</summary>
 internal interface IIndexRow
 {
-    /// <summary>The record's key, which combines the object number and the arrival number. See <see cref="RecordCode.Place"/>.</summary>
+    /// <summary>The record's key, which combines the object number and the arrival number. See <see cref="RecordCodec.Place"/>.</summary>
     long Place { get; }
 
     ReadOnlySpan<byte> Hash { get; }
@@ -39,7 +39,7 @@ internal readonly record struct IndexCounts(long Entries, long Next, bool Truste
 {
     internal static IndexCounts Read(ContentHash objectId, long entries, long next, ReadOnlySpan<byte> frontier)
     {
-        bool trusted = FrontierCode.TryRead(objectId, entries, frontier, out var kept);
-        return new(entries, next, trusted, kept);
+        bool trusted = FrontierCodec.TryRead(objectId, entries, frontier, out var heads);
+        return new(entries, next, trusted, heads);
     }
 }

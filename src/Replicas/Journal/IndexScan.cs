@@ -8,19 +8,19 @@ namespace Hhs.Actors.Journal;
 /// that its header has the stored hash, and that its predecessors were intact. At the end, it compares the number of records
 /// with the object's stored count, which reveals records that have vanished completely.
 /// </remarks>
-internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadOnlyDictionary<long, string> damaged, EntryNames? before = null)
+internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadOnlyDictionary<long, string> damaged, EntryHashIndex? before = null)
 {
-    private readonly EntryNames _names = before ?? new();
+    private readonly EntryHashIndex _hashes = before ?? new();
     private readonly List<long> _prev = [];
 
     /// <summary>A record that must not be used, with the reason.</summary>
-    internal readonly record struct Condemned(long Place, ContentHash? Entry, string Reason);
+    internal readonly record struct BadRecord(long Place, ContentHash? Entry, string Reason);
 
     /// <summary>The unusable records, in arrival order. The list is complete when the scan has ended.</summary>
-    internal List<Condemned> Found { get; } = [];
+    internal List<BadRecord> BadRecords { get; } = [];
 
     /// <summary>The number of intact records so far.</summary>
-    internal long Intact { get; private set; } = before?.InBlocks ?? 0;
+    internal long Intact { get; private set; } = before?.EntriesInBlocks ?? 0;
 
     /// <summary>The number of records that the stored count includes, but that the scan did not find.</summary>
     internal long Missing { get; private set; }
@@ -32,56 +32,56 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
     internal bool NeedsRepair { get; private set; }
 
     /// <summary>Yields the intact records. The rows must be in arrival order, and from the same snapshot of the store as the counts.</summary>
-    internal IEnumerable<(long Place, IndexedEntry Entry)> Walk(IEnumerable<IIndexRow> rows)
+    internal IEnumerable<(long Place, IndexedEntry Entry)> Scan(IEnumerable<IIndexRow> rows)
     {
         foreach (var row in rows)
         {
             long place = row.Place;
-            if (Fault(row, place, out var entry) is { } reason)
+            if (FindDamage(row, place, out var entry) is { } reason)
             {
                 var name = row.Hash;
-                Found.Add(new(place, name.Length == ContentHash.SizeBytes ? ContentHash.FromDigest(name) : null, reason));
+                BadRecords.Add(new(place, name.Length == ContentHash.SizeBytes ? ContentHash.FromDigest(name) : null, reason));
                 continue;
             }
             Intact++;
             yield return (place, entry);
         }
-        Missing = Math.Max(0, counts.Entries - Intact - Found.Count);
-        Frontier = FrontierCode.Bounded([.. _names.Tips().Take(FrontierCode.HashesMax + 1)]);
-        NeedsRepair = Found.Count > 0 || counts.Entries != Intact || counts.Next < _names.Count || !counts.Trusted || !Equals(counts.Frontier, Frontier);
+        Missing = Math.Max(0, counts.Entries - Intact - BadRecords.Count);
+        Frontier = FrontierCodec.Bounded([.. _hashes.Tips().Take(FrontierCodec.HashesMax + 1)]);
+        NeedsRepair = BadRecords.Count > 0 || counts.Entries != Intact || counts.Next < _hashes.Count || !counts.Trusted || !Equals(counts.Frontier, Frontier);
     }
 
     /// <summary>Withdraws a record that was already yielded, because its payload is missing. Records that depend on it then fail the scan too.</summary>
     internal void Withdraw(long place)
     {
-        _names.Withdraw(RecordCode.Number(place));
+        _hashes.Withdraw(RecordCodec.Number(place));
         Intact--;
     }
 
-    private string? Fault(IIndexRow row, long place, out IndexedEntry entry)
+    private string? FindDamage(IIndexRow row, long place, out IndexedEntry entry)
     {
         entry = null!;
         ReadOnlySpan<byte> hash = row.Hash, payloadHash = row.PayloadHash, prev = row.Prev, tags = row.Tags;
         if (row.Damage is { } damage) return damage;
-        if (!row.IsChecked && RecordCode.Checksum(objectId, place, hash, payloadHash, prev, tags) != row.Checksum)
+        if (!row.IsChecked && RecordCodec.Checksum(objectId, place, hash, payloadHash, prev, tags) != row.Checksum)
             return "the record does not match its checksum";
-        long number = RecordCode.Number(place);
-        if (hash.Length != ContentHash.SizeBytes || payloadHash.Length != ContentHash.SizeBytes || !RecordCode.TryReadPrev(number, prev, _prev))
+        long number = RecordCodec.Number(place);
+        if (hash.Length != ContentHash.SizeBytes || payloadHash.Length != ContentHash.SizeBytes || !RecordCodec.TryReadPrev(number, prev, _prev))
             return "the record is not well formed";
         if (damaged.TryGetValue(place, out var known)) return known;
 
-        var names = new ContentHash[_prev.Count];
-        for (int i = 0; i < names.Length; i++)
+        var hashes = new ContentHash[_prev.Count];
+        for (int i = 0; i < hashes.Length; i++)
         {
-            if (_names[_prev[i]] is not { } name) return "it depends on a record that is damaged or missing";
-            names[i] = name;
+            if (_hashes[_prev[i]] is not { } name) return "it depends on a record that is damaged or missing";
+            hashes[i] = name;
         }
-        var (stored, position) = (ContentHash.FromDigest(hash), Position.Of(names));
+        var (stored, position) = (ContentHash.FromDigest(hash), Position.Of(hashes));
         var header = new Header(ContentHash.FromDigest(payloadHash), position);
         if (header.Hash != stored && row.OtherPayloadHash is { Length: ContentHash.SizeBytes } other) header = new(ContentHash.FromDigest(other), position);
         if (header.Hash != stored) return "the header does not hash to the record's name";
         if (stored != objectId && IsFirstLost(number)) return "the first record of its object is damaged or missing";
-        _names.Add(number, header.Hash, _prev);
+        _hashes.Add(number, header.Hash, _prev);
         entry = new(header, tags.ToArray());
         return null;
     }
@@ -91,6 +91,6 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
     {
         if (Intact > 0 || number == 0) return false;
         bool hadNoGaps = counts.Entries == counts.Next;
-        return Found.Count > 0 || hadNoGaps;
+        return BadRecords.Count > 0 || hadNoGaps;
     }
 }

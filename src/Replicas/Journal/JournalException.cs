@@ -37,7 +37,7 @@ public sealed class JournalException(JournalFault fault, string message, Excepti
     public JournalFault Fault { get; } = fault;
 
     /// <summary>True if nothing was stored and a retry can succeed later, as with a full disk, a missing write permission or an unavailable disk.</summary>
-    internal bool MayPass { get; init; }
+    internal bool IsTransient { get; init; }
 
     internal static JournalException MissingPredecessor(ContentHash objectId, ContentHash entry, ContentHash predecessor) => new(
         JournalFault.MissingPredecessor, $"Entry {entry} of object {objectId} names the predecessor {predecessor}, which the journal does not have.");

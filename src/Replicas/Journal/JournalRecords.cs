@@ -27,9 +27,9 @@ public sealed record IndexedEntry(Header Header, ReadOnlyMemory<byte> Tags);
 /// <summary>The log of one object, as read from the store.</summary>
 /// <param name="Start">The first entries, which are stored in blocks and numbered from 0 without gaps.</param>
 /// <param name="Rest">The later entries, which are stored as single records.</param>
-internal sealed record StoredLog(LogStart Start, IEnumerable<IndexedEntry> Rest)
+internal sealed record StoredLog(StoredLogData Start, IEnumerable<IndexedEntry> Rest)
 {
-    public static readonly StoredLog Empty = new(LogStart.Empty, []);
+    public static readonly StoredLog Empty = new(StoredLogData.Empty, []);
 }
 
 /// <summary>A summary of an object in the store.</summary>

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Journal;
         internal long Number { get; } = number;
         internal ContentHash Id { get; } = id;
         internal List<JournalEntry> Entries { get; } = [];
-        internal Dictionary<ContentHash, JournalEntry> ByName { get; } = [];
+        internal Dictionary<ContentHash, JournalEntry> ByHash { get; } = [];
         internal long Bytes { get; set; }
         internal HashSet<ContentHash> Tips { get; } = [];
     }
@@ -28,7 +28,7 @@ namespace Hhs.Actors.Journal;
     {
         get
         {
-            lock (_lock) return [.. _inOrder.Select(o => new ObjectSummary(o.Id, o.Entries.Count, FrontierCode.Bounded(o.Tips)))];
+            lock (_lock) return [.. _inOrder.Select(o => new ObjectSummary(o.Id, o.Entries.Count, FrontierCodec.Bounded(o.Tips)))];
         }
     }
 
@@ -41,7 +41,7 @@ namespace Hhs.Actors.Journal;
     /// <inheritdoc/>
     public bool Contains(ContentHash objectId, ContentHash entry)
     {
-        lock (_lock) return _objects.TryGetValue(objectId, out var o) && o.ByName.ContainsKey(entry);
+        lock (_lock) return _objects.TryGetValue(objectId, out var o) && o.ByHash.ContainsKey(entry);
     }
 
     /// <inheritdoc/>
@@ -77,7 +77,7 @@ namespace Hhs.Actors.Journal;
             {
                 foreach (var prev in entry.Header.PrevEntryHashes)
                 {
-                    if (earlier.Contains((batch.ObjectId, prev)) || (o is not null && o.ByName.ContainsKey(prev))) continue;
+                    if (earlier.Contains((batch.ObjectId, prev)) || (o is not null && o.ByHash.ContainsKey(prev))) continue;
                     throw JournalException.MissingPredecessor(batch.ObjectId, entry.Entry, prev);
                 }
                 earlier.Add((batch.ObjectId, entry.Entry));
@@ -94,7 +94,7 @@ namespace Hhs.Actors.Journal;
         }
         // Copy the buffers, as a store on disk would, because the caller may reuse them.
         var stored = entry with { Payload = entry.Payload.ToArray(), Tags = entry.Tags.ToArray() };
-        if (!o.ByName.TryAdd(entry.Entry, stored)) return;
+        if (!o.ByHash.TryAdd(entry.Entry, stored)) return;
         o.Entries.Add(stored);
         o.Bytes += stored.Payload.Length + stored.Tags.Length + JournalEntry.OverheadBytes;
         o.Tips.ExceptWith(entry.Header.PrevEntryHashes);
@@ -116,7 +116,7 @@ namespace Hhs.Actors.Journal;
         lock (_lock)
         {
             payload = default;
-            if (!_objects.TryGetValue(objectId, out var o) || !o.ByName.TryGetValue(entry, out var stored)) return false;
+            if (!_objects.TryGetValue(objectId, out var o) || !o.ByHash.TryGetValue(entry, out var stored)) return false;
             payload = stored.Payload;
             return true;
         }

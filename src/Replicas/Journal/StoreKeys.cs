@@ -8,7 +8,7 @@ namespace Hhs.Actors.Journal;
 internal static class StoreKeys
 {
     /// <summary>The common prefix of all keys about attachments.</summary>
-    public const string AboutAttachments = "attachment";
+    public const string AttachmentsPrefix = "attachment";
 
     /// <summary>Per key id: a known peer's addresses, and the objects that the peer takes part in.</summary>
     public const string Acquaintance = "acquaintance/";
@@ -41,7 +41,7 @@ internal static class StoreKeys
     public const string ConflictsShown = "conflicts-shown";
 
     /// <summary>Per key id of a blind relay: the secret from which this device's address at that relay is derived.</summary>
-    public const string Door = "door/";
+    public const string BlindRelaySecret = "door/";
 
     /// <summary>Per key id: a false snapshot that was signed with that key.</summary>
     public const string FalseClaim = "false-claim/";
@@ -55,7 +55,7 @@ internal static class StoreKeys
     public const string FormerHome = "former-home/";
 
     /// <summary>Per private object: the state of the user's device list (from the home object) that was last applied to it.</summary>
-    public const string Heard = "heard/";
+    public const string AppliedDevices = "heard/";
 
     /// <summary>The first entries of the user's home object. They are saved because only the recovery phrase can sign them.</summary>
     public const string Home = "home";
@@ -73,7 +73,7 @@ internal static class StoreKeys
     public const string JoinedBy = "joined-by/";
 
     /// <summary>Per private object: a marker that it was deleted on this device. It is not fetched again, although the home object lists it.</summary>
-    public const string Left = "left/";
+    public const string DroppedPrivate = "left/";
 
     /// <summary>Per object: the key of the access invitation that this device will use as soon as the log has arrived.</summary>
     public const string Link = "link/";
@@ -91,7 +91,7 @@ internal static class StoreKeys
     public const string Member = "member/";
 
     /// <summary>Per object: the key ids of the peers that it was synced with.</summary>
-    public const string Met = "met/";
+    public const string MetPeers = "met/";
 
     /// <summary>Per local name: the id of the object with that name.</summary>
     public const string Name = "name/";
@@ -114,11 +114,11 @@ internal static class StoreKeys
     /// <summary>Per address: a peer that a browser tab stays connected to.</summary>
     public const string Peer = "peer/";
 
-    /// <summary>The user that this device belongs to in private objects. See <c>PersonSetting</c>.</summary>
+    /// <summary>The user that this device belongs to in private objects. See <c>UserSetting</c>.</summary>
     public const string Person = "person";
 
     /// <summary>Per object: a marker that it is an attachment, with its number of pieces.</summary>
-    public const string Quiet = "quiet/";
+    public const string AttachmentPieces = "quiet/";
 
     /// <summary>Per object: the users for whom this relay hosts it.</summary>
     public const string Relay = "relay/";
@@ -133,7 +133,7 @@ internal static class StoreKeys
     public const string Tables = "tables/";
 
     /// <summary>Per private object: its number of entries when this device last found no upkeep to do.</summary>
-    public const string Tended = "tended/";
+    public const string UpkeepDone = "tended/";
 
     /// <summary>Per address: the key that a tracker has authenticated with.</summary>
     public const string TrackerKey = "tracker-key:";

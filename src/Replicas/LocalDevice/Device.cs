@@ -22,7 +22,7 @@ namespace Hhs.Actors.LocalDevice;
 /// Inputs are the calls of their public APIs. Outputs are object handles, invitations, settings in the store, and calls to the host.
 /// </para>
 /// <para>
-/// Threading: calls may overlap. Changes of names, joins and deletions run one at a time, in the order of their calls (<see cref="InTurnAsync{T}"/>).
+/// Threading: calls may overlap. Changes of names, joins and deletions run one at a time, in the order of their calls (<see cref="RunSerializedAsync{T}"/>).
 /// This class writes its settings inside <see cref="IDeviceHost.WithStoreAsync"/>, because the host may allow that on only one thread.
 /// </para>
 /// <para>
@@ -31,94 +31,94 @@ namespace Hhs.Actors.LocalDevice;
 /// A join with a name resumes after a restart.
 /// </para>
 /// <para>
-/// Neighbours: <see cref="LocalNames"/> and <see cref="Inviters"/> store the names and the inviting peers. The background work belongs to
-/// <see cref="Kept"/> (attachments), <see cref="Keeper"/> (the list of private objects), <see cref="Owed"/> (keys and expired invitations),
+/// Neighbours: <see cref="LocalNames"/> and <see cref="StoredInviters"/> store the names and the inviting peers. The background work belongs to
+/// <see cref="Attachments"/> (attachments), <see cref="PrivateIndex"/> (the list of private objects), <see cref="Maintenance"/> (keys and expired invitations),
 /// and <see cref="Entrance"/> (joining by access invitations).
 /// </para>
 /// </remarks>
 internal sealed class Device : INamedObjects
 {
     private readonly IDeviceHost _host;
-    private readonly KeeperSetup _setup;
+    private readonly AttachmentManagerSetup _setup;
     private readonly LocalNames _names;
-    private readonly ConcurrentDictionary<string, NamedTarget> _opened = new(StringComparer.Ordinal);
-    private Task _lastTurn = Task.CompletedTask;
+    private readonly ConcurrentDictionary<string, NameBinding> _opened = new(StringComparer.Ordinal);
+    private Task _lastQueued = Task.CompletedTask;
 
     /// <param name="host">The driver: a node or an event-loop peer.</param>
     /// <param name="setup">The driver's objects, its clock, and the settings for attachments.</param>
-    /// <param name="isInOrder">See <see cref="OwnNotes.IsInOrder"/>.</param>
+    /// <param name="isInOrder">See <see cref="OwnNotes.ReadsOnCallerThread"/>.</param>
     /// <param name="wakeUp">Signalled when the store has new entries, or a peer has connected. With null, the background work polls at intervals.</param>
-    public Device(IDeviceHost host, KeeperSetup setup, bool isInOrder = false, WakeUp? wakeUp = null)
+    public Device(IDeviceHost host, AttachmentManagerSetup setup, bool isInOrder = false, WakeUp? wakeUp = null)
     {
         (_host, _setup, _names) = (host, setup, new(host.Journal));
-        Kept = new(setup);
-        Keeper = new(
+        Attachments = new(setup);
+        PrivateIndex = new(
             new(host),
-            failure => host.Note("the list of your private objects is not complete, and is tried again", failure),
+            failure => host.LogFailure("the list of your private objects is not complete, and is tried again", failure),
             wakeUp);
-        var notes = new OwnNotes(host, Keeper.Home, setup.Time) { IsInOrder = isInOrder };
-        Owed = new(host, setup.Objects, notes, setup.Time, wakeUp);
+        var notes = new OwnNotes(host, PrivateIndex.Home, setup.Time) { ReadsOnCallerThread = isInOrder };
+        Maintenance = new(host, setup.Objects, notes, setup.Time, wakeUp);
         Entrance = new(host);
     }
 
     /// <summary>Fetches, offers and deletes attachments. The driver starts it, because only one node of a cluster does this work.</summary>
-    public AttachmentKeeper Kept { get; }
+    public AttachmentManager Attachments { get; }
 
     /// <summary>Keeps the list of the user's private objects complete.</summary>
-    public PrivateIndexSync Keeper { get; }
+    public PrivateIndexSync PrivateIndex { get; }
 
     /// <summary>Hands out the keys of private objects that are not loaded, and closes expired invitations.</summary>
-    public KeyMaintenance Owed { get; }
+    public KeyMaintenance Maintenance { get; }
 
     /// <summary>Makes this device a member of private objects, using access invitations.</summary>
-    public Entrance Entrance { get; }
+    public InvitationRedeemer Entrance { get; }
 
     private IJournal Journal => _host.Journal;
 
     /// <summary>Starts the background work.</summary>
     /// <param name="isOnline">True if peers can connect. If false, only the list of private objects is maintained.</param>
     /// <param name="stopped">Cancelled when the driver has stopped on its own.</param>
-    public void Begin(bool isOnline, CancellationToken stopped)
+    public void Start(bool isOnline, CancellationToken stopped)
     {
-        Keeper.Begin(stopped);
+        PrivateIndex.Start(stopped);
         if (!isOnline) return;
-        Owed.Begin(failure => _host.Note("maintenance has failed, and is tried again", failure), stopped);
+        Maintenance.Start(failure => _host.LogFailure("maintenance has failed, and is tried again", failure), stopped);
         _ = ResumeJoinsAsync(stopped);
     }
 
     /// <summary>Stops the background work. Unfinished work resumes at the next start.</summary>
     /// <param name="finishCalls">Waits for the app's running calls, so that the objects they create still get into the list of private objects.</param>
-    public async Task EndAsync(Func<Task>? finishCalls = null)
+    public async Task StopAsync(Func<Task>? finishCalls = null)
     {
-        await Owed.EndAsync().ConfigureAwait(false);
+        await Maintenance.StopAsync().ConfigureAwait(false);
         if (finishCalls is not null) await finishCalls().ConfigureAwait(false);
-        Kept.End();
-        if (!_setup.IsStepped) await Keeper.EndAsync().ConfigureAwait(false);
+        Attachments.Stop();
+        if (!_setup.IsStepped) await PrivateIndex.StopAsync().ConfigureAwait(false);
     }
 
     // Names
 
     /// <inheritdoc/>
-    public Task<NamedTarget> OpenAsync(
+    public Task<NameBinding> OpenAsync(
         string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
         OpenAsync(name, create, null, isPrivate, cancel);
 
     /// <summary>Opens the object with a name, or creates it. If a new object has a type of the TypeScript version, it follows the given rule set.</summary>
-    public Task<NamedTarget> OpenAsync(
+    public Task<NameBinding> OpenAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel) =>
-        NameAsync(name, async () =>
+        ResolveNameAsync(name, async () =>
         {
             if (_names.TryFind(name, out var id)) return await ResumeAsync(id, cancel).ConfigureAwait(false);
             // Another device of the same user may have created the object already.
-            var own = isPrivate ? await Keeper.Home.Fetch.FollowNamedAsync(name).ConfigureAwait(false) : null;
+            var own = isPrivate ? await PrivateIndex.Home.Fetch.FollowNamedAsync(name).ConfigureAwait(false) : null;
             return own ?? await _host.CreateAsync(name, create, rules, isPrivate, cancel).ConfigureAwait(false);
         }, cancel);
 
     /// <summary>Assigns a name to an object on this device. Throws if another object has that name.</summary>
-    public async Task GiveAsync(string name, ObjectHandle handle, CancellationToken cancel)
+    public async Task AssignNameAsync(string name, ObjectHandle handle, CancellationToken cancel)
     {
         bool isPrivate = false;
-        await NameAsync(name, async () =>
+        await ResolveNameAsync(name, async () =>
         {
             var status = await handle.StatusAsync(cancel).ConfigureAwait(false);
             if (_names.TryFind(name, out var named) && named != handle.Id)
@@ -126,12 +126,12 @@ internal sealed class Device : INamedObjects
             (isPrivate, handle.TypeId) = (status.IsPrivate, status.TypeId);
             return handle;
         }, cancel).ConfigureAwait(false);
-        if (isPrivate) Keeper.Look();   // This publishes the name to the user's other devices.
+        if (isPrivate) PrivateIndex.RequestUpdate();   // This publishes the name to the user's other devices.
     }
 
     /// <summary>Assigns a name to an object, even if another object had that name.</summary>
     public Task MoveNameAsync(string name, ContentHash id) =>
-        NameAsync(name, () => _host.FollowAsync(id), CancellationToken.None);
+        ResolveNameAsync(name, () => _host.FollowAsync(id), CancellationToken.None);
 
     // Inviting and joining. Source: docs/sharing.md.
 
@@ -157,8 +157,8 @@ internal sealed class Device : INamedObjects
             terms = new([selection], [.. invitation.Peers.Select(peer => new KeyId(peer.KeyId))]);
         }
         return name is null
-            ? await InTurnAsync(FollowAsync, cancel).ConfigureAwait(false)
-            : (await NameAsync(name, FollowAsync, cancel).ConfigureAwait(false)).Now.Object;
+            ? await RunSerializedAsync(FollowAsync, cancel).ConfigureAwait(false)
+            : (await ResolveNameAsync(name, FollowAsync, cancel).ConfigureAwait(false)).Current.Object;
 
         async Task<ObjectHandle> FollowAsync()
         {
@@ -166,7 +166,7 @@ internal sealed class Device : INamedObjects
             var handle = await _host.FollowAsync(invitation.Object, terms, cancel).ConfigureAwait(false);
             await _host.WithStoreAsync(() =>
             {
-                new Inviters(Journal).Add(invitation);
+                new StoredInviters(Journal).Add(invitation);
                 if (invitation.Link is { } link && terms is null) Entrance.Begin(handle, link);
             }, CancellationToken.None).ConfigureAwait(false);
             return handle;
@@ -175,11 +175,11 @@ internal sealed class Device : INamedObjects
 
     /// <summary>Joins without a name. Completes when the object has arrived and, for an access invitation, this device is a member.</summary>
     /// <remarks>The invitation's key is not stored for a later start, because the caller waits for the result and sees any refusal.</remarks>
-    public async Task<ObjectHandle> JoinAndEnterAsync(ObjectInvitation invitation, CancellationToken cancel)
+    public async Task<ObjectHandle> JoinAsMemberAsync(ObjectInvitation invitation, CancellationToken cancel)
     {
         var handle = await JoinAsync(invitation with { Link = null }, null, null, cancel).ConfigureAwait(false);
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
-        if (invitation.Link is { } link) await Entrance.EnterAsync(handle, link, cancel).ConfigureAwait(false);
+        if (invitation.Link is { } link) await Entrance.JoinAsync(handle, link, cancel).ConfigureAwait(false);
         var status = await handle.StatusAsync(cancel).ConfigureAwait(false);
         return new(_setup.Objects, handle.Id) { TypeId = status.TypeId };   // For a private object, this is the type of the decrypted contents.
     }
@@ -195,7 +195,7 @@ internal sealed class Device : INamedObjects
     {
         var handle = await JoinAsync(invitation, null, null, cancel).ConfigureAwait(false);
         bool wasHere = handle.TypeId.Length > 0;
-        await Entrance.WhenHereAsync(handle, cancel).ConfigureAwait(false);
+        await Entrance.WaitForAccessAsync(handle, cancel).ConfigureAwait(false);
         await requireAsync(handle).ConfigureAwait(false);
         if (!wasHere) await handle.WhenSyncedAsync(cancel).ConfigureAwait(false);
         return handle;
@@ -213,16 +213,16 @@ internal sealed class Device : INamedObjects
     public async Task TakeNameWithItemsAsync(string name, ObjectHandle joined, CancellationToken cancel)
     {
         // An earlier join may have stopped in the middle of the download.
-        await new SyncWait(SyncGoal.WeHaveTheirs) { PatienceAlone = TimeSpan.Zero }.ForAsync(joined, cancel).ConfigureAwait(false);
+        await new SyncWait(SyncGoal.WeHaveTheirs) { TimeoutWithoutPeers = TimeSpan.Zero }.WaitAsync(joined, cancel).ConfigureAwait(false);
         ItemCopier? copier = null;
-        await NameAsync(name, async () =>
+        await ResolveNameAsync(name, async () =>
         {
             if (!_names.TryFind(name, out var own) || own == joined.Id) return joined;
             copier = await ItemCopier.BeginAsync(name, new(_setup.Objects, own), joined, cancel).ConfigureAwait(false);
             await copier.CopyAsync(cancel).ConfigureAwait(false);
             return joined;
         // The second copy picks up items that were added during the first.
-        }, cancel, then: () => copier?.CopyAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
+        }, cancel, afterNaming: () => copier?.CopyAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     // Deleting objects. Source: docs/deleting.md.
@@ -232,7 +232,7 @@ internal sealed class Device : INamedObjects
     /// </summary>
     public Func<ContentHash, Task<string?>>? LoginLossAsync { get; set; }
 
-    /// <summary>Deletes an object from this device, with its names and settings (<see cref="DroppedKeys"/>). An unknown object is no error.</summary>
+    /// <summary>Deletes an object from this device, with its names and settings (<see cref="ObjectSettingsCleanup"/>). An unknown object is no error.</summary>
     /// <exception cref="HhsException">Another object on this device depends on the object, or the store cannot be written.</exception>
     public async Task DropAsync(ContentHash id, CancellationToken cancel = default)
     {
@@ -240,12 +240,12 @@ internal sealed class Device : INamedObjects
         bool isPrivate = false;
         await _host.WithStoreAsync(() =>
         {
-            if (NeededBy(id, cancel) is { } other)
+            if (FindDependent(id, cancel) is { } other)
                 throw HhsException.Invalid($"object {id} holds the permissions of object {other}, which is here: delete that one first");
-            isPrivate = PrivateObjects.Is(Journal, id);
+            isPrivate = PrivateObjects.IsPrivate(Journal, id);
         }, cancel).ConfigureAwait(false);
-        await InTurnAsync(() => DeleteAsync(id), cancel).ConfigureAwait(false);
-        if (isPrivate) await Keeper.LeaveAsync(id).ConfigureAwait(false);
+        await RunSerializedAsync(() => DeleteAsync(id), cancel).ConfigureAwait(false);
+        if (isPrivate) await PrivateIndex.RemoveObjectAsync(id).ConfigureAwait(false);
     }
 
     /// <summary>Deletes an object like <see cref="DropAsync"/>, but only if connected peers confirm that they have all its changes and attachments.</summary>
@@ -259,7 +259,7 @@ internal sealed class Device : INamedObjects
     }
 
     /// <summary>
-    /// Returns a description of the data that deleting an object could lose, or null if there is none. See <see cref="LastCopy.LossAsync"/>.
+    /// Returns a description of the data that deleting an object could lose, or null if there is none. See <see cref="LastCopy.DescribeLossAsync"/>.
     /// </summary>
     public async Task<string?> LossByDropAsync(ContentHash id, CancellationToken cancel)
     {
@@ -267,41 +267,41 @@ internal sealed class Device : INamedObjects
         bool isStored = Journal.Contains(id, id) || new StoredPart(Journal, id).Head is not null;
         if (!isStored) return null;
         bool isConnected = await _host.IsConnectedAsync().ConfigureAwait(false);
-        return await LastCopy.LossAsync(new(_setup.Objects, id), Kept, isConnected, cancel).ConfigureAwait(false);
+        return await LastCopy.DescribeLossAsync(new(_setup.Objects, id), Attachments, isConnected, cancel).ConfigureAwait(false);
     }
 
     // Private methods
 
     // Assigns the name to the object that find returns. Collections that were opened by this name switch to that object.
-    private async Task<NamedTarget> NameAsync(
-        string name, Func<Task<ObjectHandle>> find, CancellationToken cancel, Func<Task>? then = null)
+    private async Task<NameBinding> ResolveNameAsync(
+        string name, Func<Task<ObjectHandle>> find, CancellationToken cancel, Func<Task>? afterNaming = null)
     {
-        if (LocalNames.WhyNot(Given.NotNull(name)) is { } why) throw HhsException.Invalid(why);
-        var told = Task.CompletedTask;
-        var target = await InTurnAsync(async () =>
+        if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } why) throw HhsException.Invalid(why);
+        var notified = Task.CompletedTask;
+        var target = await RunSerializedAsync(async () =>
         {
             var found = await find().ConfigureAwait(false);
             // Storing the name must not be cancelled, because a new object without a name would be lost.
             bool hasName = _names.TryFind(name, out var known) && known == found.Id;
             if (!hasName)
-                await _host.WithStoreAsync(() => _names.Give(name, found.Id), CancellationToken.None).ConfigureAwait(false);
-            var opened = _opened.GetOrAdd(Accents.Spellings(name)[^1], _ => new(found));
-            told = opened.MoveTo(found);
-            if (then is not null) await then().ConfigureAwait(false);
+                await _host.WithStoreAsync(() => _names.Assign(name, found.Id), CancellationToken.None).ConfigureAwait(false);
+            var opened = _opened.GetOrAdd(NameNormalizer.Spellings(name)[^1], _ => new(found));
+            notified = opened.MoveToAsync(found);
+            if (afterNaming is not null) await afterNaming().ConfigureAwait(false);
             return opened;
         }, cancel).ConfigureAwait(false);
-        await told.ConfigureAwait(false);
+        await notified.ConfigureAwait(false);
         return target;
     }
 
     // Runs the work after all earlier work, because two concurrent callers of a new name would otherwise create two objects.
     // It uses no semaphore, whose continuations run on the thread pool and would break a deterministic simulation.
-    private async Task<T> InTurnAsync<T>(Func<Task<T>> work, CancellationToken cancel)
+    private async Task<T> RunSerializedAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         _host.ThrowIfStopped();
         cancel.ThrowIfCancellationRequested();
-        var turn = new TaskCompletionSource<Task>();
-        var before = Interlocked.Exchange(ref _lastTurn, turn.Task.Unwrap());
+        var done = new TaskCompletionSource<Task>();
+        var before = Interlocked.Exchange(ref _lastQueued, done.Task.Unwrap());
         try
         {
             await before.WaitAsync(cancel).ConfigureAwait(false);
@@ -309,14 +309,14 @@ internal sealed class Device : INamedObjects
         }
         finally
         {
-            turn.SetResult(before);   // Pass the earlier task on, so that the next caller still waits for it if this wait was cancelled.
+            done.SetResult(before);   // Pass the earlier task on, so that the next caller still waits for it if this wait was cancelled.
         }
     }
 
     // Resumes syncing an object that the store knows: dials its inviters, and continues any pending access invitation.
     private async Task<ObjectHandle> ResumeAsync(ContentHash id, CancellationToken cancel)
     {
-        if (new Inviters(Journal).Of(id) is { } invitation) _host.DialInviters(invitation, isNew: false);
+        if (new StoredInviters(Journal).Of(id) is { } invitation) _host.DialInviters(invitation, isNew: false);
         var handle = await _host.FollowAsync(id, null, cancel).ConfigureAwait(false);
         Entrance.Resume(handle);
         return handle;
@@ -327,7 +327,7 @@ internal sealed class Device : INamedObjects
     {
         try
         {
-            await InTurnAsync(async () =>   // Run in the queue, so as not to fetch an object that is being deleted.
+            await RunSerializedAsync(async () =>   // Run in the queue, so as not to fetch an object that is being deleted.
             {
                 List<ContentHash> unfinished = [];
                 await _host.WithStoreAsync(() => unfinished = UnfinishedJoins(), stopped).ConfigureAwait(false);
@@ -337,7 +337,7 @@ internal sealed class Device : INamedObjects
         }
         catch (Exception failure) when (failure is HhsException or JournalException or ObjectDisposedException)
         {
-            if (!stopped.IsCancellationRequested) _host.Note("a join resumes only when you open its name", failure);
+            if (!stopped.IsCancellationRequested) _host.LogFailure("a join resumes only when you open its name", failure);
         }
     }
 
@@ -345,7 +345,7 @@ internal sealed class Device : INamedObjects
     private List<ContentHash> UnfinishedJoins()
     {
         var invited = Journal.Settings(StoreKeys.Invited)
-            .Select(kept => kept.Key[StoreKeys.Invited.Length..]).ToHashSet(StringComparer.Ordinal);
+            .Select(setting => setting.Key[StoreKeys.Invited.Length..]).ToHashSet(StringComparer.Ordinal);
         var missing = _names.All.Select(name => name.Id)
             .Where(id => invited.Contains(id.ToString()) && !Journal.Contains(id, id));
         return [.. missing.Union(Entrance.Pending).Except(StoredPart.All(Journal))];
@@ -354,32 +354,32 @@ internal sealed class Device : INamedObjects
     private async Task<bool> DeleteAsync(ContentHash id)
     {
         // Remove the names first, because a name that outlives its object would fetch the object again.
-        List<string> given = [.. _names.All.Where(name => name.Id == id).Select(name => name.Name)];
-        await _host.WithStoreAsync(() => given.ForEach(_names.Take)).ConfigureAwait(false);
-        Entrance.End(id);
+        List<string> names = [.. _names.All.Where(name => name.Id == id).Select(name => name.Name)];
+        await _host.WithStoreAsync(() => names.ForEach(_names.Remove)).ConfigureAwait(false);
+        Entrance.Cancel(id);
         try
         {
             await _host.DeleteAsync(id).ConfigureAwait(false);
         }
         catch (HhsException)
         {
-            await _host.WithStoreAsync(() => given.ForEach(name => _names.Give(name, id))).ConfigureAwait(false);
+            await _host.WithStoreAsync(() => names.ForEach(name => _names.Assign(name, id))).ConfigureAwait(false);
             throw;
         }
         await _host.WithStoreAsync(() =>
         {
             var seeds = LocalNames.OfSeeds(Journal);
-            foreach (var (seed, _) in seeds.All.Where(seed => seed.Id == id)) seeds.Take(seed);
-            new StoredAcquaintances(Journal).Forget(id);
-            DroppedKeys.ForgetAfterEntries(Journal, id);
+            foreach (var (seed, _) in seeds.All.Where(seed => seed.Id == id)) seeds.Remove(seed);
+            new StoredPeers(Journal).RemoveObject(id);
+            ObjectSettingsCleanup.DeleteAfterEntries(Journal, id);
         }).ConfigureAwait(false);
         return true;
     }
 
     // Returns a stored object that depends on the given object, or null. Such a dependent would fetch the deleted object again.
-    private ContentHash? NeededBy(ContentHash id, CancellationToken cancel)
+    private ContentHash? FindDependent(ContentHash id, CancellationToken cancel)
     {
-        if (Dependents.FirstOf(id, Journal, cancel) is { } judged) return judged;
+        if (Dependents.FirstOf(id, Journal, cancel) is { } dependent) return dependent;
         foreach (var (other, text) in Journal.SettingsById(StoreKeys.Audience))
         {
             if (Audience.Read(text.Span) is not Audience.Holders(var caps, _) || caps != id) continue;

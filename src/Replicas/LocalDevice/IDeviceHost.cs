@@ -37,8 +37,8 @@ internal interface IDeviceHost : IPersonHost, IAttachmentHost
     Task DeleteAsync(ContentHash id);
 
     /// <summary>Logs a failure of background work.</summary>
-    void Note(string what, Exception failure);
+    void LogFailure(string message, Exception failure);
 }
 
-/// <summary>The data for an invitation. <c>IsNear</c> is true if guests on the local network can find this device by its key.</summary>
-internal sealed record ObjectSources(string TypeId, IReadOnlyList<PeerAddress> Peers, IReadOnlyList<InvitedTracker> Trackers, bool IsNear = false);
+/// <summary>The data for an invitation. <c>IsOnLocalNetwork</c> is true if guests on the local network can find this device by its key.</summary>
+internal sealed record ObjectSources(string TypeId, IReadOnlyList<PeerAddress> Peers, IReadOnlyList<InvitedTracker> Trackers, bool IsOnLocalNetwork = false);

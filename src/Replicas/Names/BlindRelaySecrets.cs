@@ -14,12 +14,12 @@ internal static class BlindRelaySecrets
     /// <summary>Returns the secret for a relay. The first call creates and stores it.</summary>
     public static ReadOnlyMemory<byte> For(PeerAddress relay, IJournal journal)
     {
-        string setting = StoreKeys.Door + relay.KeyId;
-        if (journal.TryGetSetting(setting, out var kept) && kept.Length == RelayedAddress.SecretBytes) return kept;
-        byte[] made = new byte[RelayedAddress.SecretBytes];
-        SystemRandom.Instance.Fill(made);
-        journal.PutSetting(setting, made);
-        return made;
+        string setting = StoreKeys.BlindRelaySecret + relay.KeyId;
+        if (journal.TryGetSetting(setting, out var stored) && stored.Length == RelayedAddress.SecretBytes) return stored;
+        byte[] secret = new byte[RelayedAddress.SecretBytes];
+        SystemRandom.Instance.Fill(secret);
+        journal.PutSetting(setting, secret);
+        return secret;
     }
 
     /// <summary>Returns the address at which other peers reach a node through a blind relay.</summary>

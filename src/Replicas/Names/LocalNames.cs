@@ -22,7 +22,7 @@ internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Nam
 
     public bool TryFind(string name, out ContentHash id)
     {
-        foreach (string spelling in Accents.Spellings(name))
+        foreach (string spelling in NameNormalizer.Spellings(name))
         {
             if (journal.TryGetSetting(prefix + spelling, out var value) && ContentHash.TryParse(value.Span, out id)) return true;
         }
@@ -31,19 +31,19 @@ internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Nam
     }
 
     /// <summary>Assigns a name to an object durably, even if another object had that name.</summary>
-    public void Give(string name, ContentHash id) => journal.PutSetting(prefix + Accents.Seen(name), Encoding.ASCII.GetBytes(id.ToString()));
+    public void Assign(string name, ContentHash id) => journal.PutSetting(prefix + NameNormalizer.Clean(name), Encoding.ASCII.GetBytes(id.ToString()));
 
     /// <summary>Removes a name durably.</summary>
-    public void Take(string name) => journal.PutSetting(prefix + name, null);
+    public void Remove(string name) => journal.PutSetting(prefix + name, null);
 
     /// <summary>Returns the reason why a text is not a valid name, or null if it is valid.</summary>
-    public static string? WhyNot(string name)
+    public static string? WhyInvalid(string name)
     {
-        string seen = Accents.Seen(name);
-        bool isName = seen.Length is > 0 and <= LengthMax
+        string cleaned = NameNormalizer.Clean(name);
+        bool isName = cleaned.Length is > 0 and <= LengthMax
             && !name.Any(char.IsControl)
-            && seen[0] != '-'
-            && !ContentHash.TryParse(seen, out _);
+            && cleaned[0] != '-'
+            && !ContentHash.TryParse(cleaned, out _);
         if (isName) return null;
         return $"'{Reject.Excerpt(name)}' cannot be a name: 1 to {LengthMax} characters, no control characters, no '-' in front, and not an id";
     }

@@ -11,7 +11,7 @@ internal static class ObjectInvitations
     /// <summary>Parses an invitation that an app has passed in.</summary>
     /// <exception cref="HhsException">The text is not a valid invitation.</exception>
     public static ObjectInvitation Read(string invitation) =>
-        TryRead(Given.NotNull(invitation), out var read, out string why) ? read : throw new HhsException(new(RejectCode.InvalidOperation, why));
+        TryRead(ArgumentChecks.NotNull(invitation), out var read, out string why) ? read : throw new HhsException(new(RejectCode.InvalidOperation, why));
 
     /// <summary>
     /// Parses an invitation given as a URI, as words, or as a page URL with the URI after its <c>#</c>. On failure, returns false and a message for the user.
@@ -43,26 +43,26 @@ internal static class ObjectInvitations
     /// <param name="bytes">The encoded invitation.</param>
     /// <param name="why">The reason for a failure.</param>
     /// <param name="link">The secret key that makes its holder a member of a private object. Null for an invitation that gives no access.</param>
-    /// <param name="isOwnerNear">
+    /// <param name="isOwnerOnLocalNetwork">
     /// True if the owner can be found by its key on the local network. It is then listed even if other peers have addresses.
     /// </param>
     public static bool TryWrite(
         ContentHash id, string typeId, ContentHash owner, IReadOnlyList<PeerAddress> addresses, IReadOnlyList<InvitedTracker> trackers,
-        out byte[] bytes, out string why, SecretKey? link = null, bool isOwnerNear = false)
+        out byte[] bytes, out string why, SecretKey? link = null, bool isOwnerOnLocalNetwork = false)
     {
         bytes = [];
         var peers = new List<InvitedPeer>();
-        foreach (var of in addresses.GroupBy(a => a.KeyId))
+        foreach (var group in addresses.GroupBy(a => a.KeyId))
         {
             var endpoints = new List<InvitedEndpoint>();
-            foreach (string text in of.Select(a => a.Endpoint.ToString()).Distinct())
+            foreach (string text in group.Select(a => a.Endpoint.ToString()).Distinct())
             {
                 if (!TryEndpoint(text, out var endpoint, out why)) return false;
                 endpoints.Add(endpoint);
             }
-            peers.Add(new(of.Key, endpoints));
+            peers.Add(new(group.Key, endpoints));
         }
-        if (peers.Count == 0 || (isOwnerNear && peers.TrueForAll(peer => peer.KeyId != owner))) peers.Add(new(owner, []));
+        if (peers.Count == 0 || (isOwnerOnLocalNetwork && peers.TrueForAll(peer => peer.KeyId != owner))) peers.Add(new(owner, []));
         bool isWritten = InvitationCodec.TryWrite(new(id, TypeName(typeId), peers, trackers) { Link = link }, out bytes, out var reason);
         why = isWritten ? "" : $"the invitation cannot be written: {reason.Detail}";
         return isWritten;
@@ -71,10 +71,10 @@ internal static class ObjectInvitations
     public static bool TryEndpoint(string text, out InvitedEndpoint endpoint, out string why)
     {
         endpoint = null!;
-        why = $"a link-local address needs the name of a network interface, which differs on each machine; {Advice.NetworkAddress}";
-        bool isOne = !IsLinkLocal(text) && InvitedEndpoint.TryParse(text, out endpoint!, out why);
-        why = isOne ? "" : $"'{text}' cannot be used in an invitation: {why}";
-        return isOne;
+        why = $"a link-local address needs the name of a network interface, which differs on each machine; {MessageHints.NetworkAddress}";
+        bool isValid = !IsLinkLocal(text) && InvitedEndpoint.TryParse(text, out endpoint!, out why);
+        why = isValid ? "" : $"'{text}' cannot be used in an invitation: {why}";
+        return isValid;
     }
 
     // Tests for fe80::/10. It avoids IPAddress, because a browser would have to download that assembly.

@@ -18,7 +18,7 @@ public sealed record PeerAddress(ContentHash KeyId, Uri Endpoint)
         int at = text.IndexOf('@', StringComparison.Ordinal);
         if (at < 0) why = $"'{Reject.Excerpt(text)}' is not a peer address: expected KEYID@ws://HOST:PORT";
         else if (!ContentHash.TryParse(text.AsSpan(0, at), out var keyId))
-            why = $"'{Reject.Excerpt(text[..at])}' is not a key id: {Advice.ExpectedKeyId}";
+            why = $"'{Reject.Excerpt(text[..at])}' is not a key id: {MessageHints.ExpectedKeyId}";
         else if (!Uri.TryCreate(text[(at + 1)..], UriKind.Absolute, out var endpoint))
             why = $"'{Reject.Excerpt(text[(at + 1)..])}' is not an address: expected ws://HOST:PORT";
         else address = new(keyId, endpoint);
@@ -30,5 +30,5 @@ public sealed record PeerAddress(ContentHash KeyId, Uri Endpoint)
 
     internal Destination ToDestination() => new(new(KeyId), Endpoint);
 
-    internal static PeerAddress Of(Destination where) => new(where.KeyId.Hash, where.Endpoint);
+    internal static PeerAddress Of(Destination destination) => new(destination.KeyId.Hash, destination.Endpoint);
 }

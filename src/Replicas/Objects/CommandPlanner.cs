@@ -14,63 +14,63 @@ internal static class CommandPlanner
 {
     /// <summary>Replaces the commands with the operations to write. Returns the reason if the whole call is refused, and otherwise null.</summary>
     public static Reject? Plan(LocalObject local, ref IReadOnlyList<IObjectCommand> commands, SecretKey author) =>
-        WhyNotPlanned(local, ref commands) ?? WhyNotConcurrent(local, ref commands) ?? WhyNotAll(local, commands, author);
+        ExpandPatch(local, ref commands) ?? ExpandConcurrent(local, ref commands) ?? CheckPermissions(local, commands, author);
 
     // Replaces an undo, revert or restore command with its operations. Other commands stay unchanged.
-    private static Reject? WhyNotPlanned(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
+    private static Reject? ExpandPatch(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
     {
-        if (commands is not [var whole] || Innermost(whole) is not PatchMessages.Patching asked) return null;
-        if (local.Replica.Object!.Scope.Held is not null) return OnlyAPart;
-        if (local.WhyNoBaseVersion(whole, default, out var on) is { } unknown) return unknown;
-        if (local.ShownAt(on) is not var (root, now)) return LocalObject.NotForUs;
+        if (commands is not [var outerCommand] || Innermost(outerCommand) is not PatchMessages.Patching request) return null;
+        if (local.Replica.Object!.Scope.PartialData is not null) return NeedsFullCopy;
+        if (local.WhyNoBaseVersion(outerCommand, default, out var on) is { } unknown) return unknown;
+        if (local.ContentsAt(on) is not var (root, now)) return LocalObject.NoReadAccess;
         try
         {
-            var patch = PatchOf(local, asked, root.Scope.Log, on, now);
-            commands = [.. patch.For(TargetOf(whole, root)).Select(payload => InPlaceOfPatch(whole, new(payload)))];
+            var patch = BuildPatch(local, request, root.Scope.Log, on, now);
+            commands = [.. patch.OperationsFor(TargetOf(outerCommand, root)).Select(payload => ReplacePatch(outerCommand, new(payload)))];
             return null;
         }
-        catch (Exception mistake) when (mistake is ArgumentException or MissingDependencyException)
+        catch (Exception error) when (error is ArgumentException or MissingDependencyException)
         {
-            return Reject.Of(mistake);
+            return Reject.Of(error);
         }
     }
 
     // The parameter contents is the log of the data. In a private object, that log lacks the entries about members and keys.
-    private static Patch PatchOf(LocalObject local, PatchMessages.Patching asked, DagLog contents, DagVersion on, DagVersion now)
+    private static Patch BuildPatch(LocalObject local, PatchMessages.Patching request, DagLog contents, DagVersion on, DagVersion now)
     {
-        switch (asked)
+        switch (request)
         {
-            case PatchMessages.Restore(var version): return Patch.Restore(contents, Shown(version), now);
-            case PatchMessages.Revert(var version, var before): return Patch.Revert(contents, Shown(version), Shown(before), now);
+            case PatchMessages.Restore(var version): return Patch.Restore(contents, ContentsVersion(version), now);
+            case PatchMessages.Revert(var version, var before): return Patch.Revert(contents, ContentsVersion(version), ContentsVersion(before), now);
         }
         var undone = new List<int>();
-        foreach (var hash in ((PatchMessages.Undo)asked).Entries)
+        foreach (var hash in ((PatchMessages.Undo)request).Entries)
         {
             Require(hash);
             if (contents.TryIndex(hash, out int entry) && contents.Includes(now, entry)) undone.Add(entry);
         }
         return Patch.Undo(contents, undone, now);
 
-        DagVersion Shown(Position version) => local.ShownAt(local.Replica.Log.VersionOf([.. version.Select(Require)]))!.Value.At;
+        DagVersion ContentsVersion(Position version) => local.ContentsAt(local.Replica.Log.VersionOf([.. version.Select(Require)]))!.Value.At;
 
         int Require(ContentHash hash) => local.Replica.Log.TryIndex(hash, out int entry) && local.Replica.Log.Includes(on, entry)
             ? entry : throw new ArgumentException($"object {local.Replica.Id} has no such version here: it lacks entry {hash}");
     }
 
     // Replaces an IConcurrentCommand with its operations, based on a version without the writes that its author has not seen.
-    private static Reject? WhyNotConcurrent(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
+    private static Reject? ExpandConcurrent(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
     {
-        if (commands is not [IConcurrentCommand asked]) return null;
+        if (commands is not [IConcurrentCommand request]) return null;
         var log = local.Replica.Log;
-        if (local.ShownAt(log.FrontierVersion) is not var (shown, now)) return LocalObject.NotForUs;
+        if (local.ContentsAt(log.FrontierVersion) is not var (contents, now)) return LocalObject.NoReadAccess;
         var (operations, unseen) = (new List<IObjectCommand>(), new List<ContentHash>());
         try
         {
-            if (asked.Plan(shown, now, operations, unseen) is { } why) return why;
+            if (request.Plan(contents, now, operations, unseen) is { } why) return why;
         }
-        catch (Exception mistake) when (LocalObject.IsCallerError(mistake))
+        catch (Exception error) when (LocalObject.IsCallerError(error))
         {
-            return Reject.Of(mistake);
+            return Reject.Of(error);
         }
         commands = operations;
         if (unseen.Count == 0) return null;
@@ -82,19 +82,19 @@ internal static class CommandPlanner
 
     // Checks the permission for each kind of operation in advance. Otherwise an author who may insert but not delete would write
     // half of an undo or edit. The first kind is skipped, because it is validated when the first operation is written.
-    private static Reject? WhyNotAll(LocalObject local, IReadOnlyList<IObjectCommand> commands, SecretKey author)
+    private static Reject? CheckPermissions(LocalObject local, IReadOnlyList<IObjectCommand> commands, SecretKey author)
     {
         if (commands.Count < 2) return null;
         var others = commands.DistinctBy(KindOf, StringComparer.Ordinal).Skip(1).Where(command => KindOf(command) is not null);
-        return others.Select(command => WhyRefused(local, command, author)).FirstOrDefault(why => why is not null);
+        return others.Select(command => CheckOperation(local, command, author)).FirstOrDefault(why => why is not null);
 
         static string? KindOf(IObjectCommand command) => (Innermost(command) as PatchMessages.Planned)?.Kind;
     }
 
-    private static Reject? WhyRefused(LocalObject local, IObjectCommand command, SecretKey author)
+    private static Reject? CheckOperation(LocalObject local, IObjectCommand command, SecretKey author)
     {
         if (local.WhyNoBaseVersion(command, default, out var on) is { } unknown) return unknown;
-        if (local.ShownAt(on) is not var (root, at)) return LocalObject.NotForUs;
+        if (local.ContentsAt(on) is not var (root, at)) return LocalObject.NoReadAccess;
         if (command is ObjectMessages.At(_, var inner)) command = inner;
         try
         {
@@ -122,16 +122,16 @@ internal static class CommandPlanner
     {
         ObjectMessages.At(_, var inner) => TargetOf(inner, outer),
         ObjectMessages.Update(var id, var inner) =>
-            TargetOf(inner, outer.Nested(id) ?? throw new ArgumentException($"object {outer.Id} has no nested object {id}")),
+            TargetOf(inner, outer.FindNested(id) ?? throw new ArgumentException($"object {outer.Id} has no nested object {id}")),
         _ => outer,
     };
 
-    private static IObjectCommand InPlaceOfPatch(IObjectCommand command, PatchMessages.Planned operation) => command switch
+    private static IObjectCommand ReplacePatch(IObjectCommand command, PatchMessages.Planned operation) => command switch
     {
-        ObjectMessages.At at => at with { Command = InPlaceOfPatch(at.Command, operation) },
-        ObjectMessages.Update update => update with { Command = InPlaceOfPatch(update.Command, operation) },
+        ObjectMessages.At at => at with { Command = ReplacePatch(at.Command, operation) },
+        ObjectMessages.Update update => update with { Command = ReplacePatch(update.Command, operation) },
         _ => operation,
     };
 
-    private static readonly Reject OnlyAPart = new(RejectCode.Declined, "only a part of the object is here, which has no history: an undo needs all of it");
+    private static readonly Reject NeedsFullCopy = new(RejectCode.Declined, "only a part of the object is here, which has no history: an undo needs all of it");
 }

@@ -16,10 +16,10 @@ internal delegate Task<IReadOnlyList<SignatureClaim>> VerifySignatures(IReadOnly
 /// The queue is bounded, because the sync machine offers at most <see cref="Protocols.Sync.SyncSettings.PendingEntriesMax"/> unvalidated entries.
 /// </remarks>
 /// <param name="target">Returns the object, or null while its create entry is missing.</param>
-/// <param name="post">Schedules a call of <see cref="Next"/> on the object's thread, after the work already queued there. Must be thread-safe.</param>
+/// <param name="post">Schedules a call of <see cref="ProcessNext"/> on the object's thread, after the work already queued there. Must be thread-safe.</param>
 /// <param name="verify">Verifies signatures ahead. With null, all signatures are verified during validation.</param>
-/// <param name="worthMin">The smallest number of signatures that is worth verifying ahead.</param>
-internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, VerifySignatures? verify, int worthMin)
+/// <param name="signaturesMin">The smallest number of signatures that is worth verifying ahead.</param>
+internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, VerifySignatures? verify, int signaturesMin)
 {
     private readonly Queue<Offer> _waiting = [];
     private readonly Queue<Batch> _verifying = [];
@@ -29,7 +29,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
 
     private sealed class Batch
     {
-        public volatile IReadOnlyList<SignatureClaim>? Good;   // Null while the signatures are being verified.
+        public volatile IReadOnlyList<SignatureClaim>? ValidClaims;   // Null while the signatures are being verified.
 
         public Queue<Offer> Offers { get; } = [];
     }
@@ -42,12 +42,12 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
 
     /// <summary>Queues entries for validation.</summary>
     /// <param name="entries">The entries, in topological order.</param>
-    /// <param name="judge">Validates the entries. It is called from <see cref="Next"/>.</param>
+    /// <param name="judge">Validates the entries. It is called from <see cref="ProcessNext"/>.</param>
     /// <param name="fail">Called if the validation throws, or if the queue ends before it.</param>
     public void Add(IReadOnlyList<Entry> entries, Action judge, Action? fail = null)
     {
         _waiting.Enqueue(new(entries, judge, fail));
-        NextSoon();
+        ScheduleNext();
     }
 
     public void Pause() => IsPaused = true;
@@ -55,20 +55,20 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
     public void Resume()
     {
         IsPaused = false;
-        if (!IsEmpty) NextSoon();
+        if (!IsEmpty) ScheduleNext();
     }
 
     /// <summary>Validates the next batch if its signatures have been verified, and starts verifying a further batch.</summary>
-    public void Next()
+    public void ProcessNext()
     {
         _isPosted = false;
         if (IsPaused) return;
         // Start the next verification first, so that other threads work while this thread validates.
-        bool isWorthAhead = _verifying.Count < VerifyingMax && _waiting.Count >= WorthAhead;
-        if (_waiting.Count > 0 && (_verifying.Count == 0 || isWorthAhead)) Verify();
-        if (!_verifying.TryPeek(out var next) || next.Good is not { } good) return;
-        var proven = good.Count > 0 ? target()!.Scope.Proven : null;
-        proven?.Set(good);
+        bool shouldVerifyAhead = _verifying.Count < VerifyingMax && _waiting.Count >= VerifyAheadOffersMin;
+        if (_waiting.Count > 0 && (_verifying.Count == 0 || shouldVerifyAhead)) StartVerifying();
+        if (!_verifying.TryPeek(out var next) || next.ValidClaims is not { } validClaims) return;
+        var proven = validClaims.Count > 0 ? target()!.Scope.VerifiedSignatures : null;
+        proven?.Set(validClaims);
         try
         {
             while (next.Offers.TryDequeue(out var offer)) Judge(offer);
@@ -77,7 +77,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         finally
         {
             proven?.Set([]);
-            if (_waiting.Count > 0 || (_verifying.TryPeek(out next) && next.Good is not null)) NextSoon();
+            if (_waiting.Count > 0 || (_verifying.TryPeek(out next) && next.ValidClaims is not null)) ScheduleNext();
         }
     }
 
@@ -90,13 +90,13 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
     }
 
     /// <summary>Verifies signatures in parallel on the thread pool, and returns the valid claims.</summary>
-    public static async Task<IReadOnlyList<SignatureClaim>> OnAllCoresAsync(IReadOnlyList<SignatureClaim> claims)
+    public static async Task<IReadOnlyList<SignatureClaim>> VerifyInParallelAsync(IReadOnlyList<SignatureClaim> claims)
     {
-        var batches = claims.Chunk(BatchMax).Select(batch => Task.Run(() => SignatureClaim.Verify(batch)));
-        return [.. (await Task.WhenAll(batches).ConfigureAwait(false)).SelectMany(good => good)];
+        var batches = claims.Chunk(TaskSignaturesMax).Select(batch => Task.Run(() => SignatureClaim.Verify(batch)));
+        return [.. (await Task.WhenAll(batches).ConfigureAwait(false)).SelectMany(validClaims => validClaims)];
     }
 
-    private void NextSoon()
+    private void ScheduleNext()
     {
         if (_isPosted || IsPaused) return;
         _isPosted = true;
@@ -116,33 +116,33 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         }
     }
 
-    private void Verify()
+    private void StartVerifying()
     {
         var batch = new Batch();
         var entries = new List<Entry>();
-        while (entries.Count < TogetherMax && _waiting.TryDequeue(out var offer))
+        while (entries.Count < BatchEntriesMax && _waiting.TryDequeue(out var offer))
         {
             batch.Offers.Enqueue(offer);
             entries.AddRange(offer.Entries);
         }
         _verifying.Enqueue(batch);
-        List<SignatureClaim> claims = verify is not null && entries.Count >= worthMin && target() is { } its ? ClaimsOf(its, entries) : [];
-        if (claims.Count >= worthMin) _ = VerifyAsync(batch, claims);
-        else batch.Good = [];
+        List<SignatureClaim> claims = verify is not null && entries.Count >= signaturesMin && target() is { } replicated ? ClaimsOf(replicated, entries) : [];
+        if (claims.Count >= signaturesMin) _ = VerifyAsync(batch, claims);
+        else batch.ValidClaims = [];
     }
 
     private async Task VerifyAsync(Batch batch, List<SignatureClaim> claims)
     {
-        IReadOnlyList<SignatureClaim> good = [];
+        IReadOnlyList<SignatureClaim> validClaims = [];
         try
         {
-            good = await verify!(claims).ConfigureAwait(false);
+            validClaims = await verify!(claims).ConfigureAwait(false);
         }
         catch (Exception)
         {
             // The signatures are then verified during validation.
         }
-        batch.Good = good;
+        batch.ValidClaims = validClaims;
         post();
     }
 
@@ -163,8 +163,8 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         return claims;
     }
 
-    private const int TogetherMax = 512;   // Entries per batch. A request to the object waits behind about this many validations at most.
+    private const int BatchEntriesMax = 512;   // Entries per batch. A request to the object waits behind about this many validations at most.
     private const int VerifyingMax = 2;
-    private const int WorthAhead = 64;
-    private const int BatchMax = 128;   // Signatures per task. A larger batch is barely cheaper per signature, and blocks its thread longer.
+    private const int VerifyAheadOffersMin = 64;
+    private const int TaskSignaturesMax = 128;   // Signatures per task. A larger batch is barely cheaper per signature, and blocks its thread longer.
 }

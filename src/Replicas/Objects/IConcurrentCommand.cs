@@ -16,5 +16,5 @@ internal interface IConcurrentCommand : IObjectCommand
     /// <summary>
     /// Fills the lists with the operations to write and with the entries that the author has not seen. Returns the reason for a refusal, or null.
     /// </summary>
-    Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseen);
+    Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseenEntries);
 }

@@ -16,23 +16,23 @@ namespace Hhs.Actors.Objects;
 /// <summary>This device's copy of one object: it writes local changes, validates received entries, and answers queries.</summary>
 /// <remarks>
 /// <para>
-/// Inputs: commands (<see cref="Write"/>), entries from peers (<see cref="Judge"/>) or from a file (<see cref="Take"/>), and queries
+/// Inputs: commands (<see cref="Write"/>), entries from peers (<see cref="Judge"/>) or from a file (<see cref="Import"/>), and queries
 /// (<see cref="Answer"/>). A write builds the entry, chooses its predecessors, and appends it to the log in memory.
 /// </para>
 /// <para>
 /// Outputs: return values only. This class neither stores nor sends entries. Its owner passes <see cref="TakeUnstored"/> to the journal,
-/// one batch at a time, and calls <see cref="Stored"/> after each. In a running peer, <see cref="ObjectMachine"/> decides when that happens.
+/// one batch at a time, and calls <see cref="MarkStored"/> after each. In a running peer, <see cref="ObjectMachine"/> decides when that happens.
 /// </para>
 /// <para>
 /// Threading: not thread-safe. Only the owner's actor or event loop may call it. The gossip channel may read <see cref="Durable"/> on another thread.
 /// </para>
 /// <para>
 /// Invariants: local and received entries pass the same validation, <see cref="Replica.Admit"/>. Entries become durable in the order of the log.
-/// Queries see only durable entries, unless <see cref="AnswersAhead"/> is set. A refused command leaves the earlier commands of its call written.
+/// Queries see only durable entries, unless <see cref="ReadsUnstored"/> is set. A refused command leaves the earlier commands of its call written.
 /// </para>
 /// <para>
-/// Neighbours: <see cref="Replica"/> holds the log and the data type, <see cref="PayloadStore"/> the payloads, and <see cref="DurableReplica"/>
-/// the stored prefix. <see cref="CommandPlanner"/> expands an undo into operations, and <see cref="TipChooser"/> picks among too many heads.
+/// Neighbours: <see cref="Replica"/> holds the log and the data type, <see cref="PayloadStore"/> the payloads, and <see cref="DurablePrefix"/>
+/// the stored prefix. <see cref="CommandPlanner"/> expands an undo into operations, and <see cref="PredecessorChooser"/> picks among too many heads.
 /// <see cref="EncryptedObject"/> takes over the writes and reads of a private object.
 /// </para>
 /// </remarks>
@@ -41,7 +41,7 @@ namespace Hhs.Actors.Objects;
 /// <param name="tipsMax">The maximum number of predecessors of a locally written entry.</param>
 internal sealed class LocalObject(Replica replica, PayloadStore payloads, int tipsMax = Limits.PrevEntryHashesMax)
 {
-    private readonly TipChooser _tips = new(replica, tipsMax);
+    private readonly PredecessorChooser _predecessors = new(replica, tipsMax);
     private List<JournalEntry> _unstored = [];
     private bool _isAdmitting;   // While this is true, an exception may leave a half-added entry in the log.
 
@@ -49,13 +49,13 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     public Replica Replica => replica;
 
     /// <summary>The prefix of the log that the journal has stored.</summary>
-    public DurableReplica Durable { get; } = new(replica, payloads);
+    public DurablePrefix Durable { get; } = new(replica, payloads);
 
     /// <summary>True if queries also see entries that are not durable yet. The owner must then delay its responses until those entries are stored.</summary>
-    public bool AnswersAhead { get; init; }
+    public bool ReadsUnstored { get; init; }
 
     /// <summary>The device key that decrypts private objects. With null, their contents cannot be read.</summary>
-    public SecretKey? Reader { get; init; }
+    public SecretKey? DecryptionKey { get; init; }
 
     /// <summary>Receives an exception from a command, query or delta. Only that caller is then refused. With null, the exception propagates.</summary>
     public Action<Exception>? CallFailed { get; init; }
@@ -69,20 +69,20 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <summary>The log index of the last entry that this instance wrote, or -1 before its first write.</summary>
     public int LastOwnEntry { get; private set; } = -1;
 
-    /// <summary>The number of entries that queries can see. It depends on <see cref="AnswersAhead"/>.</summary>
-    public int Count => AnswersAhead ? replica.Log.Count : Durable.Count;
+    /// <summary>The number of entries that queries can see. It depends on <see cref="ReadsUnstored"/>.</summary>
+    public int Count => ReadsUnstored ? replica.Log.Count : Durable.Count;
 
-    /// <summary>The latest version that queries can see. It depends on <see cref="AnswersAhead"/>.</summary>
-    public DagVersion VisibleVersion => AnswersAhead ? replica.Log.FrontierVersion : Durable.Version;
+    /// <summary>The latest version that queries can see. It depends on <see cref="ReadsUnstored"/>.</summary>
+    public DagVersion VisibleVersion => ReadsUnstored ? replica.Log.FrontierVersion : Durable.Version;
 
     /// <inheritdoc cref="EncryptedObject.Members"/>
-    public MemberSide? Members => Encrypted?.Members;
+    public MemberView? Members => Encrypted?.Members;
 
     /// <inheritdoc cref="EncryptedObject.HasJoined"/>
-    public bool IsTended => Encrypted is { HasJoined: true };
+    public bool HasJoined => Encrypted is { HasJoined: true };
 
     /// <summary>Returns the data that this device can read at a version, or null if the object is private and the device cannot decrypt it.</summary>
-    public (ReplicatedObject Object, DagVersion At)? ShownAt(DagVersion version)
+    public (ReplicatedObject Object, DagVersion At)? ContentsAt(DagVersion version)
     {
         if (Encrypted is { } encrypted) return encrypted.ContentsAt(version);
         return (replica.Object!, version);
@@ -94,7 +94,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <param name="author">The key that signs the operations.</param>
     /// <param name="admit">A wrapper around <see cref="Replica.Admit"/>, for example for tracing; null for none.</param>
     /// <param name="stamp">The time and author name to record in the operations.</param>
-    public Written Write(
+    public WriteResult Write(
         IReadOnlyList<IObjectCommand> commands,
         SecretKey author,
         Func<Entry, Judgement>? admit = null,
@@ -105,16 +105,16 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         {
             return WriteEach(commands, author, stamp, batch);
         }
-        catch (Exception failure) when (IsOfCall(failure))
+        catch (Exception failure) when (IsCallFailure(failure))
         {
             return new(batch.Admitted, batch.Admitted.LastOrDefault(), RefuseCall(failure));
         }
     }
 
-    private Written WriteEach(IReadOnlyList<IObjectCommand> commands, SecretKey author, Stamp stamp, Batch batch)
+    private WriteResult WriteEach(IReadOnlyList<IObjectCommand> commands, SecretKey author, Stamp stamp, Batch batch)
     {
         if (WhyNotUsable() is { } unusable) return new([], default, unusable);
-        replica.AssumeObserved();
+        replica.AssumeRulesOfPermissions();
         if (CommandPlanner.Plan(this, ref commands, author) is { } why) return new([], default, new(why));
         foreach (var command in commands)
         {
@@ -134,15 +134,15 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
 
         // Build the entry's payload.
         if (TryBuild(command, on, author, out var why) is not { } payload) return new(why);
-        if (target.Scope.Held?.WhyNotWritten(target, (Literal.Map)payload) is { } missing) return new(missing);
+        if (target.Scope.PartialData?.CheckWritable(target, (Literal.Map)payload) is { } missing) return new(missing);
 
         // Choose its predecessors: all heads of the base version, unless an entry cannot name so many.
         if (on.Tips.Length > tipsMax)
         {
             int own = command is ObjectMessages.At ? on.Tips[^1] : LastOwnEntry;
-            var chosen = _tips.Choose((Literal.Map)payload, on, own, author, batch.Append, out why);
+            var chosen = _predecessors.Choose((Literal.Map)payload, on, own, author, batch.Append, out why);
             if (chosen is null) return new(why);
-            (payload, on) = (target.SignedAt((Literal.Map)payload, chosen, author), chosen);
+            (payload, on) = (target.SignAgainAt((Literal.Map)payload, chosen, author), chosen);
         }
 
         // Append it.
@@ -152,13 +152,13 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
 
     /// <summary>Returns true if an exception affects only one call, so that the object can continue.</summary>
     /// <remarks>Store errors and broken invariants give false, because the object must be reloaded after them.</remarks>
-    public bool IsOfCall(Exception failure)
+    public bool IsCallFailure(Exception failure)
     {
         bool needsReload = failure is JournalException or InvalidDataException or UnreachableException or OutOfMemoryException;
         return CallFailed is not null && !_isAdmitting && !needsReload;
     }
 
-    /// <summary>Reports an exception for which <see cref="IsOfCall"/> is true, and returns the refusal for the caller.</summary>
+    /// <summary>Reports an exception for which <see cref="IsCallFailure"/> is true, and returns the refusal for the caller.</summary>
     public ObjectProtocol.Refused RefuseCall(Exception failure)
     {
         CallFailed!(failure);
@@ -195,33 +195,33 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <summary>Validates imported entries, and stops at the first that is refused or needs another object.</summary>
     /// <remarks>An entry that waits for another entry of the same object is retried after the others, for a limited number of rounds.</remarks>
     /// <returns>The last accepted entry, or null if there is none, and the result of the last validation.</returns>
-    public (ContentHash? Last, Judgement? End) Take(IReadOnlyList<Entry> brought)
+    public (ContentHash? Last, Judgement? End) Import(IReadOnlyList<Entry> entries)
     {
         ContentHash? last = null;
-        Judgement? end = null;
-        int before = int.MaxValue;
-        for (int round = 0; round < RoundsAtOnce && brought.Count > 0; round++)
+        Judgement? verdict = null;
+        int previousCount = int.MaxValue;
+        for (int round = 0; round < ImportRoundsMax && entries.Count > 0; round++)
         {
-            bool madeProgress = brought.Count < before;
+            bool madeProgress = entries.Count < previousCount;
             if (!madeProgress) break;
-            before = brought.Count;
-            var early = new List<Entry>();
-            foreach (var entry in brought)
+            previousCount = entries.Count;
+            var retry = new List<Entry>();
+            foreach (var entry in entries)
             {
-                end = replica.Admit(entry);
-                bool waitsWithinObject = end is Judgement.Waiting(var on) && on.All(one => one.Object is null);
+                verdict = replica.Admit(entry);
+                bool waitsWithinObject = verdict is Judgement.Waiting(var on) && on.All(dependency => dependency.Object is null);
                 if (waitsWithinObject)
                 {
-                    early.Add(entry);
+                    retry.Add(entry);
                     continue;
                 }
-                if (end is Judgement.Refused or Judgement.Waiting) return (last, end);
-                if (end is Judgement.Admitted(_, var tags)) _unstored.Add(payloads.Record(entry, tags));
+                if (verdict is Judgement.Refused or Judgement.Waiting) return (last, verdict);
+                if (verdict is Judgement.Admitted(_, var tags)) _unstored.Add(payloads.Record(entry, tags));
                 last = entry.Hash;
             }
-            brought = early;
+            entries = retry;
         }
-        return (last, end);
+        return (last, verdict);
     }
 
     /// <summary>True if some admitted entries have not been taken for the journal yet.</summary>
@@ -239,26 +239,26 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     }
 
     /// <summary>Works like <see cref="TakeUnstored"/>, but takes only about 1 MiB of an attachment, so that other objects can commit in between.</summary>
-    /// <remarks>Take the rest after <see cref="Stored"/>.</remarks>
+    /// <remarks>Take the rest after <see cref="MarkStored"/>.</remarks>
     public IReadOnlyList<JournalEntry> TakeNextUnstored()
     {
-        if (replica.Object is not AttachmentObject || _unstored.Count <= PiecesTogetherMax) return TakeUnstored();
-        var taken = _unstored[..PiecesTogetherMax];
-        _unstored.RemoveRange(0, PiecesTogetherMax);
+        if (replica.Object is not AttachmentObject || _unstored.Count <= PiecesPerCommitMax) return TakeUnstored();
+        var taken = _unstored[..PiecesPerCommitMax];
+        _unstored.RemoveRange(0, PiecesPerCommitMax);
         return taken;
     }
 
     /// <summary>Marks a batch from <see cref="TakeUnstored"/> as durable, and returns the hashes of its entries.</summary>
-    public IReadOnlyList<ContentHash> Stored(IReadOnlyList<JournalEntry> entries)
+    public IReadOnlyList<ContentHash> MarkStored(IReadOnlyList<JournalEntry> entries)
     {
-        var names = new ContentHash[entries.Count];
-        for (int i = 0; i < names.Length; i++)
+        var hashes = new ContentHash[entries.Count];
+        for (int i = 0; i < hashes.Length; i++)
         {
-            names[i] = entries[i].Entry;
-            payloads.Stored(names[i], isWanted: names.Length <= CachedTogetherMax);
+            hashes[i] = entries[i].Entry;
+            payloads.MarkStored(hashes[i], shouldCache: hashes.Length <= CachedBatchMax);
         }
-        Durable.AdvanceTo(Durable.Count + names.Length);
-        return names;
+        Durable.AdvanceTo(Durable.Count + hashes.Length);
+        return hashes;
     }
 
     /// <summary>Runs a query. Returns <see cref="ObjectProtocol.Answered"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
@@ -268,21 +268,21 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         if (Durable.Count == 0) return ObjectProtocol.NotHere(replica.Id);
         if (WhyNotUsable() is { } unusable) return unusable;
         var version = VisibleVersion;
-        if (ask.At is { } past && WhyNoVersion(past, out version) is { } unknown)
+        if (ask.At is { } heads && WhyNoVersion(heads, out version) is { } unknown)
             return new ObjectProtocol.Refused(unknown);
         try
         {
             return AnswerAt(ask.Query, version);
         }
-        catch (ArgumentException mistake)   // The query had a bad argument.
+        catch (ArgumentException error)   // The query had a bad argument.
         {
-            return new ObjectProtocol.Refused(Reject.Of(mistake));
+            return new ObjectProtocol.Refused(Reject.Of(error));
         }
         catch (NotHeldException missing)
         {
             return Refusal(RejectCode.Declined, missing.Message);
         }
-        catch (Exception failure) when (failure is not MissingDependencyException && IsOfCall(failure))
+        catch (Exception failure) when (failure is not MissingDependencyException && IsCallFailure(failure))
         {
             return RefuseCall(failure);
         }
@@ -294,9 +294,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         get
         {
             if (Durable.Count == 0) return ObjectProtocol.NotHere(replica.Id);
-            var shown = ShownAt(Durable.Version)?.Object ?? replica.Object!;
-            var heads = AnswersAhead ? replica.Log.Frontier : Durable.Frontier;
-            var status = new ObjectProtocol.Status(replica.Id, shown.TypeId, Count, heads)
+            var contents = ContentsAt(Durable.Version)?.Object ?? replica.Object!;
+            var heads = ReadsUnstored ? replica.Log.Frontier : Durable.Frontier;
+            var status = new ObjectProtocol.Status(replica.Id, contents.TypeId, Count, heads)
             {
                 MissingEntries = payloads.Journal.QuarantinedOf(replica.Id),
             };
@@ -305,7 +305,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     }
 
     /// <summary>Returns a range of the entries that queries can see, with their payloads.</summary>
-    public ObjectProtocol.Log Log(ObjectProtocol.GetLog get)
+    public ObjectProtocol.Log ReadLog(ObjectProtocol.GetLog get)
     {
         var entries = new List<Entry>();
         for (int i = Math.Max(0, get.From); i < Count && entries.Count < get.CountMax; i++)
@@ -334,12 +334,12 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     // Steps of a write or read that CommandPlanner and EncryptedObject use too
 
     /// <summary>Finds the version with the given heads. Returns a refusal if queries cannot see that version, and otherwise null.</summary>
-    public Reject? WhyNoVersion(Position past, out DagVersion version)
+    public Reject? WhyNoVersion(Position heads, out DagVersion version)
     {
-        bool isInLog = replica.Log.TryVersion(past, out version!);
+        bool isInLog = replica.Log.TryVersion(heads, out version!);
         if (isInLog && (version.Tips.Length == 0 || version.Tips[^1] < Count)) return null;
-        var lacked = past.FirstOrDefault(entry => !Durable.Contains(entry), past[0]);
-        return new(RejectCode.InvalidOperation, $"object {replica.Id} has no such version here: it lacks entry {lacked}");
+        var missing = heads.FirstOrDefault(entry => !Durable.Contains(entry), heads[0]);
+        return new(RejectCode.InvalidOperation, $"object {replica.Id} has no such version here: it lacks entry {missing}");
     }
 
     /// <summary>Finds the version that a command is based on. Returns a refusal if that version is unusable, and otherwise null.</summary>
@@ -369,9 +369,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         {
             return command.Build(target, on, author, out why);
         }
-        catch (Exception mistake) when (IsCallerError(mistake))
+        catch (Exception error) when (IsCallerError(error))
         {
-            why = Reject.Of(mistake);
+            why = Reject.Of(error);
             return null;
         }
     }
@@ -383,20 +383,20 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         {
             if (command is ObjectMessages.At at) command = at.Command;
             if (Build(command, replica.Object!, on, author, out why) is not { } payload) return null;
-            var all = replica.Log.FrontierVersion;
+            var latest = replica.Log.FrontierVersion;
             if (payload is not Literal.Map operation) return payload;
-            bool isOnLatest = ReferenceEquals(on, all) || replica.Log.Includes(on, all);
+            bool isOnLatest = ReferenceEquals(on, latest) || replica.Log.Includes(on, latest);
             if (isOnLatest) return payload;
             // On an earlier version, an operation could cancel writes that its author has not seen,
             // or be ignored at once because the author has lost a permission since.
-            if (replica.Object!.DecidesAboutOthers(operation)) why = NotOnAll;
-            else if (replica.Object.WhyNotAllowed(operation, all) is { } lost) why = lost;
+            if (replica.Object!.AffectsConcurrentWrites(operation)) why = NeedsLatestVersion;
+            else if (replica.Object.CheckPermission(operation, latest) is { } lost) why = lost;
             else return payload;
             return null;
         }
-        catch (Exception mistake) when (IsCallerError(mistake))
+        catch (Exception error) when (IsCallerError(error))
         {
-            why = Reject.Of(mistake);
+            why = Reject.Of(error);
             return null;
         }
     }
@@ -444,22 +444,22 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     {
         if (query is PresenceMessages.GetKeys) return new ObjectProtocol.Answered(PresenceMessages.GetKeys.Of(Members));
         if (Encrypted is { } encrypted) return encrypted.Answer(query, version);
-        if (query is AccessMessages.AsMembersSee) return new ObjectProtocol.Refused(NotForUs);
+        if (query is AccessMessages.AsMembersSee) return new ObjectProtocol.Refused(NoReadAccess);
         return new ObjectProtocol.Answered(query.Answer(replica.Object!, version));
     }
 
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));
 
     /// <summary>The refusal for reading or writing a private object if this device is no member or has no key yet.</summary>
-    public static readonly Reject NotForUs =
+    public static readonly Reject NoReadAccess =
         new(RejectCode.Declined, "the object is private, and this device is no member of it, or has not got its key yet");
 
-    private static readonly Reject NotOnAll =
+    private static readonly Reject NeedsLatestVersion =
         new(RejectCode.InvalidOperation, "a change that affects the writes of others must be based on all that is known, not on an earlier version");
 
-    private const int CachedTogetherMax = 256;   // Larger batches are not cached, because their payloads would only evict each other.
-    private const int PiecesTogetherMax = 16;
-    private const int RoundsAtOnce = 8;   // Limits the time for which one import blocks other requests.
+    private const int CachedBatchMax = 256;   // Larger batches are not cached, because their payloads would only evict each other.
+    private const int PiecesPerCommitMax = 16;
+    private const int ImportRoundsMax = 8;   // Limits the time for which one import blocks other requests.
 
     /// <summary>The state of one call of <see cref="Write"/>: the entries that it has appended so far.</summary>
     public sealed class Batch(LocalObject owner, Func<Entry, Judgement> admit, int capacity)
@@ -481,10 +481,10 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <param name="Admitted">The new entries, in the order of writing.</param>
     /// <param name="Last">The entry of the last written command. It may have existed before. Default if there is none.</param>
     /// <param name="Refused">The refusal of the command that stopped the write; null if all commands were written.</param>
-    public sealed record Written(IReadOnlyList<ContentHash> Admitted, ContentHash Last, ObjectProtocol.Refused? Refused)
+    public sealed record WriteResult(IReadOnlyList<ContentHash> Admitted, ContentHash Last, ObjectProtocol.Refused? Refused)
     {
         /// <summary>Returns the response for the writer: <see cref="ObjectProtocol.Applied"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
-        public object AnswerTo(Byline? by)
+        public object ToResponse(Byline? by)
         {
             var entries = by is null ? null : Admitted;
             if (Refused is not null) return Refused with { Entries = entries };

@@ -5,9 +5,9 @@ using Hhs.Protocols.Parts;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>An action that a <see cref="ReplicaMachine"/> asks its driver to carry out. The driver does so immediately.</summary>
+/// <summary>An action that a <see cref="ObjectMachineBase"/> asks its driver to carry out. The driver does so immediately.</summary>
 /// <remarks>
-/// Callers and subscribers are the opaque values that the driver passed to <see cref="ReplicaMachine.Say"/>:
+/// Callers and subscribers are the opaque values that the driver passed to <see cref="ObjectMachineBase.Submit"/>:
 /// actors in a node, and pending calls or change readers on the event loop.
 /// </remarks>
 internal abstract record ObjectEffect
@@ -21,11 +21,11 @@ internal abstract record ObjectEffect
     public sealed record ArmTimer(ObjectTimer Timer, TimeSpan After) : ObjectEffect;
 
     /// <summary>
-    /// Waiting requests may be answerable now. Take them with <see cref="ReplicaMachine.TakeWaiting"/>, and pass each to the machine again.
+    /// Waiting requests may be answerable now. Take them with <see cref="ObjectMachineBase.TakeWaiting"/>, and pass each to the machine again.
     /// </summary>
-    public sealed record AskAgain : ObjectEffect
+    public sealed record RetryWaiting : ObjectEffect
     {
-        public static readonly AskAgain Instance = new();
+        public static readonly RetryWaiting Instance = new();
     }
 
     /// <summary>The object has no entries on this device, and an attempt to get it has failed.</summary>
@@ -37,7 +37,7 @@ internal abstract record ObjectEffect
     public sealed record Gossip(ObjectProtocol.Judged Judged, object? OfferedBy = null) : ObjectEffect;
 
     /// <summary>Entries became durable. Notify the objects that depend on this object, for example for their permissions.</summary>
-    public sealed record Grew(IReadOnlyList<JournalEntry> Entries) : ObjectEffect;
+    public sealed record NotifyDependents(IReadOnlyList<JournalEntry> Entries) : ObjectEffect;
 
     /// <summary>A request needs another object, and no peer will connect. Refuse the request, unless a local write makes it answerable first.</summary>
     public sealed record RefuseSoon(object To, ObjectProtocol.Refused Refusal) : ObjectEffect;
@@ -49,38 +49,38 @@ internal abstract record ObjectEffect
     }
 
     /// <summary>A caller is waiting for the object. Fetch it from peers.</summary>
-    public sealed record Seek : ObjectEffect
+    public sealed record Fetch : ObjectEffect
     {
-        public static readonly Seek Instance = new();
+        public static readonly Fetch Instance = new();
 
         /// <summary>See <see cref="ObjectProtocol.Open.PiecesMax"/>.</summary>
         public int? PiecesMax { get; init; }
     }
 
     /// <summary>A partial copy has moved to a new snapshot, which may depend on further objects.</summary>
-    public sealed record Stands : ObjectEffect
+    public sealed record SnapshotChanged : ObjectEffect
     {
-        public static readonly Stands Instance = new();
+        public static readonly SnapshotChanged Instance = new();
     }
 
     /// <summary>Entries were admitted. Pass <see cref="LocalObject.TakeUnstored"/> to the journal, then call <see cref="ObjectMachine.Stored"/>.</summary>
     /// <remarks>Store only one batch at a time. The effect is raised again after each batch while entries remain.</remarks>
-    /// <param name="MayBeAtOnce">True if the driver may call <see cref="ObjectMachine.Stored"/> before it returns from this effect.</param>
-    public sealed record Store(bool MayBeAtOnce) : ObjectEffect
+    /// <param name="MayCompleteInline">True if the driver may call <see cref="ObjectMachine.Stored"/> before it returns from this effect.</param>
+    public sealed record Store(bool MayCompleteInline) : ObjectEffect
     {
         public static readonly Store AtOnce = new(true), Later = new(false);
     }
 
     /// <summary>Sends a change to a subscriber.</summary>
-    public sealed record Tell(object To, object Change) : ObjectEffect;
+    public sealed record Notify(object To, object Change) : ObjectEffect;
 
     /// <summary>
     /// Sends a message through the sync machine to a peer that holds a partial copy. <c>Took</c> is the time spent on building the message.
     /// </summary>
-    public sealed record TellPart(PeerId Peer, PartMessage Message, TimeSpan Took) : ObjectEffect;
+    public sealed record SendToPartialCopy(PeerId Peer, PartMessage Message, TimeSpan Took) : ObjectEffect;
 
     /// <summary>Logs a warning about the object.</summary>
-    public sealed record Warn(string What) : ObjectEffect;
+    public sealed record Warn(string Message) : ObjectEffect;
 
     /// <summary>Reports that entries were written locally and admitted. They may not be durable yet.</summary>
     /// <param name="Entries">The entries; at least one.</param>

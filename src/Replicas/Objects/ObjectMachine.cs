@@ -12,9 +12,9 @@ namespace Hhs.Actors.Objects;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Inputs: requests (<see cref="ReplicaMachine.Say"/>), entries from peers (<see cref="Judge"/>), finished commits (<see cref="Stored"/>),
+/// Inputs: requests (<see cref="ObjectMachineBase.Submit"/>), entries from peers (<see cref="Judge"/>), finished commits (<see cref="Stored"/>),
 /// timers, and messages from peers that hold a partial copy.
-/// Outputs: <see cref="ObjectEffect"/>s, which the driver carries out. The driver is <c>ObjectActor</c> in a node, and <c>LoopObject</c>
+/// Outputs: <see cref="ObjectEffect"/>s, which the driver carries out. The driver is <c>ObjectActor</c> in a node, and <c>FullCopyDriver</c>
 /// on the event loop of a page or app. Both drivers therefore behave alike.
 /// </para>
 /// <para>
@@ -23,25 +23,25 @@ namespace Hhs.Actors.Objects;
 /// </para>
 /// <para>
 /// Invariants: a write is acknowledged only when it is durable, unless the caller delays its own response
-/// (<see cref="ReplicaSetup.HoldsAnswerBack"/>). Peers and subscribers never learn of an entry before it is durable.
+/// (<see cref="ObjectMachineSetup.DelaysResponse"/>). Peers and subscribers never learn of an entry before it is durable.
 /// A read-only or closed machine takes no entries from peers, and does no upkeep.
 /// </para>
 /// <para>Threading: not thread-safe. The driver calls it from one actor or event loop, and may call it again while carrying out an effect.</para>
 /// <para>
 /// Neighbours: <see cref="LocalObject"/> writes, validates and queries. <see cref="MemberUpkeep"/> maintains a private object's keys and invitations.
-/// <see cref="PartHolders"/> serves partial copies, and <see cref="ReferenceWatch"/> notices references to attachments.
+/// <see cref="PartialCopyServer"/> serves partial copies, and <see cref="AttachmentReferenceWatcher"/> notices references to attachments.
 /// </para>
 /// </remarks>
 /// <param name="local">The object. The entries that were loaded from the journal must already be marked as durable.</param>
 /// <param name="setup">The driver's settings and callbacks.</param>
 /// <param name="carryOut">Carries out each effect.</param>
-internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut)
-    : ReplicaMachine(setup, carryOut)
+internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
+    : ObjectMachineBase(setup, carryOut)
 {
-    private readonly List<(object To, ObjectProtocol.Applied Applied)> _acks = [];
-    private readonly ReferenceWatch _references = new(local, setup);
+    private readonly List<(object To, ObjectProtocol.Applied Applied)> _pendingAcks = [];
+    private readonly AttachmentReferenceWatcher _references = new(local, setup);
     private readonly MemberUpkeep _upkeep = new(local, setup, carryOut);
-    private PartHolders? _partHolders;
+    private PartialCopyServer? _partHolders;
     private bool _isClosed;
 
     public override LocalObject Local => local;
@@ -49,7 +49,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     public override object Status => local.Status;
 
     /// <summary>The reason why the journal accepts no more writes, or null if it accepts them.</summary>
-    public string? ReadOnly { get; init; }
+    public string? ReadOnlyReason { get; init; }
 
     /// <summary>A wrapper around <see cref="Replica.Admit"/> for locally written entries, for example for tracing. Null for none.</summary>
     public Func<Entry, Judgement>? Admit { get; init; }
@@ -63,26 +63,26 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     /// <summary>
     /// True if the object must stay in memory, because unloading it would lose subscribers, waiting requests, unstored entries or other state.
     /// </summary>
-    public bool IsNeeded
+    public bool MustStayLoaded
     {
         get
         {
-            bool isListenedTo = HasSubscribers || HasWaiting || PartFollowers > 0;
+            bool hasListeners = HasSubscribers || HasWaiting || PartFollowers > 0;
             bool isAllStored = Durable.Count > 0 && Durable.Count == Replica.Log.Count;
-            return isListenedTo || !isAllStored || _upkeep.IsScheduled || ReadOnly is not null;
+            return hasListeners || !isAllStored || _upkeep.IsScheduled || ReadOnlyReason is not null;
         }
     }
 
-    /// <summary>True if the driver must call <see cref="LookForOwed"/> once, after the requests that caused the object to be loaded.</summary>
-    public bool MayOweUpkeep => _upkeep.MayBeNeeded;
+    /// <summary>True if the driver must call <see cref="CheckUpkeep"/> once, after the requests that caused the object to be loaded.</summary>
+    public bool MayNeedUpkeep => _upkeep.MayBeNeeded;
 
     /// <summary>Creates the object from its create entry, unless the log already has entries.</summary>
     /// <param name="create">The create entry.</param>
-    /// <param name="asker">The caller, which gets a response when the entry is durable. Null if the entry came from a peer.</param>
-    public void Create(ObjectProtocol.CreateWith create, object? asker)
+    /// <param name="caller">The caller, which gets a response when the entry is durable. Null if the entry came from a peer.</param>
+    public void Create(ObjectProtocol.CreateWith create, object? caller)
     {
-        if (Replica.Log.Count == 0 && !TryBegin(create, asker)) return;
-        if (asker is not null) Acknowledge(asker, new(Replica.Id));
+        if (Replica.Log.Count == 0 && !TryAdmitCreate(create, caller)) return;
+        if (caller is not null) Acknowledge(caller, new(Replica.Id));
         StoreNext(ObjectEffect.Store.Later);
     }
 
@@ -101,54 +101,54 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     /// <summary>Handles a finished commit of a batch from <see cref="LocalObject.TakeUnstored"/>: notifies peers, writers and subscribers.</summary>
     public void Stored(IReadOnlyList<JournalEntry> entries)
     {
-        var stored = local.Stored(entries);
+        var stored = local.MarkStored(entries);
         // Notify the peers first, because they have the highest latency.
         Do(new ObjectEffect.Gossip(new(stored, [], [])));
-        _partHolders?.Grew();
+        _partHolders?.OnLogGrew();
         StoreNext(ObjectEffect.Store.Later);
         // Notify dependent objects before the writer. After granting a permission, the writer may use it on such an object at once.
-        Do(new ObjectEffect.Grew(entries));
+        Do(new ObjectEffect.NotifyDependents(entries));
         AcknowledgeDurable();
-        if (Durable.Count == entries.Count) AskAgain();   // This was the first batch, so the object has just arrived.
+        if (Durable.Count == entries.Count) RetryWaiting();   // This was the first batch, so the object has just arrived.
         TellSubscribers();
         _upkeep.Schedule();   // New entries may leave a member without a key, or use up an invitation.
-        _references.Stored(isMember: _upkeep.IsScheduled);
+        _references.OnStored(isMember: _upkeep.IsScheduled);
     }
 
     /// <summary>Handles a failed fetch of the object, and refuses the requests that wait for it.</summary>
-    public void CannotCome(Reject why)
+    public void FetchFailed(Reject why)
     {
         if (Replica.Log.Count > 0) return;   // The object has arrived from another source.
         Do(new ObjectEffect.GiveUp(why));
         RefuseWaiting(why);
     }
 
-    public override void ReferencesGrew()
+    public override void DependenciesChanged()
     {
         Do(ObjectEffect.RetryDeferred.Instance);
-        base.ReferencesGrew();
+        base.DependenciesChanged();
     }
 
     /// <summary>Handles a message from a peer that holds a partial copy. No snapshot is built before the first such message.</summary>
-    public void PartAsked(PeerId peer, PartMessage message) =>
-        (_partHolders ??= new(local, Setup, Do)).Asked(peer, message);
+    public void OnPartMessage(PeerId peer, PartMessage message) =>
+        (_partHolders ??= new(local, Setup, Do)).OnRequest(peer, message);
 
-    public void PeerLeft(PeerId peer) => _partHolders?.Left(peer);
+    public void PeerLeft(PeerId peer) => _partHolders?.OnPeerLeft(peer);
 
     public void TimerFired(ObjectTimer timer)
     {
-        if (timer == ObjectTimer.Claim) _partHolders!.TimePassed();
-        else TendIfDue();
+        if (timer == ObjectTimer.Claim) _partHolders!.OnTimer();
+        else RunScheduledUpkeep();
     }
 
     /// <summary>Schedules any outstanding upkeep, because the object may have been unloaded before its upkeep timer fired.</summary>
-    public void LookForOwed()
+    public void CheckUpkeep()
     {
         if (!_isClosed) _upkeep.ScheduleIfNeeded();
     }
 
     /// <summary>Runs the upkeep of members and invitations now, if it is scheduled.</summary>
-    public void TendIfDue()
+    public void RunScheduledUpkeep()
     {
         if (!_upkeep.TakeScheduled()) return;
         if (!TakesEntries) return;
@@ -164,19 +164,19 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         Close();
         string outcome = IsBatchRefused ? "not stored" : "not known to be stored";
         var unstored = why with { Detail = $"{outcome}: {why.Detail}" };
-        foreach (var (to, _) in _acks) Refuse(to, unstored);
-        _acks.Clear();
+        foreach (var (to, _) in _pendingAcks) Refuse(to, unstored);
+        _pendingAcks.Clear();
         base.End(why, forSubscribers);
     }
 
     protected override bool Handle(Request request)
     {
-        switch (request.Question)
+        switch (request.Unwrapped)
         {
-            case ObjectProtocol.CreateWith create: Create(create, request.Asker); break;
-            case ObjectProtocol.GetLog get: Answer(request.Asker, local.Log(get)); break;
+            case ObjectProtocol.CreateWith create: Create(create, request.Caller); break;
+            case ObjectProtocol.GetLog get: Answer(request.Caller, local.ReadLog(get)); break;
             case ObjectProtocol.Open open: OnOpen(open, request); break;
-            case ObjectProtocol.Take take: OnTake(take, request); break;
+            case ObjectProtocol.Take take: OnImport(take, request); break;
             default: return base.Handle(request);
         }
         return true;
@@ -184,35 +184,35 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
 
     protected override void Write(IReadOnlyList<IObjectCommand> commands, Byline? by, Request request)
     {
-        if (Replica.Object is not null && TryRefuseAsReadOnly(request.Asker)) return;
+        if (Replica.Object is not null && TryRefuseAsReadOnly(request.Caller)) return;
         var writer = Setup.WriterOf is null ? Setup.Identity : Setup.WriterOf(Replica.Id);
-        var written = writer is not null
-            ? local.Write(commands, writer, Admit, StampOf(by, request.Asker))
+        var result = writer is not null
+            ? local.Write(commands, writer, Admit, StampOf(by, request.Caller))
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
-        if (written.Admitted.Count > 0) Do(new ObjectEffect.Wrote(written.Admitted, request.Asker));
-        object answer = written.AnswerTo(by);
-        if (answer is ObjectProtocol.Applied applied) Acknowledge(request.Asker, applied);
-        else Answer(request.Asker, answer);
+        if (result.Admitted.Count > 0) Do(new ObjectEffect.Wrote(result.Admitted, request.Caller));
+        object answer = result.ToResponse(by);
+        if (answer is ObjectProtocol.Applied applied) Acknowledge(request.Caller, applied);
+        else Answer(request.Caller, answer);
         StoreNext(ObjectEffect.Store.AtOnce);
     }
 
     private Replica Replica => local.Replica;
 
-    private DurableReplica Durable => local.Durable;
+    private DurablePrefix Durable => local.Durable;
 
-    private bool TakesEntries => ReadOnly is null && !_isClosed;
+    private bool TakesEntries => ReadOnlyReason is null && !_isClosed;
 
-    private bool TryBegin(ObjectProtocol.CreateWith create, object? asker)
+    private bool TryAdmitCreate(ObjectProtocol.CreateWith create, object? caller)
     {
-        if (TryRefuseAsReadOnly(asker)) return false;
-        if (create.Rules is { } rules) Replica.Chosen = rules;
+        if (TryRefuseAsReadOnly(caller)) return false;
+        if (create.Rules is { } rules) Replica.ChosenRules = rules;
         if (local.Judge([create.Create], Admit).Refused is [var (_, why)])
         {
-            if (asker is not null) Refuse(asker, why);
-            CannotCome(why);   // The object's id is the hash of this entry, so no peer can have a valid create entry.
+            if (caller is not null) Refuse(caller, why);
+            FetchFailed(why);   // The object's id is the hash of this entry, so no peer can have a valid create entry.
             return false;
         }
-        if (asker is not null) Do(new ObjectEffect.Wrote([Replica.Id], asker));
+        if (caller is not null) Do(new ObjectEffect.Wrote([Replica.Id], caller));
         return true;
     }
 
@@ -220,39 +220,39 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     {
         if (Durable.Count > 0)
         {
-            Answer(request.Asker, Status);
+            Answer(request.Caller, Status);
             return;
         }
         Wait(request, ObjectProtocol.NotHere(Replica.Id));
-        if (Replica.Log.Count == 0) Do(new ObjectEffect.Seek { PiecesMax = open.PiecesMax });
+        if (Replica.Log.Count == 0) Do(new ObjectEffect.Fetch { PiecesMax = open.PiecesMax });
     }
 
-    private void OnTake(ObjectProtocol.Take take, Request request)
+    private void OnImport(ObjectProtocol.Take take, Request request)
     {
-        if (TryRefuseAsReadOnly(request.Asker)) return;
-        if (Replica.Log.Count == 0) Replica.TakeRules(take.Rules);
-        var (last, end) = local.Take(take.Entries);
-        if (last is { } taken) Acknowledge(request.Asker, new(taken));
-        else if (WaitsForOthers(end)) Wait(request, new(new(RejectCode.Declined, "an object that it depends on is not here")));
-        else RefuseTake(request.Asker, end);
+        if (TryRefuseAsReadOnly(request.Caller)) return;
+        if (Replica.Log.Count == 0) Replica.ImportRules(take.Rules);
+        var (last, verdict) = local.Import(take.Entries);
+        if (last is { } taken) Acknowledge(request.Caller, new(taken));
+        else if (WaitsForOtherObjects(verdict)) Wait(request, new(new(RejectCode.Declined, "an object that it depends on is not here")));
+        else RefuseImport(request.Caller, verdict);
         StoreNext(ObjectEffect.Store.Later);
 
-        static bool WaitsForOthers(Judgement? verdict) =>
-            verdict is Judgement.Waiting(var on) && on.All(one => one.Object is not null);
+        static bool WaitsForOtherObjects(Judgement? verdict) =>
+            verdict is Judgement.Waiting(var on) && on.All(dependency => dependency.Object is not null);
     }
 
     // Refuses only this import. Other requests keep waiting, because a peer may still deliver the object.
-    private void RefuseTake(object asker, Judgement? verdict)
+    private void RefuseImport(object caller, Judgement? verdict)
     {
         var why = verdict is Judgement.Refused(var refusal) ? refusal : ObjectProtocol.Take.Early;
-        Refuse(asker, why);
+        Refuse(caller, why);
         if (Replica.Log.Count == 0 && !HasWaiting) Do(new ObjectEffect.GiveUp(why));
     }
 
-    private bool TryRefuseAsReadOnly(object? asker)
+    private bool TryRefuseAsReadOnly(object? caller)
     {
-        if (ReadOnly is null) return false;
-        if (asker is not null) Refuse(asker, new(RejectCode.NotStored, $"the journal takes no more writes: {ReadOnly}"));
+        if (ReadOnlyReason is null) return false;
+        if (caller is not null) Refuse(caller, new(RejectCode.NotStored, $"the journal takes no more writes: {ReadOnlyReason}"));
         return true;
     }
 
@@ -260,14 +260,14 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     {
         bool isNoEntry = applied.Entry == default;   // An empty list of commands writes no entry.
         bool isDurable = Durable.Contains(applied.Entry);
-        if (isDurable || isNoEntry || Setup.HoldsAnswerBack?.Invoke(to) == true) Answer(to, applied);
-        else _acks.Add((to, applied));
+        if (isDurable || isNoEntry || Setup.DelaysResponse?.Invoke(to) == true) Answer(to, applied);
+        else _pendingAcks.Add((to, applied));
     }
 
     private void AcknowledgeDurable()
     {
-        if (_acks.Count == 0) return;
-        _acks.RemoveAll(ack =>
+        if (_pendingAcks.Count == 0) return;
+        _pendingAcks.RemoveAll(ack =>
         {
             if (!Durable.Contains(ack.Applied.Entry)) return false;
             Answer(ack.To, ack.Applied);
@@ -278,7 +278,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     private void StoreNext(ObjectEffect.Store when)
     {
         if (!local.HasUnstored) return;
-        _references.Admitted();
+        _references.OnAdmitted();
         Do(when);
     }
 }

@@ -32,7 +32,7 @@ public static class ObjectMessages
     {
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-            ObjectTypes.Refuse("a version applies to a whole operation, not to a part of one", out why);
+            CommandHelpers.Refuse("a version applies to a whole operation, not to a part of one", out why);
 
         /// <inheritdoc/>
         public object? Explain(ReplicatedObject target, DagVersion at, SecretKey author) => Command.Explain(target, at, author);
@@ -48,7 +48,8 @@ public static class ObjectMessages
             var built = Command.Build(target, at, author, out why);
             if (built is not Literal.Map payload) return built;
             var marked = payload.Without(SignedPayload.Author).Without(SignedPayload.Signature).With(GuardedObject.Nonce, Nonce);
-            return target switch { GuardedObject ours => ours.Sign(marked, at, author), ReplicatedSpace space => space.Sign(marked, at, author), _ => built };
+            return target switch { GuardedObject guarded => guarded.Sign(marked, at, author), ReplicatedSpace space =>
+                space.Sign(marked, at, author), _ => built };
         }
 
         /// <inheritdoc/>
@@ -73,10 +74,12 @@ public static class ObjectMessages
             // Update wraps the command, so that each object on the path signs it as its own permissions require.
             if (Conflict.Path is [var child, ..])
                 return new Update(child, this with { Conflict = Conflict with { Path = [.. Conflict.Path.Skip(1)] } }).Build(target, at, author, out why);
-            var now = target is IConflictView open ? open.Conflicts(at, at).FirstOrDefault(c => c.Path.Count == 0 && c.Subject == Conflict.Subject) : null;
+            var now = target is IConflictView conflictView
+                ? conflictView.Conflicts(at, at).FirstOrDefault(c => c.Path.Count == 0 && c.Subject == Conflict.Subject)
+                : null;
             // Resolving overrides every candidate, so refuse if there is one that the caller has not seen.
             if (now is null || !now.Candidates.Select(c => c.Entry).SequenceEqual(Conflict.Candidates.Select(c => c.Entry)))
-                return ObjectTypes.Refuse("the conflict has changed since it was shown: look again", out why);
+                return CommandHelpers.Refuse("the conflict has changed since it was shown: look again", out why);
             return new Operation(((IConflictView)target).Resolve(now, Choice)).Build(target, at, author, out why);
         }
     }
@@ -86,10 +89,10 @@ public static class ObjectMessages
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
-            target.Delta(before, after) is { IsEmpty: false } delta ? delta with { Version = Told(target, after) } : null;
+            target.Delta(before, after) is { IsEmpty: false } delta ? delta with { Version = BoundedPosition(target, after) } : null;
 
         // Returns null for a version with too many heads, because tens of thousands of hashes do not fit into a cluster message.
-        internal static Position? Told(ReplicatedObject target, DagVersion version) =>
+        internal static Position? BoundedPosition(ReplicatedObject target, DagVersion version) =>
             version.Tips.Length > Limits.PrevEntryHashesMax ? null : target.Scope.Log.PositionOf(version);
     }
 
@@ -145,7 +148,7 @@ public static class ObjectMessages
         {
             why = new(RejectCode.InvalidOperation, $"a {Reject.Excerpt(target.TypeId)} has no operation '{Reject.Excerpt(Word)}', or needs several entries");
             var payloads = target.Description?.Operation(Word)?.Make([.. Arguments], target, at).ToArray();
-            return payloads is [var only] ? ObjectTypes.Sign(target, only, at, author) : null;
+            return payloads is [var only] ? CommandHelpers.Sign(target, only, at, author) : null;
         }
     }
 
@@ -157,7 +160,7 @@ public static class ObjectMessages
         {
             if (!TryGetChild(target, Child, out var child, out why)) return null;
             if (Command.Build(child, at, author, out why) is not Literal.Map payload) return null;
-            return target is GuardedObject ours ? ours.Sign(RecordPayloads.Update(Child, payload), at, author) : SetPayloads.Update(Child, payload);
+            return target is GuardedObject guarded ? guarded.Sign(RecordPayloads.Update(Child, payload), at, author) : SetPayloads.Update(Child, payload);
         }
     }
 
@@ -173,7 +176,7 @@ public static class ObjectMessages
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
-            target.Scope.Held is null && TryGetChild(target, Child, out var child, out _) ? Delta.Between(child, before, after) : null;
+            target.Scope.PartialData is null && TryGetChild(target, Child, out var child, out _) ? Delta.Between(child, before, after) : null;
     }
 
     /// <summary>Queries which of the given entries are in effect. Returns a list of <see cref="bool"/> in the same order.</summary>
@@ -193,8 +196,8 @@ public static class ObjectMessages
             }
             Func<int, bool>? counts = target switch
             {
-                SealedObject closed => closed.JudgeFrom(at).Counts,
-                GuardedObject ours => ours.Counts(at),
+                SealedObject encrypted => encrypted.JudgeFrom(at).Counts,
+                GuardedObject guarded => guarded.Counts(at),
                 _ => (target as ReplicatedSet)?.Authority?.Counts(at),
             };
             return (IReadOnlyList<bool>)[.. Entries.Select(hash => target.Scope.Log.TryIndex(hash, out int entry) && counts?.Invoke(entry) != false)];
@@ -204,7 +207,7 @@ public static class ObjectMessages
     private static bool TryGetChild(ReplicatedObject target, ContentHash id, [NotNullWhen(true)] out ReplicatedObject? child, out Reject why)
     {
         child = null;
-        if (target.Scope.Held is { } held) throw held.Missing("the content of a nested object");
+        if (target.Scope.PartialData is { } held) throw held.NotHeldError("the content of a nested object");
         bool found = ReplicatedSet.In(target)?.TryGetChild(id, out child) ?? (target as ReplicatedRecord)?.TryGetChild(id, out child) ?? false;
         why = found ? default : new(RejectCode.InvalidOperation, $"object {target.Id} has no nested object {id}");
         return found && child is not null;
@@ -218,8 +221,8 @@ public abstract record ObjectCommand<T> : IObjectCommand where T : GuardedObject
     /// <inheritdoc/>
     public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
     {
-        why = target is T ? default : ObjectTypes.Mismatch<T>(target);
-        return target is T own ? own.Sign(PayloadFor(own, at), at, author) : null;
+        why = target is T ? default : CommandHelpers.Mismatch<T>(target);
+        return target is T typed ? typed.Sign(PayloadFor(typed, at), at, author) : null;
     }
 
     internal abstract Literal.Map PayloadFor(T target, DagVersion at);
@@ -230,7 +233,7 @@ public abstract record ObjectCommand<T> : IObjectCommand where T : GuardedObject
 public abstract record ObjectQuery<T> : IObjectQuery where T : ReplicatedObject
 {
     /// <inheritdoc/>
-    public object Answer(ReplicatedObject target, DagVersion at) => target is T own ? AnswerFor(own, at) : ObjectTypes.Mismatch<T>(target);
+    public object Answer(ReplicatedObject target, DagVersion at) => target is T typed ? AnswerFor(typed, at) : CommandHelpers.Mismatch<T>(target);
 
     internal abstract object AnswerFor(T target, DagVersion at);
 }
@@ -241,12 +244,12 @@ public abstract record ObjectQuery<T> : IObjectQuery where T : ReplicatedObject
 public sealed record PlainValue(Literal? Value, string? Row);
 
 /// <summary>Helpers for commands and queries: signing a payload, and building refusals.</summary>
-internal static class ObjectTypes
+internal static class CommandHelpers
 {
     public static Literal.Map Sign(ReplicatedObject target, Literal.Map payload, DagVersion at, SecretKey author) => target switch
     {
-        GuardedObject ours => ours.Sign(payload, at, author),
-        ReplicatedSet { Authority: not null } => OriginalSignature.Sign(payload, author, target.Scope, target.Scope.Log.PositionOf(at)),
+        GuardedObject guarded => guarded.Sign(payload, at, author),
+        ReplicatedSet { Authority: not null } => TypeScriptSignature.Sign(payload, author, target.Scope, target.Scope.Log.PositionOf(at)),
         _ => payload,
     };
 

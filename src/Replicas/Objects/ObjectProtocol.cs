@@ -194,8 +194,8 @@ public static class ObjectProtocol
     /// <param name="Until">The deadline, as a <see cref="Stopwatch.GetTimestamp"/> value of this process.</param>
     internal sealed record Awaited(object Question, long Until)
     {
-        public static Awaited For(object question, TimeSpan patience) =>
-            new(question, Stopwatch.GetTimestamp() + (long)(patience.TotalSeconds * Stopwatch.Frequency));
+        public static Awaited For(object question, TimeSpan timeout) =>
+            new(question, Stopwatch.GetTimestamp() + (long)(timeout.TotalSeconds * Stopwatch.Frequency));
 
         public TimeSpan Left => Stopwatch.GetElapsedTime(Stopwatch.GetTimestamp(), Until);
 
@@ -203,7 +203,7 @@ public static class ObjectProtocol
     }
 
     /// <summary>Returns true if the sender of the message expects a response.</summary>
-    internal static bool IsQuestion(object message) =>
+    internal static bool IsRequest(object message) =>
         message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
             or ApplyAll or AwaitProgress;
 
@@ -252,7 +252,7 @@ public static class ObjectProtocol
     /// none was accepted.
     /// </remarks>
     /// <param name="Entries">The entries, in topological order. For a new object, the create entry must be first.</param>
-    /// <param name="Rules">The rule set of a new object, in the format of <see cref="Replica.KnownRules"/>. Null if it is unknown.</param>
+    /// <param name="Rules">The rule set of a new object, in the format of <see cref="Replica.StoredRuleSetName"/>. Null if it is unknown.</param>
     internal sealed record Take(IReadOnlyList<Entry> Entries, string? Rules = null)
     {
         /// <summary>The refusal for an import whose entries all wait for missing entries of the same object.</summary>

@@ -12,24 +12,24 @@ internal static class OriginalCompatibility
     {
         if (!OriginalVersion.TryFind(original, out var rules, out string unknown)) return new(RejectCode.InvalidOperation, unknown);
         if (replica.Object is null) return ObjectProtocol.NotHere(replica.Id).Why;
-        if (replica.Rules == RuleSet.Ours)
+        if (replica.Rules == RuleSet.Native)
             return new(RejectCode.InvalidOperation, $"the TypeScript version does not read objects of the type {Reject.Excerpt(replica.Object.TypeId)}");
         if (replica.Rules == rules) return null;
-        string now = $"object {replica.Id} is shared with the TypeScript version {replica.Rules.Name}";
-        if (replica.AreRulesFound)
-            return new(RejectCode.InvalidOperation, $"{now}, as its log shows: make a new one for {rules.Name}, and write the contents again. "
+        string current = $"object {replica.Id} is shared with the TypeScript version {replica.Rules.Name}";
+        if (replica.IsRuleSetDecided)
+            return new(RejectCode.InvalidOperation, $"{current}, as its log shows: make a new one for {rules.Name}, and write the contents again. "
                 + $"If other peers have it for {rules.Name}, delete it here, and join it again for that version");
-        if (IsTakenBy(replica, payloads, rules)) return null;
+        if (IsValidUnder(replica, payloads, rules)) return null;
         return new(
             RejectCode.InvalidOperation,
-            $"{now}, and has texts or lists that {rules.Name} reads differently: delete it here, and join it again for that version");
+            $"{current}, and has texts or lists that {rules.Name} reads differently: delete it here, and join it again for that version");
     }
 
     // Replays the log under the other rule set. Each entry must be valid there and get the same tags, because the tags are already stored.
-    private static bool IsTakenBy(Replica replica, PayloadStore payloads, RuleSet rules)
+    private static bool IsValidUnder(Replica replica, PayloadStore payloads, RuleSet rules)
     {
         var other = Replica.Empty(replica.Id, payloads, replica.Object!.Scope.Types, replica.Object.Scope.Foreign);
-        other.Chosen = rules;
+        other.ChosenRules = rules;
         for (int i = 0; i < replica.Log.Count; i++)
         {
             if (!Entry.TryMake(replica.Log.HeaderOf(i), payloads.PayloadOf(replica.Log.HashOf(i)), rules.Spelling, out var entry, out _)) return false;

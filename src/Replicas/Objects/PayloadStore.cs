@@ -12,9 +12,9 @@ namespace Hhs.Actors.Objects;
 internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int cachedBytesMax) : IPayloadSource
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<ContentHash, ReadOnlyMemory<byte>> _undurable = [];
+    private readonly Dictionary<ContentHash, ReadOnlyMemory<byte>> _pending = [];
     private readonly Dictionary<ContentHash, LinkedListNode<(ContentHash Entry, ReadOnlyMemory<byte> Json)>> _cached = [];
-    private readonly LinkedList<(ContentHash Entry, ReadOnlyMemory<byte> Json)> _byUse = [];
+    private readonly LinkedList<(ContentHash Entry, ReadOnlyMemory<byte> Json)> _lru = [];
     private int _cachedBytes;
 
     /// <summary>The journal that holds the stored payloads.</summary>
@@ -31,27 +31,27 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
         return new(entry.Header, json, TagCode.Encode(tags));
     }
 
-    /// <summary>Keeps a payload in memory until <see cref="Stored"/> is called for it.</summary>
+    /// <summary>Keeps a payload in memory until <see cref="MarkStored"/> is called for it.</summary>
     public void Hold(ContentHash entry, ReadOnlyMemory<byte> json)
     {
-        lock (_lock) _undurable[entry] = json;
+        lock (_lock) _pending[entry] = json;
     }
 
     /// <summary>Releases a held payload, because the journal has stored it.</summary>
     /// <param name="entry">The entry's hash.</param>
-    /// <param name="isWanted">True to cache the payload. Pass false for a large batch, whose payloads would only evict each other.</param>
-    public void Stored(ContentHash entry, bool isWanted = true)
+    /// <param name="shouldCache">True to cache the payload. Pass false for a large batch, whose payloads would only evict each other.</param>
+    public void MarkStored(ContentHash entry, bool shouldCache = true)
     {
         lock (_lock)
         {
-            if (_undurable.Remove(entry, out var json) && isWanted) Cache(entry, json);
+            if (_pending.Remove(entry, out var json) && shouldCache) Cache(entry, json);
         }
     }
 
     /// <summary>Reads the JSON payload of an admitted entry, and caches it. Returns false if the entry is unknown.</summary>
     public bool TryRead(ContentHash entry, out ReadOnlyMemory<byte> json)
     {
-        if (TryRecall(entry, out json)) return true;
+        if (TryReadFromMemory(entry, out json)) return true;
         if (!TryReadStored(entry, out json)) return false;
         Cache(entry, json);
         return true;
@@ -61,17 +61,17 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     /// <param name="entry">The entry's hash.</param>
     /// <param name="number">The entry's index in the log.</param>
     /// <param name="json">The payload.</param>
-    public bool TryReadNext(ContentHash entry, int number, out ReadOnlyMemory<byte> json) =>
-        TryRecall(entry, out json) || journal.TryReadPayload(objectId, entry, number, out json);
+    public bool TryReadUncached(ContentHash entry, int number, out ReadOnlyMemory<byte> json) =>
+        TryReadFromMemory(entry, out json) || journal.TryReadPayload(objectId, entry, number, out json);
 
-    private bool TryRecall(ContentHash entry, out ReadOnlyMemory<byte> json)
+    private bool TryReadFromMemory(ContentHash entry, out ReadOnlyMemory<byte> json)
     {
         lock (_lock)
         {
-            if (_undurable.TryGetValue(entry, out json)) return true;
+            if (_pending.TryGetValue(entry, out json)) return true;
             if (!_cached.TryGetValue(entry, out var node)) return false;
-            _byUse.Remove(node);
-            _byUse.AddLast(node);
+            _lru.Remove(node);
+            _lru.AddLast(node);
             json = node.Value.Json;
             return true;
         }
@@ -97,20 +97,20 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     private void Cache(ContentHash entry, ReadOnlyMemory<byte> json)
     {
         // Attachment pieces are read once, in order. Caching them would only fill one cache per open attachment.
-        if (AttachmentPayloads.IsText(json)) return;
+        if (AttachmentPayloads.IsAttachmentJson(json)) return;
         lock (_lock)
         {
             if (_cached.ContainsKey(entry)) return;
-            _cached.Add(entry, _byUse.AddLast((entry, json)));
-            _cachedBytes += json.Length + NodeBytes;
-            while (_cachedBytes > cachedBytesMax && _byUse.First is { } oldest)
+            _cached.Add(entry, _lru.AddLast((entry, json)));
+            _cachedBytes += json.Length + CacheItemBytes;
+            while (_cachedBytes > cachedBytesMax && _lru.First is { } oldest)
             {
-                _byUse.RemoveFirst();
+                _lru.RemoveFirst();
                 _cached.Remove(oldest.Value.Entry);
-                _cachedBytes -= oldest.Value.Json.Length + NodeBytes;
+                _cachedBytes -= oldest.Value.Json.Length + CacheItemBytes;
             }
         }
     }
 
-    private const int NodeBytes = 160;   // The memory that a cache item needs in addition to its payload.
+    private const int CacheItemBytes = 160;   // The memory that a cache item needs in addition to its payload.
 }

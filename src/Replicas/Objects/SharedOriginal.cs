@@ -14,6 +14,8 @@ public sealed record SharedOriginal(string? Version, bool IsAssumed)
     internal sealed record Get : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at) =>
-            target.Scope.Rules == RuleSet.Ours ? new SharedOriginal(null, false) : new SharedOriginal(target.Scope.Rules.Name, !target.Scope.AreRulesFound);
+            target.Scope.Rules == RuleSet.Native
+                ? new SharedOriginal(null, false)
+                : new SharedOriginal(target.Scope.Rules.Name, !target.Scope.IsRuleSetDecided);
     }
 }

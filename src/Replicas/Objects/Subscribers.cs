@@ -7,84 +7,86 @@ namespace Hhs.Actors.Objects;
 
 /// <summary>The subscribers of one object. Each subscriber receives every change once, after the change is durable.</summary>
 /// <param name="foreign">Looks up the objects that this object depends on. No change is sent while one of them is missing.</param>
-/// <param name="tell">Sends a subscriber a change, or the <see cref="ObjectProtocol.Refused"/> that ends its subscription.</param>
+/// <param name="send">Sends a subscriber a change, or the <see cref="ObjectProtocol.Refused"/> that ends its subscription.</param>
 /// <typeparam name="T">The type that identifies a subscriber.</typeparam>
-internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> tell) where T : notnull
+internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> send) where T : notnull
 {
-    private readonly Dictionary<T, Subscription> _all = [];
+    private readonly Dictionary<T, Subscription> _subscriptions = [];
 
-    private sealed class Subscription(IObjectDelta delta, ReplicatedObject? of, DagVersion told)
+    private sealed class Subscription(IObjectDelta delta, ReplicatedObject? target, DagVersion lastSent)
     {
         public IObjectDelta Delta => delta;
 
-        public ReplicatedObject? Of { get; set; } = of;   // A partial copy gets a new instance when it moves to another snapshot.
+        public ReplicatedObject? Target { get; set; } = target;   // A partial copy gets a new instance when it moves to another snapshot.
 
-        public DagVersion Told { get; set; } = told;
+        public DagVersion LastSent { get; set; } = lastSent;
     }
 
-    public int Count => _all.Count;
+    public int Count => _subscriptions.Count;
 
     /// <summary>Adds a subscriber, which receives the changes after <paramref name="since"/>, or after the current durable version if that is null.</summary>
     public void Add(T subscriber, IObjectDelta delta, LocalObject local, Position? since = null)
     {
-        var shown = local.Replica.Object is null ? null : local.ShownAt(local.Durable.Version);
-        var told = shown?.At;
-        var log = shown?.Object.Scope.Log ?? local.Replica.Log;
-        if (since is not null) told = log.TryVersion(since, out var known) ? known : null;
-        _all[subscriber] = new(delta, shown?.Object, told ?? DagVersion.Empty);
+        var contents = local.Replica.Object is null ? null : local.ContentsAt(local.Durable.Version);
+        var lastSent = contents?.At;
+        var log = contents?.Object.Scope.Log ?? local.Replica.Log;
+        if (since is not null) lastSent = log.TryVersion(since, out var known) ? known : null;
+        _subscriptions[subscriber] = new(delta, contents?.Object, lastSent ?? DagVersion.Empty);
     }
 
-    public void Remove(T subscriber) => _all.Remove(subscriber);
+    public void Remove(T subscriber) => _subscriptions.Remove(subscriber);
 
     /// <summary>Removes and returns all subscribers, each with the last version sent to it, so that another instance can resume the subscriptions.</summary>
-    public IReadOnlyList<(T Subscriber, IObjectDelta Delta, Position Told)> Take()
+    public IReadOnlyList<(T Subscriber, IObjectDelta Delta, Position Told)> TakeAll()
     {
-        (T, IObjectDelta, Position)[] them =
-            [.. _all.Select(one => (one.Key, one.Value.Delta, one.Value.Of?.Scope.Log.PositionOf(one.Value.Told) ?? Position.Empty))];
-        _all.Clear();
-        return them;
+        (T, IObjectDelta, Position)[] taken =
+            [.. _subscriptions.Select(pair => (pair.Key, pair.Value.Delta, pair.Value.Target?.Scope.Log.PositionOf(pair.Value.LastSent) ?? Position.Empty))];
+        _subscriptions.Clear();
+        return taken;
     }
 
     /// <summary>Sends each subscriber the changes that became durable since its last notification.</summary>
-    public void Tell(LocalObject local)
+    public void Notify(LocalObject local)
     {
-        if (_all.Count == 0 || local.Replica.Object is null || local.Replica.References.Any(id => !foreign.TryGet(id, out _))) return;
-        if (local.ShownAt(local.Durable.Version) is not var (now, version)) return;
-        (DagVersion From, PartChange Change)? moved = null;
-        foreach (var (subscriber, its) in _all)
+        if (_subscriptions.Count == 0 || local.Replica.Object is null || local.Replica.References.Any(id => !foreign.TryGet(id, out _))) return;
+        if (local.ContentsAt(local.Durable.Version) is not var (now, version)) return;
+        (DagVersion From, PartialCopyDiff Change)? rebased = null;
+        foreach (var (subscriber, subscription) in _subscriptions)
         {
             try
             {
-                if (ChangeFor(its) is { } change) tell(subscriber, change);
-                (its.Of, its.Told) = (now, version);
+                if (ChangeFor(subscription) is { } change) send(subscriber, change);
+                (subscription.Target, subscription.LastSent) = (now, version);
             }
             catch (NotHeldException missing)   // The subscription needs data outside the partial copy.
             {
-                _all.Remove(subscriber);
-                tell(subscriber, new ObjectProtocol.Refused(new(RejectCode.Declined, missing.Message)));
+                _subscriptions.Remove(subscriber);
+                send(subscriber, new ObjectProtocol.Refused(new(RejectCode.Declined, missing.Message)));
             }
-            catch (Exception failure) when (local.IsOfCall(failure))
+            catch (Exception failure) when (local.IsCallFailure(failure))
             {
-                _all.Remove(subscriber);
-                tell(subscriber, local.RefuseCall(failure));
+                _subscriptions.Remove(subscriber);
+                send(subscriber, local.RefuseCall(failure));
             }
         }
 
-        object? ChangeFor(Subscription its)
+        object? ChangeFor(Subscription subscription)
         {
             // Compare the logs, not the objects: an object is reopened on the same log once its rule set is known.
             // Only a partial copy gets a new log.
-            if (its.Of is null || its.Of.Scope.Log == now.Scope.Log) return its.Delta.Between(now, its.Told, version);
-            if (moved?.From != its.Told) moved = (its.Told, PartChange.Between(its.Of, its.Told, now));
-            var (_, between) = moved.Value;
-            return its.Delta.Between(between.Object, between.Before, between.After);
+            if (subscription.Target is null || subscription.Target.Scope.Log == now.Scope.Log)
+                return subscription.Delta.Between(now, subscription.LastSent, version);
+            if (rebased?.From != subscription.LastSent)
+                rebased = (subscription.LastSent, PartialCopyDiff.Between(subscription.Target, subscription.LastSent, now));
+            var (_, between) = rebased.Value;
+            return subscription.Delta.Between(between.Object, between.Before, between.After);
         }
     }
 
     /// <summary>Ends all subscriptions.</summary>
     public void End(ObjectProtocol.Refused why)
     {
-        foreach (var subscriber in _all.Keys) tell(subscriber, why);
-        _all.Clear();
+        foreach (var subscriber in _subscriptions.Keys) send(subscriber, why);
+        _subscriptions.Clear();
     }
 }

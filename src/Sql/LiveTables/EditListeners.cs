@@ -9,40 +9,41 @@ namespace Hhs.Sql.Kept;
 /// <summary>Subscribers that receive the outcome of each edit as soon as it is known.</summary>
 internal sealed class EditListeners
 {
-    private readonly ConcurrentDictionary<Channel<TableEdit>, bool> _all = new();
+    private readonly ConcurrentDictionary<Channel<TableEdit>, bool> _channels = new();
 
     /// <summary>Sends the outcomes to all subscribers without waiting. A subscriber with too many unread outcomes fails.</summary>
-    public void Tell(IReadOnlyList<TableEdit> edits)
+    public void Publish(IReadOnlyList<TableEdit> edits)
     {
-        foreach (var (listener, _) in _all)
+        foreach (var (listener, _) in _channels)
         {
-            if (listener.Reader.Count > WaitingMax) listener.Writer.TryComplete(new HhsException(new(RejectCode.OverLimit, TooSlow)));
+            if (listener.Reader.Count > UnreadMax) listener.Writer.TryComplete(new HhsException(new(RejectCode.OverLimit, TooSlowError)));
             foreach (var edit in edits) listener.Writer.TryWrite(edit);
         }
     }
 
     /// <summary>Subscribes at once, and not only when the enumeration starts. The enumeration ends when the tables stop.</summary>
-    public IAsyncEnumerable<TableEdit> Listen(CancellationToken end, CancellationToken cancel)
+    public IAsyncEnumerable<TableEdit> Subscribe(CancellationToken stopping, CancellationToken cancel)
     {
-        var told = Channel.CreateUnbounded<TableEdit>();   // The channel is unbounded, but the sender enforces a limit.
-        _all.TryAdd(told, true);
-        return ReadAsync(told, end, cancel);
+        var channel = Channel.CreateUnbounded<TableEdit>();   // The channel is unbounded, but the sender enforces a limit.
+        _channels.TryAdd(channel, true);
+        return ReadAsync(channel, stopping, cancel);
     }
 
-    private async IAsyncEnumerable<TableEdit> ReadAsync(Channel<TableEdit> told, CancellationToken end, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<TableEdit> ReadAsync(Channel<TableEdit> channel, CancellationToken stopping,
+        [EnumeratorCancellation] CancellationToken cancel)
     {
-        using var ending = end.Register(() => told.Writer.TryComplete());
+        using var registration = stopping.Register(() => channel.Writer.TryComplete());
         try
         {
-            await foreach (var edit in told.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return edit;
+            await foreach (var edit in channel.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return edit;
         }
         finally
         {
-            _all.TryRemove(told, out _);
-            told.Writer.TryComplete();   // Complete the channel, so that a second enumeration does not wait forever.
+            _channels.TryRemove(channel, out _);
+            channel.Writer.TryComplete();   // Complete the channel, so that a second enumeration does not wait forever.
         }
     }
 
-    private const int WaitingMax = 100_000;
-    private const string TooSlow = "the subscriber is too slow: more than 100,000 edits are unread. The table hhs_refused lists the latest refused edits";
+    private const int UnreadMax = 100_000;
+    private const string TooSlowError = "the subscriber is too slow: more than 100,000 edits are unread. The table hhs_refused lists the latest refused edits";
 }

@@ -11,83 +11,83 @@ namespace Hhs.Sql.Kept;
 /// <summary>Batch of consecutive edits, with the operations that apply it. Either all operations are written, or none.</summary>
 /// <param name="Edits">The edits.</param>
 /// <param name="Commands">The operations; empty if the edits change nothing.</param>
-internal sealed record Run(IReadOnlyList<Edit> Edits, params IReadOnlyList<IObjectCommand> Commands)
+internal sealed record EditBatch(IReadOnlyList<Edit> Edits, params IReadOnlyList<IObjectCommand> Commands)
 {
     /// <summary>The nonce of the batch's entries. It contains the ids of the first and the last edit.</summary>
-    public string Name => $"{Mark}{Edits[0].Id[..Digits]}.{Edits[^1].Id[..Digits]}";
+    public string Nonce => $"{NoncePrefix}{Edits[0].Id[..IdDigits]}.{Edits[^1].Id[..IdDigits]}";
 
     /// <summary>The operations, marked with the batch's nonce. The first operation is refused if any later one would be refused.</summary>
-    public IEnumerable<IObjectCommand> Named => Commands.Select((command, i) =>
-        new ObjectMessages.Marked(Name, i == 0 && Commands.Count > 1 ? new TableMessages.Leading(command, [.. Commands.Skip(1)]) : command));
+    public IEnumerable<IObjectCommand> MarkedCommands => Commands.Select((command, i) =>
+        new ObjectMessages.Marked(Nonce, i == 0 && Commands.Count > 1 ? new TableMessages.Leading(command, [.. Commands.Skip(1)]) : command));
 
     /// <summary>The prefix of the nonces of entries that result from SQL edits.</summary>
-    public const string Mark = "sql.";
+    public const string NoncePrefix = "sql.";
 
     /// <summary>The number of digits of an edit's id that appear in a nonce.</summary>
-    public const int Digits = 16;
+    public const int IdDigits = 16;
 }
 
 /// <summary>Translates the edits of one table into operations. Each type of object has its own subclass.</summary>
 /// <param name="table">The table.</param>
-internal abstract class EditPlanner(KeptTable table)
+internal abstract class EditPlanner(TableUpdate table)
 {
     /// <summary>Whether all pending edits must be applied in one round. The rows of a list or set are consistent only after all their edits.</summary>
-    public bool TakesAll => table.Note.Kind is RowKind.List or RowKind.Set;
+    public bool NeedsAllEdits => table.Definition.Kind is RowKind.List or RowKind.Set;
 
     /// <summary>Whether a number is applied as a difference. Such an edit remains correct even if an earlier edit was refused.</summary>
-    public virtual bool AddsUp => false;
+    public virtual bool AppliesDifferences => false;
 
     /// <summary>Whether new items are plain values without properties.</summary>
-    protected bool ArePlain { get; } = table.Note.ArePlain;
+    protected bool ArePlain { get; } = table.Definition.ArePlain;
 
     /// <summary>Maps the key of a row in the table to the final key that the object has assigned.</summary>
-    protected Dictionary<string, string> Renamed => table.Renamed;
+    protected Dictionary<string, string> FinalKeys => table.FinalKeys;
 
     /// <summary>Inspects each edit once and in order, whether it is later applied or refused.</summary>
     /// <param name="edits">The next edits.</param>
     /// <param name="shown">The object at the version that the table shows.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public virtual Task SeeAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel) => Task.CompletedTask;
+    public virtual Task InspectAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel) => Task.CompletedTask;
 
     /// <summary>Returns batches for a prefix of the edits. The batches cover at least one edit.</summary>
     /// <param name="edits">The edits.</param>
-    /// <param name="seen">The object with all earlier edits applied.</param>
+    /// <param name="current">The object with all earlier edits applied.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">An edit cannot be translated into an operation.</exception>
-    public abstract Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel);
+    public abstract Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel);
 
     /// <summary>Is called with the first entry of each written batch, including a batch that was written before a crash.</summary>
-    public virtual void Written(IReadOnlyList<Edit> run, ContentHash entry)
+    public virtual void OnWritten(IReadOnlyList<Edit> batch, ContentHash entry)
     {
     }
 
     /// <summary>Creates the exception that refuses an edit or a request.</summary>
-    public static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
+    public static HhsException Refusal(string reason) => new(new(RejectCode.InvalidOperation, reason));
 }
 
 /// <summary>Translates the edits of a record's table, in which each row is a field.</summary>
-internal sealed class FieldEdits(KeptTable table) : EditPlanner(table)
+internal sealed class FieldEdits(TableUpdate table) : EditPlanner(table)
 {
     /// <inheritdoc/>
-    public override Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<Run>>([.. edits.Select(RunOf)]);
+    public override Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel) =>
+        Task.FromResult<IReadOnlyList<EditBatch>>([.. edits.Select(BatchOf)]);
 
-    private static Run RunOf(Edit edit) => edit.IsEmpty ? new([edit])
+    private static EditBatch BatchOf(Edit edit) => edit.IsEmpty ? new([edit])
         : new([edit], new EditedItem(edit).Value is { } value ? new RecordMessages.Set((edit.Key, value)) : new RecordMessages.Remove(edit.Key));
 }
 
 /// <summary>Translates the edits of a log's table. Each new row is appended to the log, and the hash of its entry becomes its key.</summary>
-internal sealed class LogEdits(KeptTable table) : EditPlanner(table)
+internal sealed class LogEdits(TableUpdate table) : EditPlanner(table)
 {
     /// <inheritdoc/>
-    public override Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<Run>>([.. edits.Select(RunOf)]);
+    public override Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel) =>
+        Task.FromResult<IReadOnlyList<EditBatch>>([.. edits.Select(BatchOf)]);
 
     /// <inheritdoc/>
-    public override void Written(IReadOnlyList<Edit> run, ContentHash entry) => Renamed[run[0].Key] = entry.ToString();
+    public override void OnWritten(IReadOnlyList<Edit> batch, ContentHash entry) => FinalKeys[batch[0].Key] = entry.ToString();
 
-    private Run RunOf(Edit edit) => edit.What != "insert" ? throw Refusal(TableRules.LogsGrow)
-        : new([edit], new LogMessages.Append(new EditedItem(edit).ToElement(null, ArePlain) ?? throw Refusal(EditedItem.NoValue)));
+    private EditBatch BatchOf(Edit edit) => edit.Statement != "insert" ? throw Refusal(TableRules.LogDeleteError)
+        : new([edit], new LogMessages.Append(new EditedItem(edit).ToElement(null, ArePlain) ?? throw Refusal(EditedItem.NoValueError)));
 }
 
 /// <summary>Translates the edits of a set's table. An element is removed when the last row that contains it is deleted.</summary>
@@ -95,49 +95,49 @@ internal sealed class LogEdits(KeptTable table) : EditPlanner(table)
 /// The set operations of the TypeScript version have no field for a nonce.
 /// So an edit's operations depend only on the edits before it, and a retry after a crash produces the same entries.
 /// </remarks>
-internal sealed class SetEdits(KeptTable table) : EditPlanner(table)
+internal sealed class SetEdits(TableUpdate table) : EditPlanner(table)
 {
     private readonly Dictionary<string, Literal> _rows = new(StringComparer.Ordinal);
     // The number of rows that contain each element, for the elements that were looked up.
-    private readonly Dictionary<ContentHash, int> _holders = [];
-    private readonly Dictionary<long, Run> _runs = [];
+    private readonly Dictionary<ContentHash, int> _rowCounts = [];
+    private readonly Dictionary<long, EditBatch> _batches = [];
 
     /// <inheritdoc/>
-    public override async Task SeeAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel)
+    public override async Task InspectAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel)
     {
         Literal?[] added = [.. edits.Select(edit => new EditedItem(edit).ToElement(null, ArePlain))];
         var hashes = HashesIn(edits.Select(edit => edit.Key)).Concat(added.OfType<Literal>().Select(element => CanonicalJson.Hash(element)));
-        var unknown = new TableMessages.FindElements([.. hashes.Where(hash => _holders.TryAdd(hash, 0))]);
+        var unknown = new TableMessages.FindElements([.. hashes.Where(hash => _rowCounts.TryAdd(hash, 0))]);
         foreach (var element in await shown.AskAsync<IReadOnlyList<Literal>>(unknown, null, cancel).ConfigureAwait(false))
-            Hold(CanonicalJson.Hash(element).ToString(), element);
+            AddRow(CanonicalJson.Hash(element).ToString(), element);
         foreach (var (edit, element) in edits.Zip(added))
         {
-            if (edit.What == "insert" && element is null) edit.Trouble ??= EditedItem.NoValue;
-            if (edit.Trouble is not null) continue;
+            if (edit.Statement == "insert" && element is null) edit.Error ??= EditedItem.NoValueError;
+            if (edit.Error is not null) continue;
             var commands = new List<IObjectCommand>();
-            if (_rows.Remove(edit.Key, out var old) && --_holders[CanonicalJson.Hash(old)] == 0) commands.Add(SetMessages.RemoveAny(old));
-            Renamed.Remove(edit.Key);
+            if (_rows.Remove(edit.Key, out var old) && --_rowCounts[CanonicalJson.Hash(old)] == 0) commands.Add(SetMessages.RemoveAny(old));
+            FinalKeys.Remove(edit.Key);
             if (element is not null)
             {
-                Renamed[edit.Key] = Hold(edit.Key, element).ToString();
+                FinalKeys[edit.Key] = AddRow(edit.Key, element).ToString();
                 commands.Add(shown.TypeId == GrowSetType.Id ? new GrowSetMessages.Add(element) : new SetMessages.Add(element));
             }
-            _runs[edit.Number] = new([edit], commands);
+            _batches[edit.Number] = new([edit], commands);
         }
     }
 
     /// <inheritdoc/>
-    public override Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<Run>>([.. edits.Select(edit => _runs[edit.Number])]);
+    public override Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel) =>
+        Task.FromResult<IReadOnlyList<EditBatch>>([.. edits.Select(edit => _batches[edit.Number])]);
 
     /// <summary>Returns the keys that are hashes. All other keys are provisional.</summary>
     public static IEnumerable<ContentHash> HashesIn(IEnumerable<string> keys) =>
         keys.Where(key => ContentHash.TryParse(key, out _)).Select(key => ContentHash.Parse(key));
 
-    private ContentHash Hold(string key, Literal element)
+    private ContentHash AddRow(string key, Literal element)
     {
         var hash = CanonicalJson.Hash(element);
-        (_rows[key], _holders[hash]) = (element, _holders.GetValueOrDefault(hash) + 1);
+        (_rows[key], _rowCounts[hash]) = (element, _rowCounts.GetValueOrDefault(hash) + 1);
         return hash;
     }
 }

@@ -20,48 +20,48 @@ namespace Hhs.Sql.Kept;
 /// <param name="planner">Translates the edits into operations.</param>
 /// <param name="source">The object.</param>
 /// <param name="shown">The version that the table shows.</param>
-internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditPlanner planner, ObjectHandle source, Position shown)
+internal sealed class EditWriter(TablesDatabase database, TableUpdate table, EditPlanner planner, ObjectHandle source, Position shown)
 {
-    private readonly Queue<Edit> _waiting = [];
+    private readonly Queue<Edit> _pending = [];
     // The ranges of edits that were written to the object before this round.
-    private readonly Queue<(long First, long Last, IReadOnlyList<ContentHash> Entries)> _done = [];
+    private readonly Queue<(long First, long Last, IReadOnlyList<ContentHash> Entries)> _alreadyWritten = [];
     // The cells that contain a refused number, by row key.
     private readonly Dictionary<string, HashSet<string>> _refusedNumbers = new(StringComparer.Ordinal);
     private readonly Position _shown = shown;
-    private Position _at = shown, _asked = table.Note.Version ?? Position.Empty;
-    private long _read, _copyFrom = long.MaxValue;
-    private int _atOnce = SentEditsMax;
+    private Position _version = shown, _noncesReadUpTo = table.Definition.Version ?? Position.Empty;
+    private long _lastRead, _staleFrom = long.MaxValue;
+    private int _batchSize = SentEditsMax;
     private bool _hasRefused;
 
     /// <summary>Writes some or all pending edits, and returns the resulting version.</summary>
     /// <exception cref="HhsException">The edits cannot be stored now, or the store lacks the version that the table shows.</exception>
     public async Task<Position> WriteAsync(CancellationToken cancel)
     {
-        FindDone(await NamesAsync(cancel).ConfigureAwait(false));
+        FindAlreadyWritten(await ReadNoncesAsync(cancel).ConfigureAwait(false));
         // A row keeps the values of a refused edit while later edits of that row are pending. So after a refusal, all edits are processed in this round.
-        bool GoesOn() => _read == 0 || _hasRefused || _done.Count > 0 || planner.TakesAll;
-        while (_waiting.TryPeek(out var next) || (GoesOn() && await ReadAsync(cancel).ConfigureAwait(false) && _waiting.TryPeek(out next)))
+        bool ShouldReadMore() => _lastRead == 0 || _hasRefused || _alreadyWritten.Count > 0 || planner.NeedsAllEdits;
+        while (_pending.TryPeek(out var next) || (ShouldReadMore() && await ReadAsync(cancel).ConfigureAwait(false) && _pending.TryPeek(out next)))
         {
-            if (_done.TryPeek(out var done) && done.First <= next.Number)
+            if (_alreadyWritten.TryPeek(out var done) && done.First <= next.Number)
             {
-                while (_read < done.Last) await ReadAsync(cancel).ConfigureAwait(false);
-                Take([.. _waiting.TakeWhile(edit => edit.Number <= done.Last)], _done.Dequeue().Entries, isRun: done.First != Former);
+                while (_lastRead < done.Last) await ReadAsync(cancel).ConfigureAwait(false);
+                Accept([.. _pending.TakeWhile(edit => edit.Number <= done.Last)], _alreadyWritten.Dequeue().Entries, isBatch: done.First != LegacyBatch);
             }
-            else if (WhyNot(next) is { } why) Refuse(why);
+            else if (RefusalReason(next) is { } reason) Refuse(reason);
             else await SendAsync(cancel).ConfigureAwait(false);
         }
-        return _at;
+        return _version;
     }
 
     /// <summary>Returns the entries since a version that have a nonce, grouped by nonce. Waits until all these entries are durable.</summary>
     /// <exception cref="HhsException">The store lacks the version, or has not stored the entries in time.</exception>
-    public static async Task<(ILookup<string, ContentHash> Entries, Position At)> NamesAsync(ObjectHandle source, Position since, CancellationToken cancel)
+    public static async Task<(ILookup<string, ContentHash> Entries, Position At)> ReadNoncesAsync(ObjectHandle source, Position since, CancellationToken cancel)
     {
-        for (var pause = TimeSpan.FromMilliseconds(1); pause < StoringMax; pause *= 2)
+        for (var delay = TimeSpan.FromMilliseconds(1); delay < StoreTimeout; delay *= 2)
         {
             var (entries, at) = await source.AskAsync<TableMessages.Names>(new TableMessages.NamedSince(since), null, cancel).ConfigureAwait(false);
             if (entries is not null) return (entries.ToLookup(each => each.Name, each => each.Entry, StringComparer.Ordinal), at);
-            await Task.Delay(pause, cancel).ConfigureAwait(false);
+            await Task.Delay(delay, cancel).ConfigureAwait(false);
         }
         throw new HhsException(new(RejectCode.NotStored, "the store has not taken the last edits yet"));
     }
@@ -69,107 +69,107 @@ internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditP
     /// <summary>Returns whether the failure means that the object refused the edit. After a timeout or a storage error, the edit stays pending.</summary>
     public static bool IsRefusal(HhsException failure) => failure.Why.Code is not (RejectCode.TimedOut or RejectCode.NotStored);
 
-    private async Task<ILookup<string, ContentHash>> NamesAsync(CancellationToken cancel)
+    private async Task<ILookup<string, ContentHash>> ReadNoncesAsync(CancellationToken cancel)
     {
-        (var entries, _asked) = await NamesAsync(source, _asked, cancel).ConfigureAwait(false);
+        (var entries, _noncesReadUpTo) = await ReadNoncesAsync(source, _noncesReadUpTo, cancel).ConfigureAwait(false);
         return entries;
     }
 
-    private void FindDone(ILookup<string, ContentHash> named)
+    private void FindAlreadyWritten(ILookup<string, ContentHash> byNonce)
     {
-        if (named.Count == 0) return;
-        var edits = Edits.Ids(database.Connection, table.Note.Name).ToList();
-        var numbers = edits.ToDictionary(edit => edit.Id[..Run.Digits], edit => edit.Number, StringComparer.Ordinal);
+        if (byNonce.Count == 0) return;
+        var edits = EditStore.Ids(database.Connection, table.Definition.Name).ToList();
+        var numbers = edits.ToDictionary(edit => edit.Id[..EditBatch.IdDigits], edit => edit.Number, StringComparer.Ordinal);
         // Earlier releases marked some edits in the column is_taken, and wrote them together with the nonces ID.0, ID.1 and so on.
-        var chosen = edits.Where(edit => edit.IsChosen).ToDictionary(edit => edit.Id, edit => edit.Number, StringComparer.Ordinal);
-        ContentHash[] former = [.. named.Where(name => chosen.ContainsKey(name.Key.Split('.')[0])).SelectMany(entries => entries)];
-        if (former.Length > 0) _done.Enqueue((Former, chosen.Values.Max(), former));
-        foreach (var name in named.Where(name => name.Key.StartsWith(Run.Mark, StringComparison.Ordinal)))
+        var marked = edits.Where(edit => edit.IsChosen).ToDictionary(edit => edit.Id, edit => edit.Number, StringComparer.Ordinal);
+        ContentHash[] legacyEntries = [.. byNonce.Where(name => marked.ContainsKey(name.Key.Split('.')[0])).SelectMany(entries => entries)];
+        if (legacyEntries.Length > 0) _alreadyWritten.Enqueue((LegacyBatch, marked.Values.Max(), legacyEntries));
+        foreach (var name in byNonce.Where(name => name.Key.StartsWith(EditBatch.NoncePrefix, StringComparison.Ordinal)))
         {
-            if (name.Key.Split('.') is not [_, var from, var to] || !numbers.TryGetValue(from, out long first) || first >= _copyFrom) continue;
-            if (numbers.TryGetValue(to, out long last)) _done.Enqueue((first, last, [.. name]));
-            else _copyFrom = first;
+            if (name.Key.Split('.') is not [_, var from, var to] || !numbers.TryGetValue(from, out long first) || first >= _staleFrom) continue;
+            if (numbers.TryGetValue(to, out long last)) _alreadyWritten.Enqueue((first, last, [.. name]));
+            else _staleFrom = first;
         }
     }
 
     private async Task<bool> ReadAsync(CancellationToken cancel)
     {
-        var edits = Edits.After(database, table.Note, _read);
+        var edits = EditStore.ReadAfter(database, table.Definition, _lastRead);
         if (edits.Count == 0) return false;
-        await planner.SeeAsync(edits, source.At(_shown), cancel).ConfigureAwait(false);
-        edits.ForEach(_waiting.Enqueue);
-        _read = edits[^1].Number;
+        await planner.InspectAsync(edits, source.At(_shown), cancel).ConfigureAwait(false);
+        edits.ForEach(_pending.Enqueue);
+        _lastRead = edits[^1].Number;
         return true;
     }
 
-    private string? WhyNot(Edit edit)
+    private string? RefusalReason(Edit edit)
     {
-        if (edit.Number >= _copyFrom) return "this file is older than what was taken from it: look, and write it again";
-        if (edit.Trouble is not null || edit.What != "update" || !_refusedNumbers.TryGetValue(edit.Key, out var refused)) return edit.Trouble;
+        if (edit.Number >= _staleFrom) return "this file is older than what was taken from it: look, and write it again";
+        if (edit.Error is not null || edit.Statement != "update" || !_refusedNumbers.TryGetValue(edit.Key, out var refused)) return edit.Error;
         return edit.Cells.FirstOrDefault(cell => IsNumber(cell.Value) && refused.Contains(cell.Key)).Key is { } name
             ? $"{name} was made from a number that was refused: look, and write it again" : null;
     }
 
     private async Task SendAsync(CancellationToken cancel)
     {
-        long bytes = 0, end = _done.TryPeek(out var later) ? later.First : long.MaxValue;
-        Edit[] edits = [.. _waiting.Take(_atOnce).TakeWhile((edit, i) =>
-            edit.Number < end && WhyNot(edit) is null && ((bytes += edit.Bytes) < SentBytesMax || i == 0))];
-        var (seen, why) = (source.At(_at), (string?)null);
-        Run[] runs = [];
+        long bytes = 0, end = _alreadyWritten.TryPeek(out var later) ? later.First : long.MaxValue;
+        Edit[] edits = [.. _pending.Take(_batchSize).TakeWhile((edit, i) =>
+            edit.Number < end && RefusalReason(edit) is null && ((bytes += edit.Bytes) < SentBytesMax || i == 0))];
+        var (current, reason) = (source.At(_version), (string?)null);
+        EditBatch[] batches = [];
         try
         {
-            runs = [.. await planner.PlanAsync(edits, seen, cancel).ConfigureAwait(false)];
+            batches = [.. await planner.PlanAsync(edits, current, cancel).ConfigureAwait(false)];
             // Edits that cancel each other produce no entry, so after a crash each of them would appear to be refused.
             // This error makes the writer send them one by one.
-            if (runs.Any(run => run.Commands is [] && run.Edits.CountBy(edit => edit.Key).Any(row => row.Value > 1)))
+            if (batches.Any(batch => batch.Commands is [] && batch.Edits.CountBy(edit => edit.Key).Any(row => row.Value > 1)))
                 throw EditPlanner.Refusal("the edits undo each other");
-            var commands = runs.SelectMany(run => run.Named).ToArray();
+            var commands = batches.SelectMany(batch => batch.MarkedCommands).ToArray();
             // The object already contains later edits, so these edits were refused or changed nothing.
-            if (commands.Length > 0 && _done.Count > 0) throw EditPlanner.Refusal("it was refused, and the reason was lost when hhs ended");
-            if (commands.Length > 0) await seen.ApplyAllAsync(commands, cancel).ConfigureAwait(false);
+            if (commands.Length > 0 && _alreadyWritten.Count > 0) throw EditPlanner.Refusal("it was refused, and the reason was lost when hhs ended");
+            if (commands.Length > 0) await current.ApplyAllAsync(commands, cancel).ConfigureAwait(false);
         }
         catch (HhsException refused) when (IsRefusal(refused))
         {
-            why = refused.Message;
+            reason = refused.Message;
         }
-        database.Stepped?.Invoke(RoundStep.Written);
-        var named = await NamesAsync(cancel).ConfigureAwait(false);
-        int written = why is null ? runs.Length : Array.FindLastIndex(runs, run => named.Contains(run.Name)) + 1;
-        foreach (var run in runs[..written]) Take(run.Edits, [.. named[run.Name]]);
-        if (why is null) _at = seen.Version!;
-        else if (edits.Length == 1 && written == 0) Refuse(why);
-        _atOnce = why is null ? Math.Min(2 * _atOnce, SentEditsMax) : 1;
+        database.OnStep?.Invoke(RoundStep.Written);
+        var byNonce = await ReadNoncesAsync(cancel).ConfigureAwait(false);
+        int written = reason is null ? batches.Length : Array.FindLastIndex(batches, batch => byNonce.Contains(batch.Nonce)) + 1;
+        foreach (var batch in batches[..written]) Accept(batch.Edits, [.. byNonce[batch.Nonce]]);
+        if (reason is null) _version = current.Version!;
+        else if (edits.Length == 1 && written == 0) Refuse(reason);
+        _batchSize = reason is null ? Math.Min(2 * _batchSize, SentEditsMax) : 1;
     }
 
-    private void Take(IReadOnlyList<Edit> run, IReadOnlyList<ContentHash> entries, bool isRun = true)
+    private void Accept(IReadOnlyList<Edit> batch, IReadOnlyList<ContentHash> entries, bool isBatch = true)
     {
-        if (entries.Count > 0) _at = _at.Count <= Limits.PrevEntryHashesMax ? [entries[^1]] : [.. _at, entries[^1]];
-        if (entries.Count > 0 && isRun) planner.Written(run, entries[0]);
-        foreach (var _ in run) Settle(null);
+        if (entries.Count > 0) _version = _version.Count <= Limits.PrevEntryHashesMax ? [entries[^1]] : [.. _version, entries[^1]];
+        if (entries.Count > 0 && isBatch) planner.OnWritten(batch, entries[0]);
+        foreach (var _ in batch) Complete(null);
     }
 
-    private void Refuse(string why)
+    private void Refuse(string reason)
     {
         _hasRefused = true;
-        Settle(why);
+        Complete(reason);
     }
 
-    private void Settle(string? whyNot)
+    private void Complete(string? refusal)
     {
-        var edit = _waiting.Dequeue();
-        table.Settle(edit, whyNot);
-        if (!_hasRefused || planner.AddsUp) return;
-        var numbers = _refusedNumbers.Remove(edit.Key, out var before) && edit.What == "update" ? before : [];
+        var edit = _pending.Dequeue();
+        table.RecordOutcome(edit, refusal);
+        if (!_hasRefused || planner.AppliesDifferences) return;
+        var numbers = _refusedNumbers.Remove(edit.Key, out var before) && edit.Statement == "update" ? before : [];
         numbers.ExceptWith(edit.Cells.Select(cell => cell.Key));
-        numbers.UnionWith(edit.Cells.Where(cell => whyNot is not null && IsNumber(cell.Value)).Select(cell => cell.Key));
+        numbers.UnionWith(edit.Cells.Where(cell => refusal is not null && IsNumber(cell.Value)).Select(cell => cell.Key));
         if (numbers.Count > 0) _refusedNumbers.Add(edit.Key, numbers);
     }
 
     private static bool IsNumber(Literal value) => value is Literal.Number || (value is Literal.String { Value: var text } && NumberCells.IsStoredNumber(text));
 
-    private const long Former = 0;   // This value is lower than the number of any edit.
+    private const long LegacyBatch = 0;   // This value is lower than the number of any edit.
     private const int SentEditsMax = 4_096;
     private const int SentBytesMax = 1 << 20;
-    private static readonly TimeSpan StoringMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(10);
 }

@@ -13,9 +13,9 @@ internal sealed class EditedItem
         Edits = edits;
         foreach (var edit in edits)
         {
-            if (edit.What != "update") _cells.Clear();
-            (IsGone, IsNew) = (edit.What == "delete", edit.What == "insert" || (IsNew && edit.What == "update"));
-            Index = edit.What == "update" ? edit.Index ?? Index : edit.Index;
+            if (edit.Statement != "update") _cells.Clear();
+            (IsDeleted, IsNew) = (edit.Statement == "delete", edit.Statement == "insert" || (IsNew && edit.Statement == "update"));
+            Index = edit.Statement == "update" ? edit.Index ?? Index : edit.Index;
             foreach (var (name, value) in edit.Cells)
             {
                 if (IsNew && value.Equals(ItemJson.Absent)) _cells.Remove(name);
@@ -28,7 +28,7 @@ internal sealed class EditedItem
 
     public string Key => Edits[0].Key;
 
-    public bool IsGone { get; }
+    public bool IsDeleted { get; }
 
     /// <summary>Whether the item was inserted, and so inherits nothing from an earlier item with the same key.</summary>
     public bool IsNew { get; }
@@ -43,14 +43,14 @@ internal sealed class EditedItem
     public bool IsWritten => IsNew || _cells.Count > 0;
 
     /// <summary>Whether the edits update an item that must already exist.</summary>
-    public bool NeedsOld => !IsNew && !IsGone && !Edits.All(edit => edit.IsEmpty || edit.IsOverwritten);
+    public bool RequiresExisting => !IsNew && !IsDeleted && !Edits.All(edit => edit.IsEmpty || edit.IsOverwritten);
 
     /// <summary>Returns whether an edit has written the property.</summary>
     public bool Writes(string property) => _cells.ContainsKey(property);
 
     /// <summary>Groups the edits by key, and returns one item for each key.</summary>
     public static IEnumerable<EditedItem> Of(IEnumerable<Edit> edits) =>
-        edits.GroupBy(edit => edit.Key, StringComparer.Ordinal).Select(of => new EditedItem([.. of]));
+        edits.GroupBy(edit => edit.Key, StringComparer.Ordinal).Select(group => new EditedItem([.. group]));
 
     /// <summary>Returns the change to an item of a map. A plain value stays a plain value, and an item with properties keeps them.</summary>
     /// <param name="old">The previous item; null if there was none.</param>
@@ -73,15 +73,15 @@ internal sealed class EditedItem
         if (_cells.Count == 0) return old;
         bool isPlain = old is null ? arePlain : old is not Literal.Map { Count: > 0 };
         if (isPlain && _cells.Keys.All(name => name == TableColumns.Value)) return Value;
-        var had = old is null ? Literal.Map.Empty : isPlain ? Literal.Map.Of((TableColumns.Value, old)) : old;
+        var previous = old is null ? Literal.Map.Empty : isPlain ? Literal.Map.Of((TableColumns.Value, old)) : old;
         // If a name occurs twice, the last value wins.
-        var properties = Literal.Map.FromPairs([.. ((Literal.Map)had).Entries, .. _cells]).Entries.ToArray();
+        var properties = Literal.Map.FromPairs([.. ((Literal.Map)previous).Entries, .. _cells]).Entries.ToArray();
         return properties.Any(StoredItem.IsPresent) ? Literal.Map.FromPairs([.. properties.Where(StoredItem.IsPresent)]) : null;
     }
 
     /// <summary>The reason for refusing a row without any value.</summary>
-    public const string NoValue = "the row has only NULL, and that is no value: write one, or delete the row";
+    public const string NoValueError = "the row has only NULL, and that is no value: write one, or delete the row";
 
     /// <summary>The reason for refusing an update of a missing item.</summary>
-    public const string NoItem = "the object has no such item: it is gone, or its insert was refused";
+    public const string NoItemError = "the object has no such item: it is gone, or its insert was refused";
 }

@@ -9,75 +9,75 @@ namespace Hhs.Sql.Kept;
 /// <summary>Translates the edits of a map's table, or of the table of a list with keys. Consecutive rows share one operation.</summary>
 /// <param name="table">The table.</param>
 /// <param name="isList">Whether the items are ordered.</param>
-internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(table)
+internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(table)
 {
-    private readonly TypedEdits _typed = new(table.Note.Columns);
+    private readonly TypedEdits _typed = new(table.Definition.Columns);
 
     /// <inheritdoc/>
-    public override async Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel)
+    public override async Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel)
     {
-        Task<IReadOnlyList<T>> AskAsync<T>(IObjectQuery query) => seen.AskAsync<IReadOnlyList<T>>(query, null, cancel);
+        Task<IReadOnlyList<T>> AskAsync<T>(IObjectQuery query) => current.AskAsync<IReadOnlyList<T>>(query, null, cancel);
 
-        var runs = Parted(edits);
-        var items = EditedItem.Of(runs.SelectMany(run => run)).ToDictionary(item => item.Key, StringComparer.Ordinal);
+        var batches = SplitIntoBatches(edits);
+        var items = EditedItem.Of(batches.SelectMany(batch => batch)).ToDictionary(item => item.Key, StringComparer.Ordinal);
         EditedItem[] added = [.. items.Values.Where(item => item.IsNew)];
-        if (added.Select(item => StoredItem.WhyNoKey(item.Key)).FirstOrDefault(why => why is not null) is { } noKey) throw Refusal(noKey);
+        if (added.Select(item => StoredItem.ValidateKey(item.Key)).FirstOrDefault(reason => reason is not null) is { } noKey) throw Refusal(noKey);
         // Fetch complete items only for a table of plain values, because only there does it matter whether an item has properties.
         IObjectQuery find = ArePlain ? new MapMessages.Get([.. items.Keys]) : new TableMessages.FindBare([.. items.Keys]);
         var used = ByKeys(await AskAsync<StoredItem>(find).ConfigureAwait(false));
         var old = ByKeys(used.Values.Where(item => item.Itself is not null));
-        if (items.Values.Any(item => item.NeedsOld && !old.ContainsKey(item.Key))) throw Refusal(EditedItem.NoItem);
+        if (items.Values.Any(item => item.RequiresExisting && !old.ContainsKey(item.Key))) throw Refusal(EditedItem.NoItemError);
         var whole = new MapMessages.New([.. added.Select(item => item.ToStored(null, ArePlain))], AreWhole: true);
         var written = ByKeys(added.Length == 0 ? [] : await AskAsync<StoredItem>(whole).ConfigureAwait(false));
         foreach (var item in items.Values.Where(item => item is { IsNew: false, IsWritten: true } && old.ContainsKey(item.Key)))
             written.Add(item.Key, item.ToStored(old[item.Key], ArePlain));
         string[] depending = [.. old.Keys.Where(key => _typed.NeedsProperties(items[key]))];
         foreach (var shown in depending.Length == 0 ? [] : await AskAsync<StoredItem>(new MapMessages.Get(depending)).ConfigureAwait(false))
-            written[shown.Key] = _typed.WithAdditions(_typed.InZones(written[shown.Key], shown), shown);
-        var gone = old.Keys.Where(key => items[key].IsGone).ToHashSet(StringComparer.Ordinal);
-        var forgotten = (isList && gone.Count > 0 ? await AskAsync<(string Key, Literal.Map Payload)>(new TableMessages.PlanForget([.. gone]))
+            written[shown.Key] = _typed.WithIncrements(_typed.KeepTimeZones(written[shown.Key], shown), shown);
+        var deleted = old.Keys.Where(key => items[key].IsDeleted).ToHashSet(StringComparer.Ordinal);
+        var forgotten = (isList && deleted.Count > 0 ? await AskAsync<(string Key, Literal.Map Payload)>(new TableMessages.PlanForget([.. deleted]))
             .ConfigureAwait(false) : []).ToLookup(each => each.Key, each => new ObjectMessages.Operation(each.Payload), StringComparer.Ordinal);
-        return [.. runs.Select(RunOf)];
+        return [.. batches.Select(BatchOf)];
 
-        Run RunOf(List<Edit> run)
+        EditBatch BatchOf(List<Edit> batch)
         {
-            string[] keys = [.. run.Select(edit => edit.Key).Distinct()], removed = [.. keys.Where(gone.Contains)];
+            string[] keys = [.. batch.Select(edit => edit.Key).Distinct()], removed = [.. keys.Where(deleted.Contains)];
             var puts = keys.Where(written.ContainsKey).ToLookup(key => !used.ContainsKey(key) && IsOneField(items[key], written[key]), key => written[key]);
-            List<IObjectCommand> commands = [.. ItemBatches.Of(puts[true]).Concat(ByFields(puts[false])).Select(batch => new MapMessages.Put(batch))];
+            List<IObjectCommand> commands = [.. ItemBatches.Of(puts[true]).Concat(ChunkByFields(puts[false])).Select(batch => new MapMessages.Put(batch))];
             if (removed.Length > 0) commands.Add(new RecordMessages.Remove([.. removed.Select(key => StoredItem.Field(key, ""))]));
-            return new(run, isList ? [.. commands, .. removed.SelectMany(key => forgotten[key]), .. Placed(run, old)] : commands);
+            return new(batch, isList ? [.. commands, .. removed.SelectMany(key => forgotten[key]), .. PositionCommands(batch, old)] : commands);
         }
     }
 
     // Splits a prefix of the edits into batches. A row appears in only one batch, because an edit in a later batch would need the item's
     // state at that point. In a list, deletes get their own batches, because positions do not count the rows that were deleted earlier.
-    private List<List<Edit>> Parted(IReadOnlyList<Edit> edits)
+    private List<List<Edit>> SplitIntoBatches(IReadOnlyList<Edit> edits)
     {
-        var (runs, runOf, rows) = (new List<List<Edit>>(), new Dictionary<string, int>(StringComparer.Ordinal), 0);
+        var (batches, batchOf, rows) = (new List<List<Edit>>(), new Dictionary<string, int>(StringComparer.Ordinal), 0);
         foreach (var edit in edits)
         {
-            bool isKnown = runOf.TryGetValue(edit.Key, out int its);
-            bool isApart = runs.Count == 0 || (isList && (edit.What == "delete") != (runs[^1][0].What == "delete"));
-            if (isKnown && (isApart || its < runs.Count)) break;
-            if (isApart || (!isKnown && rows == RowsMax))
+            bool isKnown = batchOf.TryGetValue(edit.Key, out int batchNumber);
+            bool startsBatch = batches.Count == 0 || (isList && (edit.Statement == "delete") != (batches[^1][0].Statement == "delete"));
+            if (isKnown && (startsBatch || batchNumber < batches.Count)) break;
+            if (startsBatch || (!isKnown && rows == RowsMax))
             {
-                runs.Add([]);
+                batches.Add([]);
                 rows = 0;
             }
-            if (runOf.TryAdd(edit.Key, runs.Count)) rows++;
-            runs[^1].Add(edit);
+            if (batchOf.TryAdd(edit.Key, batches.Count)) rows++;
+            batches[^1].Add(edit);
         }
-        return runs;
+        return batches;
     }
 
-    private static List<IObjectCommand> Placed(List<Edit> run, Dictionary<string, StoredItem> old)
+    private static List<IObjectCommand> PositionCommands(List<Edit> batch, Dictionary<string, StoredItem> old)
     {
         var (commands, added) = (new List<IObjectCommand>(), new HashSet<string>(StringComparer.Ordinal));
-        foreach (var edit in run)
+        foreach (var edit in batch)
         {
-            bool isThere = old.ContainsKey(edit.Key) || added.Contains(edit.Key);
-            if (isThere && edit.Index is { } index) commands.Add(new ListMessages.Move(edit.Key, index));
-            if (isThere || edit.What != "insert") continue;
+            bool exists = old.ContainsKey(edit.Key) || added.Contains(edit.Key);
+            if (exists && edit.Index is { } index) commands.Add(new ListMessages.Move(edit.Key, index));
+            if (exists || edit.Statement != "insert") continue;
             added.Add(edit.Key);
             if (edit.Index is null && commands is [.., ListMessages.Insert { Index: End } last]) commands[^1] = last with { Keys = [.. last.Keys, edit.Key] };
             else commands.Add(new ListMessages.Insert(edit.Index ?? End, [edit.Key]));
@@ -90,21 +90,21 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
         item.Edits.Sum(edit => edit.Bytes) < OneFieldBytes && written.Properties.Entries.ToArray().All(StoredItem.IsPresent);
 
     // Splits items so that no operation has too many fields. An item needs one field itself, up to one for each property, and two for each counter increment.
-    private static IEnumerable<IReadOnlyList<StoredItem>> ByFields(IEnumerable<StoredItem> items)
+    private static IEnumerable<IReadOnlyList<StoredItem>> ChunkByFields(IEnumerable<StoredItem> items)
     {
-        var (together, fields) = (new List<StoredItem>(), 0);
+        var (chunk, fields) = (new List<StoredItem>(), 0);
         foreach (var item in items)
         {
-            int own = 1 + item.Properties.Count + (2 * item.Additions.Count);
-            if (together.Count > 0 && fields + own > RecordPayloads.FieldsMax)
+            int itemFields = 1 + item.Properties.Count + (2 * item.Additions.Count);
+            if (chunk.Count > 0 && fields + itemFields > RecordPayloads.FieldsMax)
             {
-                foreach (var batch in ItemBatches.Of(together)) yield return batch;
-                (together, fields) = ([], 0);
+                foreach (var batch in ItemBatches.Of(chunk)) yield return batch;
+                (chunk, fields) = ([], 0);
             }
-            together.Add(item);
-            fields += own;
+            chunk.Add(item);
+            fields += itemFields;
         }
-        foreach (var batch in ItemBatches.Of(together)) yield return batch;
+        foreach (var batch in ItemBatches.Of(chunk)) yield return batch;
     }
 
     private static Dictionary<string, StoredItem> ByKeys(IEnumerable<StoredItem> items) => items.ToDictionary(item => item.Key, StringComparer.Ordinal);

@@ -22,7 +22,7 @@ internal sealed class MemberEdits
     private readonly Dictionary<string, HashSet<string>> _properties = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Literal> _elements = new(StringComparer.Ordinal);
     private readonly List<(string Key, Literal Value)> _items = [];
-    private readonly MemberValue? _value;
+    private readonly MemberValueEdits? _value;
     private readonly TypedEdits _typed;
 
     /// <summary>Starts from the state that the table shows.</summary>
@@ -30,21 +30,21 @@ internal sealed class MemberEdits
     /// <param name="member">The object in the space.</param>
     /// <param name="shown">The contents of the space at the version that the table shows.</param>
     /// <param name="keys">The keys of a list's items at that version.</param>
-    public MemberEdits(TableNote table, SpaceMember member, SpaceSnapshot shown, IReadOnlyList<string> keys)
+    public MemberEdits(TableDefinition table, SpaceMember member, SpaceSnapshot shown, IReadOnlyList<string> keys)
     {
         (Table, Member, _typed) = (table, member, new(table.Columns));
         if (member is CounterMember or RegisterMember or TextMember) _value = new(member, shown);
-        object? held = shown.PlainOf(member);
-        _kind = MemberRows.KindOf(member, held);
+        object? contents = shown.PlainOf(member);
+        _kind = MemberRows.KindOf(member, contents);
         _arePlain = table.ArePlain;
         if (_kind == RowKind.Record && !_arePlain) _kind = RowKind.Map;   // A map without items looks like a record.
-        foreach (var field in held as IReadOnlyList<RecordField> ?? []) Put(field.Name, field.Candidates);
-        if (_kind == RowKind.List) _items.AddRange(keys.Zip((IReadOnlyList<Literal>)held!));
-        if (_kind == RowKind.Set) foreach (var element in (IReadOnlyList<Literal>)held!) _elements[KeyOf(element)] = element;
+        foreach (var field in contents as IReadOnlyList<RecordField> ?? []) Put(field.Name, field.Candidates);
+        if (_kind == RowKind.List) _items.AddRange(keys.Zip((IReadOnlyList<Literal>)contents!));
+        if (_kind == RowKind.Set) foreach (var element in (IReadOnlyList<Literal>)contents!) _elements[KeyOf(element)] = element;
     }
 
     /// <summary>The table's definition.</summary>
-    public TableNote Table { get; }
+    public TableDefinition Table { get; }
 
     /// <summary>The object in the space that the table shows.</summary>
     public SpaceMember Member { get; }
@@ -53,31 +53,33 @@ internal sealed class MemberEdits
     public Dictionary<string, Literal> Added { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Returns the reason why an edit cannot be translated into an operation; null if it can.</summary>
-    public string? WhyNot(Edit edit) => edit.Trouble ?? Member switch
+    public string? RefusalReason(Edit edit) => edit.Error ?? Member switch
     {
-        _ when _value is not null => _value.WhyNot(edit.Cells[^1].Value),
-        RecordMember => StoredItem.WhyNoKey(edit.Key),
-        GrowSetMember when edit.What == "delete" => "nothing is taken out of a set that only grows",
-        LogMember when edit.What == "delete" => TableRules.LogsGrow,
-        _ when new EditedItem(edit) is { IsWritten: true } item && (item.IsNew || _arePlain) && item.ToElement(null, _arePlain) is null => EditedItem.NoValue,
+        _ when _value is not null => _value.RefusalReason(edit.Cells[^1].Value),
+        RecordMember => StoredItem.ValidateKey(edit.Key),
+        GrowSetMember when edit.Statement == "delete" => "nothing is taken out of a set that only grows",
+        LogMember when edit.Statement == "delete" => TableRules.LogDeleteError,
+        _ when new EditedItem(edit) is { IsWritten: true } item && (item.IsNew || _arePlain) && item.ToElement(null, _arePlain) is null =>
+            EditedItem.NoValueError,
         _ => null,
     };
 
     /// <summary>Tracks a valid edit whose transaction was refused, because later edits of the same row were based on its values.</summary>
-    public void PassOver(Edit edit)
+    public void TrackRefused(Edit edit)
     {
-        if (Member is RecordMember or CounterMember or RegisterMember && WhyNot(edit) is null) Write([edit], new());
+        if (Member is RecordMember or CounterMember or RegisterMember && RefusalReason(edit) is null) Write([edit], new());
     }
 
     /// <summary>Returns the precondition that a referenced row exists; null if this type of object has no such precondition.</summary>
-    public Requirement? Has(string key) => Member is RecordMember record ? record.IsPresent(_kind == RowKind.Map ? StoredItem.Field(key, "") : key) : null;
+    public Requirement? RowExistsCondition(string key) =>
+        Member is RecordMember record ? record.IsPresent(_kind == RowKind.Map ? StoredItem.Field(key, "") : key) : null;
 
     /// <summary>Adds the operations for the edits to a transaction, and returns their preconditions.</summary>
-    public IReadOnlyList<Requirement> Write(IEnumerable<Edit> edits, Transaction to)
+    public IReadOnlyList<Requirement> Write(IEnumerable<Edit> edits, Transaction transaction)
     {
-        if (_value is not null) return _value.Write(edits.Last().Cells[^1].Value, to);
-        if (Member is ListMember list) return WriteItems(list, edits, to);
-        if (Member is RecordMember record) return WriteFields(record, edits, to);
+        if (_value is not null) return _value.Write(edits.Last().Cells[^1].Value, transaction);
+        if (Member is ListMember list) return WriteItems(list, edits, transaction);
+        if (Member is RecordMember record) return WriteFields(record, edits, transaction);
         var conditions = new List<Requirement>();
         foreach (var item in Member is LogMember ? edits.Select(edit => new EditedItem(edit)) : EditedItem.Of(edits))
         {
@@ -86,73 +88,73 @@ internal sealed class MemberEdits
             if (_elements.Remove(item.Key, out var old) && Member is SetMember set && !Added.ContainsValue(old) && !_elements.ContainsKey(KeyOf(old)))
             {
                 conditions.Add(set.Has(old));
-                to.Remove(set, old);
+                transaction.Remove(set, old);
             }
             if (item.ToElement(null, _arePlain) is not { } value) continue;
             _elements[item.Key] = Added[item.Key] = value;
-            if (Member is LogMember log) to.Append(log, value);
-            else if (Member is GrowSetMember growing) to.Add(growing, value);
-            else to.Add((SetMember)Member, value);
+            if (Member is LogMember log) transaction.Append(log, value);
+            else if (Member is GrowSetMember growing) transaction.Add(growing, value);
+            else transaction.Add((SetMember)Member, value);
         }
         return conditions;
     }
 
-    private List<Requirement> WriteFields(RecordMember record, IEnumerable<Edit> edits, Transaction to)
+    private List<Requirement> WriteFields(RecordMember record, IEnumerable<Edit> edits, Transaction transaction)
     {
-        var (written, removed, seen) = (new List<(string Name, Literal Value)>(), new List<string>(), new HashSet<string>(StringComparer.Ordinal));
+        var (written, removed, checkedFields) = (new List<(string Name, Literal Value)>(), new List<string>(), new HashSet<string>(StringComparer.Ordinal));
         foreach (var item in EditedItem.Of(edits))
         {
             if (_kind == RowKind.Record)
             {
-                if (item is { IsGone: false, Value: { } value }) written.Add((item.Key, value));
+                if (item is { IsDeleted: false, Value: { } value }) written.Add((item.Key, value));
                 else if (_fields.ContainsKey(item.Key)) removed.Add(item.Key);
                 else continue;
-                seen.Add(item.Key);
+                checkedFields.Add(item.Key);
                 continue;
             }
-            string itself = StoredItem.Field(item.Key, "");
-            bool isThere = _fields.ContainsKey(itself);
+            string itemField = StoredItem.Field(item.Key, "");
+            bool exists = _fields.ContainsKey(itemField);
             var properties = _properties.GetValueOrDefault(item.Key, []);
-            if (item.IsGone)
+            if (item.IsDeleted)
             {
-                if (!isThere) continue;
-                removed.Add(itself);
-                seen.UnionWith(properties.Select(property => StoredItem.Field(item.Key, property)).Append(itself));
+                if (!exists) continue;
+                removed.Add(itemField);
+                checkedFields.UnionWith(properties.Select(property => StoredItem.Field(item.Key, property)).Append(itemField));
                 continue;
             }
             var now = new ItemFields(field => _fields.GetValueOrDefault(field, []), item.Key, properties);
             var old = now.Read();
             var stored = item.ToStored(old, _arePlain);
-            if (old is not null && !item.IsNew) stored = _typed.InZones(stored, old);
+            if (old is not null && !item.IsNew) stored = _typed.KeepTimeZones(stored, old);
             if (item.IsNew) stored = stored.WithoutOthers(now.Names);
             int before = written.Count;
-            bool isNew = now.Write(stored, written, room: 0);
+            bool isNew = now.Write(stored, written, inlineCapacity: 0);
             if (!isNew && written.Count == before + 1) written.RemoveAt(before);   // The item exists and no property changes, so nothing is written.
-            else if (isThere) seen.UnionWith(written.Skip(before).Select(field => field.Name));
-            else if (!IsMade(item.Key)) seen.Add(itself);
+            else if (exists) checkedFields.UnionWith(written.Skip(before).Select(field => field.Name));
+            else if (!IsGeneratedKey(item.Key)) checkedFields.Add(itemField);
         }
-        var conditions = Conditions(record, seen);
-        foreach (var fields in written.Chunk(RecordPayloads.FieldsMax)) to.Do(record, RecordPayloads.Set(fields));
-        foreach (string[] fields in removed.Chunk(RecordPayloads.FieldsMax)) to.Do(record, RecordPayloads.Remove(fields));
+        var conditions = Conditions(record, checkedFields);
+        foreach (var fields in written.Chunk(RecordPayloads.FieldsMax)) transaction.Do(record, RecordPayloads.Set(fields));
+        foreach (string[] fields in removed.Chunk(RecordPayloads.FieldsMax)) transaction.Do(record, RecordPayloads.Remove(fields));
         foreach (var (name, value) in written) Put(name, [new(default, null, value)]);
         foreach (string name in removed) _fields.Remove(name);
         return conditions;
     }
 
     // A field with a conflict gets no precondition, because any write resolves the conflict.
-    private List<Requirement> Conditions(RecordMember record, IEnumerable<string> seen)
+    private List<Requirement> Conditions(RecordMember record, IEnumerable<string> checkedFields)
     {
-        var held = seen.Where(field => !Conflict.IsAmong(_fields.GetValueOrDefault(field, []))).ToLookup(_fields.ContainsKey);
+        var contents = checkedFields.Where(field => !Conflict.IsAmong(_fields.GetValueOrDefault(field, []))).ToLookup(_fields.ContainsKey);
         return
         [
-            .. held[true].Select(field => KeyValuePair.Create(field, _fields[field][ConflictWinner.Index].Value!)).Chunk(RecordPayloads.FieldsMax)
+            .. contents[true].Select(field => KeyValuePair.Create(field, _fields[field][ConflictWinner.Index].Value!)).Chunk(RecordPayloads.FieldsMax)
                 .Select(fields => record.Condition("equals", Literal.Map.FromPairs(fields))),
-            .. held[false].Select(field => record.IsAbsent(field)),
+            .. contents[false].Select(field => record.IsAbsent(field)),
         ];
     }
 
     // The items of a list in a space are immutable, so an update deletes the item and inserts a new one. Positions refer to the list before the transaction.
-    private List<Requirement> WriteItems(ListMember list, IEnumerable<Edit> edits, Transaction to)
+    private List<Requirement> WriteItems(ListMember list, IEnumerable<Edit> edits, Transaction transaction)
     {
         var (before, conditions, added) = (_items.ToList(), new List<Requirement>(), new SortedDictionary<int, List<Literal>>());
         foreach (var item in EditedItem.Of(edits))
@@ -161,18 +163,18 @@ internal sealed class MemberEdits
             if (at >= 0)
             {
                 conditions.Add(list.ElementAt(at, before[at].Value));
-                to.Delete(list, at, 1);
+                transaction.Delete(list, at, 1);
             }
-            if (!item.IsGone && (at >= 0 || item.IsNew))
+            if (!item.IsDeleted && (at >= 0 || item.IsNew))
             {
                 var old = at < 0 ? null : before[at].Value;
                 var value = Added[item.Key] = item.ToElement(old, _arePlain) ?? old ?? Literal.Map.Empty;
                 // A move towards the end adds one, because the old item still counts in these positions.
-                int place = item.Index is not { } wanted ? at : at >= 0 && at < wanted ? wanted + 1 : wanted;
-                if (place < 0 || place > before.Count) place = before.Count;
-                if (!added.TryGetValue(place, out var there)) added.Add(place, there = []);
-                there.Add(value);
-                int next = before.Skip(place).Select(each => _items.FindIndex(other => other.Key == each.Key))
+                int position = item.Index is not { } wanted ? at : at >= 0 && at < wanted ? wanted + 1 : wanted;
+                if (position < 0 || position > before.Count) position = before.Count;
+                if (!added.TryGetValue(position, out var atPosition)) added.Add(position, atPosition = []);
+                atPosition.Add(value);
+                int next = before.Skip(position).Select(each => _items.FindIndex(other => other.Key == each.Key))
                     .FirstOrDefault(found => found >= 0, _items.Count);
                 _items.Insert(next, ("", value));
                 _items.RemoveAll(each => each.Key == item.Key);
@@ -180,7 +182,7 @@ internal sealed class MemberEdits
             }
             else _items.RemoveAll(each => each.Key == item.Key);
         }
-        foreach (var (place, values) in added) to.Insert(list, place, values);
+        foreach (var (position, values) in added) transaction.Insert(list, position, values);
         return conditions;
     }
 
@@ -195,5 +197,5 @@ internal sealed class MemberEdits
     private static string KeyOf(Literal element) => CanonicalJson.Hash(element).ToString();
 
     // Returns whether the key looks like one that a trigger generated for a row without a key. No other writer can have such a key.
-    private static bool IsMade(string key) => key.Length == 16 && key.All(char.IsAsciiHexDigitLower);
+    private static bool IsGeneratedKey(string key) => key.Length == 16 && key.All(char.IsAsciiHexDigitLower);
 }

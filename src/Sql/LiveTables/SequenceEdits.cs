@@ -9,14 +9,14 @@ namespace Hhs.Sql.Kept;
 
 /// <summary>Translates the edits of a sequence's table. Each key is the stable id of an item, and an update replaces the item with a new one.</summary>
 /// <param name="table">The table.</param>
-internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
+internal sealed class SequenceEdits(TableUpdate table) : EditPlanner(table)
 {
     /// <inheritdoc/>
-    public override async Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel)
+    public override async Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel)
     {
         EditedItem[] items = [.. ItemsOf(edits)];
-        var find = new TableMessages.FindItems([.. items.Select(NameOf).Distinct()]);
-        var found = await seen.AskAsync<IReadOnlyList<(string Name, int Index, Literal Item)>>(find, null, cancel).ConfigureAwait(false);
+        var find = new TableMessages.FindItems([.. items.Select(ItemIdOf).Distinct()]);
+        var found = await current.AskAsync<IReadOnlyList<(string Name, int Index, Literal Item)>>(find, null, cancel).ConfigureAwait(false);
         var old = found.ToDictionary(each => each.Name, each => (each.Index, each.Item), StringComparer.Ordinal);
         var splices = new List<Splice>();
         bool isShifted = false;   // Whether an earlier edit may have placed an item between two former neighbours.
@@ -24,33 +24,34 @@ internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
         foreach (var item in items)
         {
             if (bytes > BytesMax) break;
-            string? name = old.TryGetValue(NameOf(item), out var was) ? NameOf(item) : null;
-            if (name is null && item.NeedsOld) throw Refusal(EditedItem.NoItem);
+            string? name = old.TryGetValue(ItemIdOf(item), out var previous) ? ItemIdOf(item) : null;
+            if (name is null && item.RequiresExisting) throw Refusal(EditedItem.NoItemError);
             bool isPut = item.IsNew || (item.IsWritten && name is not null);
-            var (how, slot) = (name is null, isPut) switch
+            var (spliceKind, slot) = (name is null, isPut) switch
             {
-                (true, true) => (How.Insert, item.Index ?? End),
-                (false, true) when item.Index is null => (isShifted ? How.Alone : How.Replace, was.Index),
-                (false, false) when item.IsGone => (How.Delete, End),
-                _ => (How.Alone, End),
+                (true, true) => (SpliceKind.Insert, item.Index ?? End),
+                (false, true) when item.Index is null => (isShifted ? SpliceKind.Alone : SpliceKind.Replace, previous.Index),
+                (false, false) when item.IsDeleted => (SpliceKind.Delete, End),
+                _ => (SpliceKind.Alone, End),
             };
-            if (splices is not [.., var open] || !open.GoesOnWith(how, slot)) splices.Add(open = new(how, slot, name, name is null ? slot : item.Index));
-            open.Edits.AddRange(item.Edits);
-            if (isPut) open.Items.Add(item.ToElement(was.Item, ArePlain) ?? throw Refusal(EditedItem.NoValue));
-            if (isPut) bytes += JsonText.Write(open.Items[^1]).Length;
-            if ((isPut || item.IsGone) && ElementId.TryParse(name, out var id)) open.Removed.Add(id);
+            if (splices is not [.., var splice] || !splice.CanExtend(spliceKind, slot))
+                splices.Add(splice = new(spliceKind, slot, name, name is null ? slot : item.Index));
+            splice.Edits.AddRange(item.Edits);
+            if (isPut) splice.Items.Add(item.ToElement(previous.Item, ArePlain) ?? throw Refusal(EditedItem.NoValueError));
+            if (isPut) bytes += JsonText.Write(splice.Items[^1]).Length;
+            if ((isPut || item.IsDeleted) && ElementId.TryParse(name, out var id)) splice.Removed.Add(id);
             isShifted |= item.Index is not null;
         }
-        return [.. splices.Select(splice => new Run(splice.Edits, [.. splice.Commands()]))];
+        return [.. splices.Select(splice => new EditBatch(splice.Edits, [.. splice.Commands()]))];
     }
 
     /// <inheritdoc/>
-    public override void Written(IReadOnlyList<Edit> run, ContentHash entry)
+    public override void OnWritten(IReadOnlyList<Edit> batch, ContentHash entry)
     {
-        foreach (var (offset, item) in ItemsOf(run).Where(item => item.IsWritten).Index()) Renamed[item.Key] = new ElementId(entry, offset).ToString();
+        foreach (var (offset, item) in ItemsOf(batch).Where(item => item.IsWritten).Index()) FinalKeys[item.Key] = new ElementId(entry, offset).ToString();
     }
 
-    private string NameOf(EditedItem item) => Renamed.GetValueOrDefault(item.Key, item.Key);
+    private string ItemIdOf(EditedItem item) => FinalKeys.GetValueOrDefault(item.Key, item.Key);
 
     // Stops at the first row that is edited again after another row, because its item has a new id by then.
     private static IEnumerable<EditedItem> ItemsOf(IReadOnlyList<Edit> edits)
@@ -59,10 +60,10 @@ internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
         return EditedItem.Of(edits.TakeWhile((edit, i) => keys.Add(edit.Key) || edits[i - 1].Key == edit.Key));
     }
 
-    private enum How { Insert, Replace, Delete, Alone }
+    private enum SpliceKind { Insert, Replace, Delete, Alone }
 
     // Adjacent items that one operation inserts, together with the items that are removed.
-    private sealed class Splice(How kind, int first, string? old, int? index)
+    private sealed class Splice(SpliceKind kind, int first, string? old, int? index)
     {
         public List<Edit> Edits { get; } = [];
 
@@ -70,7 +71,8 @@ internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
 
         public List<ElementId> Removed { get; } = [];
 
-        public bool GoesOnWith(How how, int slot) => how == kind && how != How.Alone && Edits.Count < SequencePayloads.ItemsMax
+        public bool CanExtend(SpliceKind spliceKind, int slot) =>
+            spliceKind == kind && spliceKind != SpliceKind.Alone && Edits.Count < SequencePayloads.ItemsMax
             && slot == (first == End ? End : first + Items.Count);
 
         public IEnumerable<IObjectCommand> Commands()

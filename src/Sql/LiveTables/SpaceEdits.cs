@@ -18,90 +18,90 @@ namespace Hhs.Sql.Kept;
 internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, MemberEdits> tables)
 {
     private readonly List<(List<Edit> Of, Task<ContentHash> Answer)> _sent = [];
-    private SpaceSnapshot? _now;
+    private SpaceSnapshot? _snapshot;
 
     /// <summary>The reason for each refused edit, by the edit's sequence number.</summary>
     public Dictionary<long, string> Refused { get; } = [];
 
     /// <summary>Writes the edits as transactions, and waits for their results.</summary>
     /// <param name="edits">The edits.</param>
-    /// <param name="known">The entries that were already written, by nonce.</param>
+    /// <param name="writtenNonces">The entries that were already written, by nonce.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The transactions cannot be stored now.</exception>
-    public async Task WriteAsync(IEnumerable<Edit> edits, ILookup<string, ContentHash> known, CancellationToken cancel)
+    public async Task WriteAsync(IEnumerable<Edit> edits, ILookup<string, ContentHash> writtenNonces, CancellationToken cancel)
     {
         // Order transactions by their last edit. A transaction that has read the rows of another transaction has made its last edit later.
-        foreach (var all in edits.OrderBy(edit => edit.Number).GroupBy(edit => edit.Together ?? edit.Id).OrderBy(all => all.Last().Number))
+        foreach (var all in edits.OrderBy(edit => edit.Number).GroupBy(edit => edit.TransactionId ?? edit.Id).OrderBy(all => all.Last().Number))
         {
-            var (name, group) = (Run.Mark + all.First().Id, all.Where(edit => !edit.IsEmpty).ToList());
-            string? wrong = all.Key is ['?', ..] ? "the transaction has a 'begin' in hhs_together, and no 'end'"
-                : group.Select(edit => tables[edit.Table].WhyNot(edit)).FirstOrDefault(why => why is not null);
-            if (wrong is not null)
+            var (name, group) = (EditBatch.NoncePrefix + all.First().Id, all.Where(edit => !edit.IsEmpty).ToList());
+            string? error = all.Key is ['?', ..] ? "the transaction has a 'begin' in hhs_together, and no 'end'"
+                : group.Select(edit => tables[edit.Table].RefusalReason(edit)).FirstOrDefault(reason => reason is not null);
+            if (error is not null)
             {
-                Refuse(group, wrong);
-                foreach (var edit in group) tables[edit.Table].PassOver(edit);
+                Refuse(group, error);
+                foreach (var edit in group) tables[edit.Table].TrackRefused(edit);
             }
             else
             {
                 var transaction = new Transaction();
                 var conditions = group.GroupBy(edit => edit.Table).SelectMany(of => tables[of.Key].Write(of, transaction)).Concat(References(group)).ToArray();
-                if (transaction.Operations.Count == 0 || known.Contains(name)) continue;
+                if (transaction.Operations.Count == 0 || writtenNonces.Contains(name)) continue;
                 // The same limit applies to the number of conditions and to the parts of one condition. So combine conditions if there are too many.
                 if (conditions.Length > Limits.ConditionPartsMax)
                     conditions = [.. conditions.Chunk(Limits.ConditionPartsMax - 1).Select(some => Requirement.AllOf(some))];
                 var command = new SpaceMessages.Transact(conditions, transaction.Operations, OnConflict.Review);
                 _sent.Add((group, space.Object.ApplyAsync(new ObjectMessages.Marked(name, command), cancel)));
-                if (_sent.Count == AtOnce) await HearAsync(cancel).ConfigureAwait(false);
+                if (_sent.Count == InFlightMax) await AwaitResultsAsync(cancel).ConfigureAwait(false);
             }
         }
-        await HearAsync(cancel).ConfigureAwait(false);
+        await AwaitResultsAsync(cancel).ConfigureAwait(false);
     }
 
     // Returns the preconditions that each referenced row exists, except for rows that the same transaction inserts.
     private IEnumerable<Requirement> References(List<Edit> edits) => (from row in edits.GroupBy(edit => (edit.Table, edit.Key))
-        where row.Last().What != "delete"
+        where row.Last().Statement != "delete"
         from reference in tables[row.Key.Table].Table.References
         where tables.ContainsKey(reference.Target)
         let cell = row.SelectMany(edit => edit.Cells).LastOrDefault(cell => cell.Key == reference.Column.Property).Value
         where cell is Literal.String or Literal.Number
         let key = SpaceText.Argument(cell)
-        where !edits.Exists(edit => edit.Table == reference.Target && edit.Key == key && edit.What == "insert")
-        select tables[reference.Target].Has(key)).OfType<Requirement>().Distinct();
+        where !edits.Exists(edit => edit.Table == reference.Target && edit.Key == key && edit.Statement == "insert")
+        select tables[reference.Target].RowExistsCondition(key)).OfType<Requirement>().Distinct();
 
-    private async Task HearAsync(CancellationToken cancel)
+    private async Task AwaitResultsAsync(CancellationToken cancel)
     {
         await Task.WhenAll(_sent.Select(each => each.Answer)).ContinueWith(static _ => { }, TaskScheduler.Default).ConfigureAwait(false);
-        foreach (var (group, answer) in _sent)
+        foreach (var (group, result) in _sent)
         {
             try
             {
-                await answer.ConfigureAwait(false);
+                await result.ConfigureAwait(false);
             }
             catch (HhsException refused) when (EditWriter.IsRefusal(refused))
             {
-                Refuse(group, refused is TransactionRefusedException lost ? await WhyAsync(lost, cancel).ConfigureAwait(false)
+                Refuse(group, refused is TransactionRefusedException lost ? await DescribeRefusalAsync(lost, cancel).ConfigureAwait(false)
                     : refused.Why.Code == RejectCode.OverLimit ? $"{refused.Message}: write fewer rows in one transaction" : refused.Message);
             }
         }
         _sent.Clear();
     }
 
-    private void Refuse(List<Edit> group, string why) => group.ForEach(edit => Refused[edit.Number] = why);
+    private void Refuse(List<Edit> group, string reason) => group.ForEach(edit => Refused[edit.Number] = reason);
 
     // Returns the reason for a refusal. If the failed condition is about one field, the reason includes the current value and the author who wrote first.
-    private async Task<string> WhyAsync(TransactionRefusedException lost, CancellationToken cancel)
+    private async Task<string> DescribeRefusalAsync(TransactionRefusedException lost, CancellationToken cancel)
     {
         if (lost is not { FailedCondition.Literal: Literal.Map condition, Seen: { } seen }) return lost.Message;
         // In a combined condition, the last evaluated part is the part that failed.
-        if (condition["allOf"] is Literal.Array all && seen is Literal.Array looked)
-            (condition, seen) = ((Literal.Map)all.Items[looked.Items.Length - 1], looked.Items[^1]);
+        if (condition["allOf"] is Literal.Array all && seen is Literal.Array evaluated)
+            (condition, seen) = ((Literal.Map)all.Items[evaluated.Items.Length - 1], evaluated.Items[^1]);
         var (table, edits) = tables.FirstOrDefault(each => each.Value.Member.Id.ToString() == condition.Text("member"));
         if (edits?.Member is not RecordMember record || seen is not Literal.Map { Entries: [var (field, _)] }) return lost.Message;
-        _now ??= await space.ReadAsync([.. tables.Values.Select(each => each.Member)], cancel).ConfigureAwait(false);
-        return _now.FieldsOf(record).FirstOrDefault(each => each.Name == field)?.Shown is { } winner
+        _snapshot ??= await space.ReadAsync([.. tables.Values.Select(each => each.Member)], cancel).ConfigureAwait(false);
+        return _snapshot.FieldsOf(record).FirstOrDefault(each => each.Name == field)?.Winner is { } winner
             ? $"{table} {field.TrimEnd('/')} has {SpaceText.Argument(winner.Value!)} by now: {winner.Author} was first"
             : $"{table} has no {field.TrimEnd('/')}";
     }
 
-    private const int AtOnce = 500;
+    private const int InFlightMax = 500;
 }

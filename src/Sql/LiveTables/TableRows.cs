@@ -13,7 +13,7 @@ namespace Hhs.Sql.Kept;
 internal sealed class ValueRows(string name, Literal? value) : IObjectRows
 {
     /// <summary>The columns of <c>hhs_values</c>.</summary>
-    public static readonly IReadOnlyList<TableColumn> Shared =
+    public static readonly IReadOnlyList<TableColumn> SharedColumns =
         [new("name", "name", ColumnValues.Texts) { Role = ColumnRole.Key }, new(TableColumns.Value, TableColumns.Value) { Role = ColumnRole.Item }];
 
     /// <inheritdoc/>
@@ -23,42 +23,42 @@ internal sealed class ValueRows(string name, Literal? value) : IObjectRows
     public IAsyncEnumerable<Row> AllAsync(Position at, CancellationToken cancel) => new[] { RowOf.Single(name, value) }.ToAsyncEnumerable();
 
     /// <inheritdoc/>
-    public Task<(IReadOnlyList<Row>? Changed, Position At)> SinceAsync(Position version, Position? until, CancellationToken cancel) =>
+    public Task<(IReadOnlyList<Row>? Changed, Position At)> ChangedSinceAsync(Position version, Position? until, CancellationToken cancel) =>
         Task.FromResult<(IReadOnlyList<Row>?, Position)>((null, until!));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<Disputed>> DisputedAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<Disputed>>([]);
+    public Task<IReadOnlyList<CellConflict>> ConflictsAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel) =>
+        Task.FromResult<IReadOnlyList<CellConflict>>([]);
 }
 
 /// <summary>Rows of a sequence whose table accepts edits. The keys are the stable ids of the items, so a key never refers to another item later.</summary>
-/// <param name="placed">The same rows with their positions as keys.</param>
+/// <param name="byPosition">The same rows with their positions as keys.</param>
 /// <param name="source">The sequence, or its space.</param>
 /// <param name="member">The id of the sequence inside the space; null if it is not in a space.</param>
-internal sealed class NamedRows(IObjectRows placed, ObjectHandle source, ContentHash? member) : IObjectRows
+internal sealed class StableKeyRows(IObjectRows byPosition, ObjectHandle source, ContentHash? member) : IObjectRows
 {
-    private IReadOnlyList<string>? _names;
+    private IReadOnlyList<string>? _itemIds;
 
     /// <inheritdoc/>
     public RowKind Kind => RowKind.List;
 
     /// <summary>Returns the ids of the items in order. The result is cached, so use each instance for only one version.</summary>
-    public async Task<IReadOnlyList<string>> NamesAsync(Position at, CancellationToken cancel) =>
-        _names ??= await source.AskAsync<IReadOnlyList<string>>(new TableMessages.GetItemNames(member), at, cancel).ConfigureAwait(false);
+    public async Task<IReadOnlyList<string>> ItemIdsAsync(Position at, CancellationToken cancel) =>
+        _itemIds ??= await source.AskAsync<IReadOnlyList<string>>(new TableMessages.GetItemNames(member), at, cancel).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Row> AllAsync(Position at, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var names = await NamesAsync(at, cancel).ConfigureAwait(false);
-        await foreach (var (index, row) in placed.AllAsync(at, cancel).Index().ConfigureAwait(false))
-            yield return new(names[index], row.Cells!.Select(cell => cell.Role == ColumnRole.Key ? cell with { Value = names[index] } : cell));
+        var itemIds = await ItemIdsAsync(at, cancel).ConfigureAwait(false);
+        await foreach (var (index, row) in byPosition.AllAsync(at, cancel).Index().ConfigureAwait(false))
+            yield return new(itemIds[index], row.Cells!.Select(cell => cell.Role == ColumnRole.Key ? cell with { Value = itemIds[index] } : cell));
     }
 
     /// <inheritdoc/>
-    public Task<(IReadOnlyList<Row>? Changed, Position At)> SinceAsync(Position version, Position? until, CancellationToken cancel) =>
+    public Task<(IReadOnlyList<Row>? Changed, Position At)> ChangedSinceAsync(Position version, Position? until, CancellationToken cancel) =>
         Task.FromResult<(IReadOnlyList<Row>?, Position)>((null, until!));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<Disputed>> DisputedAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel) =>
-        placed.DisputedAsync(keys, at, cancel);
+    public Task<IReadOnlyList<CellConflict>> ConflictsAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel) =>
+        byPosition.ConflictsAsync(keys, at, cancel);
 }

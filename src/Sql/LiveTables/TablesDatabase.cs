@@ -11,13 +11,13 @@ internal abstract class TablesDatabase : IDisposable
     public abstract DbConnection Connection { get; }
 
     /// <summary>The outcomes of the edits in the current round.</summary>
-    public List<Fate> Settled { get; } = [];
+    public List<EditOutcome> Outcomes { get; } = [];
 
     /// <summary>The maximum number of a table's edits that are read at once.</summary>
-    public int EditsAtOnce { get; set; } = 5_000;
+    public int EditPageSize { get; set; } = 5_000;
 
     /// <summary>A callback that runs after each step of a round. Tests use it to interrupt the round.</summary>
-    public Action<RoundStep>? Stepped { get; set; }
+    public Action<RoundStep>? OnStep { get; set; }
 
     /// <summary>Whether the database enforces column types, as PostgreSQL does.</summary>
     public abstract bool HasTypes { get; }
@@ -42,46 +42,46 @@ internal abstract class TablesDatabase : IDisposable
     }
 
     /// <summary>Opens an additional connection, which the caller must dispose of.</summary>
-    public abstract DbConnection Another();
+    public abstract DbConnection OpenConnection();
 
     /// <summary>Converts the name of an object or property to an identifier that this database accepts without quotes.</summary>
     public abstract string NameOf(string name);
 
     /// <summary>Returns whether the database has a table, view or index with this name.</summary>
-    public abstract bool Has(string table);
+    public abstract bool Exists(string table);
 
     /// <summary>Creates a writer for a table's rows.</summary>
     /// <param name="table">The table's name.</param>
     /// <param name="known">The table's columns; empty to derive them from the rows.</param>
-    public abstract IRowWriter Writer(string table, IReadOnlyList<TableColumn> known);
+    public abstract IRowWriter CreateWriter(string table, IReadOnlyList<TableColumn> known);
 
     /// <summary>
-    /// Gives an existing typed table the columns of its definition. A column whose type changes is emptied. Call <see cref="Guard"/> afterwards.
+    /// Gives an existing typed table the columns of its definition. A column whose type changes is emptied. Call <see cref="CreateTriggers"/> afterwards.
     /// </summary>
-    public abstract void Declare(TableNote note);
+    public abstract void DeclareColumns(TableDefinition definition);
 
     /// <summary>Creates or replaces the triggers that record or reject the writes of other programs to a table.</summary>
-    public abstract void Guard(TableNote note);
+    public abstract void CreateTriggers(TableDefinition definition);
 
     /// <summary>Returns whether the table has all the library's triggers, and all are enabled.</summary>
-    public abstract bool IsGuarded(TableNote note);
+    public abstract bool HasAllTriggers(TableDefinition definition);
 
     /// <summary>Returns whether the table has any of the library's triggers. A table without them belongs to the user.</summary>
-    public abstract bool IsOurs(string table);
+    public abstract bool IsLiveTable(string table);
 
     /// <summary>Returns whether the table has triggers or foreign keys that the user has added.</summary>
-    public abstract bool HasOtherTriggers(string table);
+    public abstract bool HasUserTriggers(string table);
 
     /// <summary>Returns a counter that increases with each row that this connection writes to the table, directly or through a trigger.</summary>
-    public abstract long Touched(string table);
+    public abstract long WrittenRowCount(string table);
 
     /// <summary>Returns the number of unique indexes through which a statement can delete a row of the table without firing a trigger.</summary>
-    public virtual int OtherUniqueIndexes(string table) => 0;
+    public virtual int CountUniqueIndexes(string table) => 0;
 
     /// <summary>
     /// Makes the library's triggers ignore one table until the commit, or until the next call. A cascade into another table still counts as an edit.
     /// </summary>
-    public abstract void Silence(string table);
+    public abstract void SuspendTriggers(string table);
 
     /// <summary>Makes all visible edits durable. Otherwise a power cut could lose an edit that the object already contains.</summary>
     public virtual void Flush()
@@ -89,7 +89,7 @@ internal abstract class TablesDatabase : IDisposable
     }
 
     /// <summary>Returns an SQL table expression with the columns key and value, for a parameter that is a JSON object of strings.</summary>
-    public abstract string Pairs(string parameter);
+    public abstract string JsonPairs(string parameter);
 
     /// <summary>Converts a recorded cell to the value for the object, or returns the reason why the cell is invalid.</summary>
     public abstract CellValue Read(TableColumn column, object value);
@@ -108,100 +108,100 @@ internal abstract class TablesDatabase : IDisposable
     public abstract Task TransactAsync(Func<DbConnection, string, Task> write, CancellationToken cancel);
 
     /// <summary>Invokes the callback whenever another program may have made edits, until the token is cancelled.</summary>
-    public abstract Task WatchAsync(Action told, CancellationToken end);
+    public abstract Task WatchAsync(Action onChange, CancellationToken stopping);
 
     /// <summary>Returns a readable message for a database error; null if the error is not specific to a table, such as a full disk.</summary>
-    public abstract string? WordsOf(DbException failure);
+    public abstract string? DescribeError(DbException failure);
 
     /// <summary>Runs the work inside a savepoint. Returns null on success. On failure, rolls the work back and returns the reason.</summary>
     public async Task<string?> TryAsync(Func<Task> work)
     {
         Connection.Execute("savepoint one");
-        var (settled, why) = (Settled.Count, (string?)null);
+        var (outcomeCount, error) = (Outcomes.Count, (string?)null);
         try
         {
             await work().ConfigureAwait(false);
         }
-        catch (Exception failure) when ((why = WhyNot(failure)) is not null)
+        catch (Exception failure) when ((error = TableErrorOf(failure)) is not null)
         {
             Connection.Execute("rollback to savepoint one");
-            Settled.RemoveRange(settled, Settled.Count - settled);
+            Outcomes.RemoveRange(outcomeCount, Outcomes.Count - outcomeCount);
         }
         Connection.Execute("release savepoint one");
-        return why;
+        return error;
     }
 
     /// <summary>Saves the definition of a new or changed table, and updates the view of dangling references.</summary>
-    public void Note(TableNote table)
+    public void SaveDefinition(TableDefinition table)
     {
-        string? dangling = Dangling.In(TableNote.In(Connection));
+        string? dangling = DanglingReferences.QueryFor(TableDefinition.ReadAll(Connection));
         table.Write(Connection);
-        ShowDangling(dangling);
-        HasShown = true;
-        if (table.IsTyped) KeepReleasedOut();
+        UpdateDanglingView(dangling);
+        HasSavedDefinition = true;
+        if (table.IsTyped) RejectOldRelease();
     }
 
     /// <summary>Makes the database reject release 3dc5460f, which would store cells without converting them, and would drop the column types.</summary>
     /// <remarks>The triggers detect that release because it marks edits before it applies them, and deletes a definition in order to rewrite it.</remarks>
-    protected virtual void KeepReleasedOut()
+    protected virtual void RejectOldRelease()
     {
-        KeepOut("hhs_typed_edits", "before update of is_taken on hhs_edits", "new.is_taken = 1");
-        KeepOut("hhs_typed_notes", "before delete on hhs_tables", $"old.columns like '%\"{nameof(TableColumn.Typed)}\":{{%'");
+        CreateRejectTrigger("hhs_typed_edits", "before update of is_taken on hhs_edits", "new.is_taken = 1");
+        CreateRejectTrigger("hhs_typed_notes", "before delete on hhs_tables", $"old.columns like '%\"{nameof(TableColumn.Typed)}\":{{%'");
     }
 
     /// <summary>Creates a trigger on a bookkeeping table that rejects a statement of an earlier release. Does nothing if the trigger exists.</summary>
-    protected abstract void KeepOut(string name, string at, string when);
+    protected abstract void CreateRejectTrigger(string name, string at, string when);
 
     /// <summary>Whether a table definition has been saved since this instance was created.</summary>
-    protected bool HasShown { get; private set; }
+    protected bool HasSavedDefinition { get; private set; }
 
     /// <summary>Recreates the view <c>hhs_dangling</c> if its query has changed.</summary>
     /// <param name="before">The view's previous query; null if there were no references.</param>
-    public void ShowDangling(string? before)
+    public void UpdateDanglingView(string? before)
     {
-        string? now = Dangling.In(TableNote.In(Connection));
-        if (now != before) Connection.Execute($"{NewView} {Dangling.View} as {now ?? Dangling.Nothing}");
+        string? now = DanglingReferences.QueryFor(TableDefinition.ReadAll(Connection));
+        if (now != before) Connection.Execute($"{ReplaceViewPrefix} {DanglingReferences.ViewName} as {now ?? DanglingReferences.EmptyQuery}");
     }
 
     /// <summary>The start of the statement that creates or replaces the view <c>hhs_dangling</c>.</summary>
-    protected abstract string NewView { get; }
+    protected abstract string ReplaceViewPrefix { get; }
 
     /// <summary>Drops a live table with its definition, conflicts and pending edits. A user's table with the same name is not dropped.</summary>
     public void Drop(string table)
     {
-        string? dangling = Dangling.In(TableNote.In(Connection));
+        string? dangling = DanglingReferences.QueryFor(TableDefinition.ReadAll(Connection));
         // Clear the columns first, because a trigger rejects deleting the definition of a typed table.
         Connection.Execute("update hhs_tables set columns = '[]' where name = @p0", table);
         Connection.Execute("delete from hhs_tables where name = @p0", table);
-        ShowDangling(dangling);
-        Silence(table);
-        if (IsOurs(table)) Connection.Execute($"drop table {SqlText.Quoted(table)}");
-        if (IsOurs(ObjectRows.Values)) Connection.Execute($"delete from {ObjectRows.Values} where name = @p0", table);
+        UpdateDanglingView(dangling);
+        SuspendTriggers(table);
+        if (IsLiveTable(table)) Connection.Execute($"drop table {SqlText.Quoted(table)}");
+        if (IsLiveTable(ObjectRows.ValuesTable)) Connection.Execute($"delete from {ObjectRows.ValuesTable} where name = @p0", table);
         Connection.Execute("delete from hhs_conflicts where source = @p0", table);
-        Edits.Finish(Connection, table);
+        EditStore.DeleteUpTo(Connection, table);
     }
 
     /// <summary>Removes the bookkeeping tables and all else that the library has created, if no live table is left. The user's tables stay.</summary>
-    public void Leave()
+    public void RemoveIfUnused()
     {
-        if (TableNote.In(Connection).Count > 0) return;
-        using var all = Connection.BeginTransaction();
-        if (TableNote.In(Connection).Count > 0) return;
-        Connection.Execute($"drop view if exists {Dangling.View}");
-        if (IsOurs(ObjectRows.Values)) Connection.Execute($"drop table {ObjectRows.Values}");
-        foreach (string own in Own) Connection.Execute($"drop {own}");
-        all.Commit();
-        HasLeft = true;
+        if (TableDefinition.ReadAll(Connection).Count > 0) return;
+        using var transaction = Connection.BeginTransaction();
+        if (TableDefinition.ReadAll(Connection).Count > 0) return;
+        Connection.Execute($"drop view if exists {DanglingReferences.ViewName}");
+        if (IsLiveTable(ObjectRows.ValuesTable)) Connection.Execute($"drop table {ObjectRows.ValuesTable}");
+        foreach (string own in BookkeepingObjects) Connection.Execute($"drop {own}");
+        transaction.Commit();
+        IsRemoved = true;
     }
 
     /// <summary>Whether the bookkeeping tables have been removed.</summary>
-    protected bool HasLeft { get; private set; }
+    protected bool IsRemoved { get; private set; }
 
     /// <summary>The bookkeeping tables that exist in both SQLite and PostgreSQL.</summary>
-    protected static readonly IReadOnlyList<string> OwnTables = ["hhs_edits", "hhs_tables", "hhs_cells", "hhs_conflicts", "hhs_refused"];
+    protected static readonly IReadOnlyList<string> BookkeepingTables = ["hhs_edits", "hhs_tables", "hhs_cells", "hhs_conflicts", "hhs_refused"];
 
     /// <summary>The bookkeeping tables and functions, each as the argument of a <c>drop</c> statement.</summary>
-    protected abstract IEnumerable<string> Own { get; }
+    protected abstract IEnumerable<string> BookkeepingObjects { get; }
 
     /// <summary>The columns that are missing from the bookkeeping tables of earlier releases. All have the type text.</summary>
     protected static readonly IReadOnlyList<(string Table, string Column)> LaterColumns =
@@ -218,9 +218,9 @@ internal abstract class TablesDatabase : IDisposable
     public virtual void Dispose() => Connection.Dispose();
 
     // An unexpected exception also becomes the table's error, so that a bug with one row does not block all other tables.
-    private string? WhyNot(Exception failure) => failure switch
+    private string? TableErrorOf(Exception failure) => failure switch
     {
-        DbException sql => WordsOf(sql),
+        DbException sql => DescribeError(sql),
         HhsException => failure.Message,
         OperationCanceledException or ObjectDisposedException => null,   // The node is shutting down.
         _ => $"this is a bug in hhs, please report it: {failure.GetType().Name}: {failure.Message}",

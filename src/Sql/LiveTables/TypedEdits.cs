@@ -8,19 +8,19 @@ namespace Hhs.Sql.Kept;
 /// <param name="columns">The table's columns.</param>
 internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
 {
-    private readonly TableColumn[] _depending = [.. columns.Where(column =>
+    private readonly TableColumn[] _dependentColumns = [.. columns.Where(column =>
         column is { Typed.IsCounter: true } or { Type.Kind: CellKind.Time } or { IsStrict: true, Type: { Kind: CellKind.ZonedTime } or { Parts: not null } })];
 
     /// <summary>Returns whether the edits of an item depend on its previous properties.</summary>
-    public bool NeedsProperties(EditedItem item) => !item.IsNew && _depending.Any(column => item.Writes(column.Property));
+    public bool NeedsProperties(EditedItem item) => !item.IsNew && _dependentColumns.Any(column => item.Writes(column.Property));
 
     /// <summary>Returns the change to an item, with each time converted to the time zone that it had before.</summary>
-    public StoredItem InZones(StoredItem written, StoredItem shown)
+    public StoredItem KeepTimeZones(StoredItem written, StoredItem shown)
     {
-        foreach (var column in _depending.Where(column => column.Typed?.IsCounter != true))
+        foreach (var column in _dependentColumns.Where(column => column.Typed?.IsCounter != true))
         {
             if (column.Type?.Parts is not null && written.Properties[column.Property] is { } json && Find(column, shown).Value is { } old)
-                written = written.With(written.Properties.With(column.Property, InZones(column.Type, json, old)));
+                written = written.With(written.Properties.With(column.Property, KeepTimeZones(column.Type, json, old)));
             if (written.Properties[column.Property] is not Literal.String time || Find(column, shown) is not (_, Literal.String before)) continue;
             // A column that is not strictly typed shows the time zone. If the writer specifies a zone there, keep that zone.
             if (column.IsStrict || TimeCells.KindOf(time.Value) == ColumnValues.Times)
@@ -34,12 +34,12 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
     /// As in the app, an increment applies to the name under which the item stores the property, or starts from the default.
     /// An edit from or to null sets the value instead.
     /// </remarks>
-    public StoredItem WithAdditions(StoredItem written, StoredItem shown)
+    public StoredItem WithIncrements(StoredItem written, StoredItem shown)
     {
-        foreach (var column in _depending.Where(column => column.Typed?.IsCounter == true))
+        foreach (var column in _dependentColumns.Where(column => column.Typed?.IsCounter == true))
         {
             var (name, stored) = Find(column, shown);
-            var before = stored is null ? column.Typed!.Missing : TypedCells.Show(column.Type!, stored);
+            var before = stored is null ? column.Typed!.Missing : TypedCells.ToCell(column.Type!, stored);
             if (!ItemNumber.TryRead(before, out decimal from) || !ItemNumber.TryRead(written.Properties[column.Property], out decimal to)) continue;
             written = written.With(written.Properties.Without(column.Property)).Adding(name ?? column.Property, to - from, start: from);
         }
@@ -47,16 +47,16 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
     }
 
     // EF Core rewrites a whole list. An unchanged time keeps its stored text, and a new time gets the zone of the first previous time.
-    private static Literal InZones(CellType type, Literal written, Literal before)
+    private static Literal KeepTimeZones(CellType type, Literal written, Literal before)
     {
-        var had = new Dictionary<(CellPart, long? Microseconds), string>();
+        var previousTimes = new Dictionary<(CellPart, long? Microseconds), string>();
         _ = CellPart.Convert(type, before, (part, value) =>
         {
-            if (TimeIn(part, value) is var (text, moment) && had.TryAdd((part, moment), text)) had.TryAdd((part, null), text);
+            if (TimeIn(part, value) is var (text, moment) && previousTimes.TryAdd((part, moment), text)) previousTimes.TryAdd((part, null), text);
             return value;
         });
         return CellPart.Convert(type, written, (part, value) => TimeIn(part, value) is not var (text, moment) ? value
-            : had.GetValueOrDefault((part, moment)) ?? TimeCells.InZoneOf(had.GetValueOrDefault((part, null), ""), text)) ?? written;
+            : previousTimes.GetValueOrDefault((part, moment)) ?? TimeCells.InZoneOf(previousTimes.GetValueOrDefault((part, null), ""), text)) ?? written;
 
         static (string, long)? TimeIn(CellPart part, Literal value) =>
             part.Type!.Kind is CellKind.Time or CellKind.ZonedTime && value is Literal.String { Value: var text } && TimeCells.TryRead(text, out var time)

@@ -16,19 +16,19 @@ namespace Hhs.Sql.Kept;
 /// </summary>
 /// <param name="table">The table.</param>
 /// <param name="type">The id of the object's type.</param>
-internal sealed class ValueEdits(KeptTable table, string type) : EditPlanner(table)
+internal sealed class ValueEdits(TableUpdate table, string type) : EditPlanner(table)
 {
     // For each edit's sequence number, the total that the previous edit had left in the row.
     private readonly Dictionary<long, BigInteger> _before = [];
     private BigInteger? _last;
 
     /// <inheritdoc/>
-    public override bool AddsUp => type == CounterType.Id;
+    public override bool AppliesDifferences => type == CounterType.Id;
 
     /// <inheritdoc/>
-    public override Task SeeAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel)
+    public override Task InspectAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel)
     {
-        foreach (var edit in AddsUp ? edits : [])
+        foreach (var edit in AppliesDifferences ? edits : [])
         {
             if (_last is { } before) _before[edit.Number] = before;
             _last = edit.Cells is [var cell] && BigInteger.TryParse(TextOf(cell.Value), out var total) ? total : null;
@@ -37,30 +37,32 @@ internal sealed class ValueEdits(KeptTable table, string type) : EditPlanner(tab
     }
 
     /// <inheritdoc/>
-    public override async Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel) =>
-        [new(edits, await OperationsAsync(edits, seen, cancel).ConfigureAwait(false))];
+    public override async Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel) =>
+        [new(edits, await OperationsAsync(edits, current, cancel).ConfigureAwait(false))];
 
-    private async Task<IReadOnlyList<IObjectCommand>> OperationsAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel)
+    private async Task<IReadOnlyList<IObjectCommand>> OperationsAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel)
     {
         var written = edits[^1].Cells[0].Value;
         switch (type)
         {
             case CounterType.Id:
-                foreach (var edit in edits) Whole(edit.Cells[0].Value);
+                foreach (var edit in edits) ParseInteger(edit.Cells[0].Value);
                 // If no previous edit has left a valid number in the row, compute the difference from the counter's total.
-                if (!_before.TryGetValue(edits[0].Number, out var was)) was = await new CounterHandle(seen).ValueAsync(null, cancel).ConfigureAwait(false);
-                return Difference(was, written) is var more and not 0 ? [new CounterMessages.Increment(more)] : [];
+                if (!_before.TryGetValue(edits[0].Number, out var previous))
+                    previous = await new CounterHandle(current).ValueAsync(null, cancel).ConfigureAwait(false);
+                return Difference(previous, written) is var increment and not 0 ? [new CounterMessages.Increment(increment)] : [];
             case TextType.Id:
                 string text = TextOf(written);
-                var (start, removed, added) = RunEdits.Between(await new TextHandle(seen).TextAsync(null, cancel).ConfigureAwait(false), text);
+                var (start, removed, added) = RunEdits.DifferingRange(await new TextHandle(current).TextAsync(null, cancel).ConfigureAwait(false), text);
                 var deleted = removed == 0 ? []
-                    : await seen.AskAsync<IReadOnlyList<Literal.Map>>(new TextMessages.PlanDelete(start, removed), null, cancel).ConfigureAwait(false);
+                    : await current.AskAsync<IReadOnlyList<Literal.Map>>(new TextMessages.PlanDelete(start, removed), null, cancel).ConfigureAwait(false);
                 var inserted = added == 0 ? []
-                    : PayloadSplitter.Of(text.Substring(start, added)).Reverse().Select(part => new TextMessages.Insert(start, part));
+                    : PayloadSplitter.Split(text.Substring(start, added)).Reverse().Select(part => new TextMessages.Insert(start, part));
                 return [.. deleted.Select(operation => new ObjectMessages.Operation(operation)), .. inserted];
             case RegisterType.Id when written.Equals(ItemJson.Absent): return [new RegisterMessages.Clear()];
             case RegisterType.Id:
-                return [new RegisterMessages.Set(CellValue.Like(await new RegisterHandle(seen).ValueAsync(null, cancel).ConfigureAwait(false), written))];
+                return [new RegisterMessages.Set(
+                    CellValue.ConvertLike(await new RegisterHandle(current).ValueAsync(null, cancel).ConfigureAwait(false), written))];
             default: throw Refusal($"nobody can write a {Reject.Excerpt(type)} here");
         }
     }
@@ -69,14 +71,14 @@ internal sealed class ValueEdits(KeptTable table, string type) : EditPlanner(tab
     /// <exception cref="HhsException">The value is not a whole number, or the increment does not fit into 64 bits.</exception>
     public static long Difference(BigInteger before, Literal written)
     {
-        var more = Whole(written) - before;
-        return BigInteger.Abs(more) <= long.MaxValue ? (long)more : throw Refusal("one operation adds no more than 64 bits have room for");
+        var increment = ParseInteger(written) - before;
+        return BigInteger.Abs(increment) <= long.MaxValue ? (long)increment : throw Refusal("one operation adds no more than 64 bits have room for");
     }
 
     /// <summary>Returns the value that was written to a text or counter as a string. NULL becomes an empty string.</summary>
     public static string TextOf(Literal written) =>
         written is Literal.String { Value: var text } ? text : written.Equals(ItemJson.Absent) ? "" : written.ToString()!;
 
-    private static BigInteger Whole(Literal written) =>
+    private static BigInteger ParseInteger(Literal written) =>
         BigInteger.TryParse(TextOf(written), out var total) ? total : throw Refusal("a counter is a whole number");
 }

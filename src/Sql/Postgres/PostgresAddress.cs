@@ -10,26 +10,26 @@ internal static partial class PostgresAddress
     /// Returns whether the target is meant as a database address and not as a file.
     /// Malformed addresses count too, because treating one as a file name would reveal its password.
     /// </summary>
-    public static bool IsOne(string target) => Database().IsMatch(target);
+    public static bool IsAddress(string target) => Database().IsMatch(target);
 
     /// <summary>Converts the address to an Npgsql connection string.</summary>
     /// <exception cref="ArgumentException">The address is malformed, or has an unknown option.</exception>
-    public static string Read(string target)
+    public static string ToConnectionString(string target)
     {
-        var settings = ConnectionText.IsUri(target) ? ConnectionText.Read(target, isShown: true) : null;
-        if (settings?.Host is not { Length: > 0 } host) throw new ArgumentException(ConnectionText.Form);
+        var settings = PostgresAddressParser.IsUri(target) ? PostgresAddressParser.Read(target, mayQuoteOptions: true) : null;
+        if (settings?.Host is not { Length: > 0 } host) throw new ArgumentException(PostgresAddressParser.FormatHint);
         if (host.Contains(',', StringComparison.Ordinal)) settings.TargetSessionAttributes ??= "primary";
         return settings.ToString();
     }
 
     /// <summary>Returns the target for display, without passwords.</summary>
-    public static string Shown(string target)
+    public static string Redact(string target)
     {
-        if (!IsOne(target)) return target;
+        if (!IsAddress(target)) return target;
         try
         {
-            Read(target);
-            return ConnectionText.WithoutPasswords(target);
+            ToConnectionString(target);
+            return PostgresAddressParser.WithoutPasswords(target);
         }
         catch (ArgumentException)
         {
@@ -39,10 +39,10 @@ internal static partial class PostgresAddress
 
     /// <summary>Returns the target without passwords, quoted as one argument for a command that a message suggests.</summary>
     public static string Argument(string target) =>
-        Shown(target) is var shown && shown.AsSpan().ContainsAny(" &?;()'\\") ? $"\"{shown}\"" : shown;
+        Redact(target) is var redacted && redacted.AsSpan().ContainsAny(" &?;()'\\") ? $"\"{redacted}\"" : redacted;
 
     /// <summary>Removes the passwords from all addresses in a message that repeats the user's input.</summary>
-    public static string ShownIn(string message) => InMessage().Replace(message, found => Shown(found.Value));
+    public static string RedactIn(string message) => InMessage().Replace(message, found => Redact(found.Value));
 
     private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
 

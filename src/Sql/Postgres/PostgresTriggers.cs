@@ -12,50 +12,54 @@ namespace Hhs.Sql.Postgres;
 /// Each trigger's name ends with the hash of its definition.
 /// </remarks>
 /// <param name="database">The connection to the database.</param>
-/// <param name="note">The table's definition.</param>
-internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note)
+/// <param name="definition">The table's definition.</param>
+internal sealed class PostgresTriggers(NpgsqlConnection database, TableDefinition definition)
 {
-    private readonly string _table = SqlText.Quoted(note.Table);
-    private readonly TableRules _rules = new(note, "is distinct from");
+    private readonly string _table = SqlText.Quoted(definition.Table);
+    private readonly TableRules _rules = new(definition, "is distinct from");
 
     /// <summary>Whether the table's library triggers are exactly the expected ones, and all are enabled.</summary>
-    public bool AreThere => database.Texts($"select tgname::text || tgenabled::text {Ours}", _table).ToHashSet(StringComparer.Ordinal)
-        .SetEquals(Named().Select(each => each.Name + "A"));
+    public bool AreInstalled => database.QueryStrings($"select tgname::text || tgenabled::text {FromLibraryTriggers}", _table).ToHashSet(StringComparer.Ordinal)
+        .SetEquals(NamedDefinitions().Select(each => each.Name + "A"));
 
     /// <summary>Creates the triggers, replacing the table's previous library triggers.</summary>
-    public void Make() => database.Execute(string.Concat(Of(database, note.Table).Select(old => $"drop trigger {SqlText.Quoted(old)} on {_table}; "))
-        + string.Concat(Named().Select(each => $"create trigger {each.Name} {each.Definition}; alter table {_table} enable always trigger {each.Name}; ")));
+    public void Create() =>
+        database.Execute(string.Concat(NamesOn(database, definition.Table).Select(old => $"drop trigger {SqlText.Quoted(old)} on {_table}; "))
+        + string.Concat(NamedDefinitions().Select(each =>
+            $"create trigger {each.Name} {each.Definition}; alter table {_table} enable always trigger {each.Name}; ")));
 
     /// <summary>Returns the names of the library's triggers on a table.</summary>
-    public static IReadOnlyList<string> Of(NpgsqlConnection database, string table) => database.Texts($"select tgname::text {Ours}", SqlText.Quoted(table));
+    public static IReadOnlyList<string> NamesOn(NpgsqlConnection database, string table) =>
+        database.QueryStrings($"select tgname::text {FromLibraryTriggers}", SqlText.Quoted(table));
 
-    private IEnumerable<(string Name, string Definition)> Named() => All().Select((definition, i) =>
+    private IEnumerable<(string Name, string Definition)> NamedDefinitions() => Definitions().Select((definition, i) =>
         ($"hhs_{i:00}_{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(definition)), 0, 4)}", definition));
 
-    private IEnumerable<string> All()
+    private IEnumerable<string> Definitions()
     {
-        string key = Text(note.Columns[0].Name), changed = _rules.Changed(_rules.Edited);
+        string key = Quote(definition.Columns[0].Name), changed = _rules.Changed(_rules.EditableColumns);
         yield return $"before truncate on {_table} execute function hhs_refuse('truncate would tell us nothing: say ''delete from'' instead')";
         // Release 3dc5460f writes with this setting. Reject its writes, because its repair would write rows without their types.
-        const string IsReleased = "current_setting('hhs.own', true) = 'on'";
-        if (note.IsTyped) yield return $"before insert or update on {_table} when ({IsReleased}) execute function hhs_refuse({Text(NeedsNewerRelease)})";
-        foreach (var (what, why, when) in _rules.Refusals())
+        const string IsOldRelease = "current_setting('hhs.own', true) = 'on'";
+        if (definition.IsTyped)
+            yield return $"before insert or update on {_table} when ({IsOldRelease}) execute function hhs_refuse({Quote(NeedsNewerRelease)})";
+        foreach (var (statement, message, when) in _rules.Refusals())
         {
-            yield return OfRows($"before {what}", when, $"hhs_refuse({Text(why)})");
+            yield return RowTrigger($"before {statement}", when, $"hhs_refuse({Quote(message)})");
             // Check again after the update, because a user's trigger can change the row after the first check.
-            if (what == "update") yield return OfRows("after update", when, $"hhs_refuse({Text(why)})");
+            if (statement == "update") yield return RowTrigger("after update", when, $"hhs_refuse({Quote(message)})");
         }
-        if (note.Kind != RowKind.Value && !note.IsWritten) yield break;
+        if (definition.Kind != RowKind.Value && !definition.IsWritable) yield break;
         yield return $"before insert or update or delete on {_table} execute function hhs_wait()";
-        yield return OfRows("after update", changed, note.Kind == RowKind.Value ? "hhs_value()" : $"hhs_note({key})");
-        if (note.Kind == RowKind.Value) yield break;
-        yield return OfRows("before insert", $"new.{SqlText.Quoted(note.Columns[0].Name)} is null", $"hhs_key({key})");
-        yield return OfRows("after insert or delete", "true", $"hhs_note({key})");
+        yield return RowTrigger("after update", changed, definition.Kind == RowKind.Value ? "hhs_value()" : $"hhs_note({key})");
+        if (definition.Kind == RowKind.Value) yield break;
+        yield return RowTrigger("before insert", $"new.{SqlText.Quoted(definition.Columns[0].Name)} is null", $"hhs_key({key})");
+        yield return RowTrigger("after insert or delete", "true", $"hhs_note({key})");
     }
 
-    private string OfRows(string at, string when, string function)
+    private string RowTrigger(string at, string when, string function)
     {
-        string source = note.Kind != RowKind.Value ? Text(note.Name) : at.EndsWith("insert", StringComparison.Ordinal) ? "new.name" : "old.name";
+        string source = definition.Kind != RowKind.Value ? Quote(definition.Name) : at.EndsWith("insert", StringComparison.Ordinal) ? "new.name" : "old.name";
         return $"{at} on {_table} for each row when (coalesce(current_setting('hhs.own', true), '') not in ('on', {source}) and {when}) "
             + $"execute function {function}";
     }
@@ -128,5 +132,5 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
         revoke execute on function hhs_wait(), hhs_note(), hhs_value() from public;
         """;
 
-    private const string Ours = "from pg_trigger where tgrelid = to_regclass(@p0) and tgname like 'hhs\\_%'";
+    private const string FromLibraryTriggers = "from pg_trigger where tgrelid = to_regclass(@p0) and tgname like 'hhs\\_%'";
 }

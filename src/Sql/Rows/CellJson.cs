@@ -24,14 +24,14 @@ internal static class CellJson
     /// <param name="textOf">Converts a cell from <see cref="TypedCells"/> to the database's format, or returns null to keep the cell.</param>
     public static string Write(TableColumn column, Literal value, Func<CellKind, string, string?> textOf)
     {
-        return column is { IsStrict: true, Type.Parts: not null } ? CellPart.Spell(column.Type, value, Spelled)! : Write(column, value);
+        return column is { IsStrict: true, Type.Parts: not null } ? CellPart.Format(column.Type, value, Format)! : Write(column, value);
 
-        string Spelled(CellPart part, Literal stored)
+        string Format(CellPart part, Literal stored)
         {
-            var (kind, cell) = (part.Type!.Kind, TypedCells.Show(part.Type, stored));
+            var (kind, cell) = (part.Type!.Kind, TypedCells.ToCell(part.Type, stored));
             if (cell is null) return TableColumns.Json(stored);
-            string text = cell is Literal.String { Value: var its } ? its : cell.ToString();
-            if (textOf(kind, text) is { } spelled) return TableColumns.Json(spelled);
+            string text = cell is Literal.String { Value: var stringValue } ? stringValue : cell.ToString();
+            if (textOf(kind, text) is { } formatted) return TableColumns.Json(formatted);
             return kind is CellKind.Whole or CellKind.Decimal or CellKind.Enum or CellKind.Flags ? text : TableColumns.Json(cell);
         }
     }
@@ -44,7 +44,7 @@ internal static class CellJson
             using var json = JsonDocument.Parse(text);
             return json.RootElement.ValueKind is JsonValueKind.Array or JsonValueKind.Object ? ItemJson.Read(json.RootElement, "a cell") : null;
         }
-        catch (Exception wrong) when (wrong is JsonException or HhsException or ArgumentException or InvalidOperationException)
+        catch (Exception invalid) when (invalid is JsonException or HhsException or ArgumentException or InvalidOperationException)
         {
             return null;
         }

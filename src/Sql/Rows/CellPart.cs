@@ -23,7 +23,7 @@ internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, i
         // Skip a name that derived types use for properties of different types.
         return [.. from same in parts.Distinct().GroupBy(part => part.Name, part => part.Type)
             where same.Count() == 1 && nested.Length <= DepthMax
-            let bare = QueryExpressions.Bare(same.First())
+            let bare = QueryExpressions.NonNullable(same.First())
             where bare.IsEnum || bare == typeof(string) || !whole.Options.Converters.Any(converter => converter.CanConvert(bare))
             let repeats = Array.IndexOf(nested, bare)
             let type = repeats < 0 ? CellType.InTypedTable(bare, whole.Options, nested) : null
@@ -35,35 +35,36 @@ internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, i
     /// Returns the JSON for a list or map, with each nested value of a known type formatted by a function.
     /// Returns null if the function returns null for any value.
     /// </summary>
-    public static string? Spell(CellType type, Literal value, Func<CellPart, Literal, string?> spell) => Spell(new(null, type, false, -1), value, spell, []);
+    public static string? Format(CellType type, Literal value, Func<CellPart, Literal, string?> format) =>
+        Format(new(null, type, false, -1), value, format, []);
 
     /// <summary>
     /// Returns a list or map with each nested value of a known type converted by a function. Returns null if the function returns null for any value.
     /// </summary>
     public static Literal? Convert(CellType type, Literal value, Func<CellPart, Literal, Literal?> convert) =>
-        Spell(type, value, (part, its) => convert(part, its) is { } other ? TableColumns.Json(other) : null) is { } json ? CellJson.Read(json) : null;
+        Format(type, value, (part, match) => convert(part, match) is { } other ? TableColumns.Json(other) : null) is { } json ? CellJson.Read(json) : null;
 
-    private static string? Spell(CellPart? part, Literal value, Func<CellPart, Literal, string?> spell, CellType[] outer)
+    private static string? Format(CellPart? part, Literal value, Func<CellPart, Literal, string?> format, CellType[] outer)
     {
         if (part is null || (part.IsNullable && value.Equals(ItemJson.Null))) return TableColumns.Json(value);
         if (part.Type is null) (part, outer) = (part with { Type = outer[part.Repeats] }, outer[..part.Repeats]);
-        var (parts, around) = (part.Type!.Parts ?? [], (CellType[])[.. outer, part.Type]);
+        var (parts, enclosing) = (part.Type!.Parts ?? [], (CellType[])[.. outer, part.Type]);
         return (part.Type.Kind, value) switch
         {
-            (CellKind.List, Literal.Array list) => Joined('[', [.. list.Items.ToArray().Select(item => Spell(Find(null), item, spell, around))], ']'),
+            (CellKind.List, Literal.Array list) => Joined('[', [.. list.Items.ToArray().Select(item => Format(Find(null), item, format, enclosing))], ']'),
             (CellKind.Map, Literal.Map map) when !map.Equals(ItemJson.Null) => Joined('{', [.. map.Entries.ToArray().Select(each => Property(map, each))], '}'),
-            _ => spell(part, value),
+            _ => format(part, value),
         };
 
-        CellPart? Find(string? name) => parts.FirstOrDefault(its => its.Name == name)
-            ?? parts.FirstOrDefault(its => its.Name?.Equals(name, StringComparison.OrdinalIgnoreCase) != false);
+        CellPart? Find(string? name) => parts.FirstOrDefault(match => match.Name == name)
+            ?? parts.FirstOrDefault(match => match.Name?.Equals(name, StringComparison.OrdinalIgnoreCase) != false);
 
         // Use the declared spelling of the name, because the app ignores case but EF Core does not.
         string? Property(Literal.Map map, KeyValuePair<string, Literal> property)
         {
-            var its = Find(property.Key);
-            string name = its?.Name is { } own && !map.Has(own) ? own : property.Key;
-            return Spell(its, property.Value, spell, around) is { } json ? $"{TableColumns.Json(name)}:{json}" : null;
+            var match = Find(property.Key);
+            string name = match?.Name is { } own && !map.Has(own) ? own : property.Key;
+            return Format(match, property.Value, format, enclosing) is { } json ? $"{TableColumns.Json(name)}:{json}" : null;
         }
     }
 

@@ -68,7 +68,7 @@ internal sealed record CellType(CellKind Kind)
     /// </summary>
     public static CellType? InTypedTable(Type type, JsonSerializerOptions options, Type[] outer)
     {
-        type = QueryExpressions.Bare(type);
+        type = QueryExpressions.NonNullable(type);
         if (type == typeof(byte[])) return new(CellKind.Bytes);
         if (!type.IsEnum) return Of(type, options, outer);
         var range = Simple[type.GetEnumUnderlyingType()];
@@ -77,7 +77,7 @@ internal sealed record CellType(CellKind Kind)
 
     /// <summary>Returns whether a custom converter determines the property's JSON. The standard converter for enum names does not count.</summary>
     public static bool HasConverter(JsonPropertyInfo property) =>
-        property.CustomConverter is not null && !(QueryExpressions.Bare(property.PropertyType).IsEnum && IsWrittenByName(property));
+        property.CustomConverter is not null && !(QueryExpressions.NonNullable(property.PropertyType).IsEnum && IsWrittenByName(property));
 
     /// <summary>Returns whether two column types are equal, or both are null.</summary>
     public static bool AreSame(CellType? one, CellType? other) => JsonSerializer.Serialize(one) == JsonSerializer.Serialize(other);

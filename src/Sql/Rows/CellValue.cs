@@ -11,27 +11,27 @@ namespace Hhs.Sql;
 /// Without conversion, such a value would sort incorrectly, or make its item unreadable on all devices. Source: docs/tables.md#cells.
 /// </remarks>
 /// <param name="Value">The value; <see cref="ItemJson.Absent"/> for NULL, and null if the cell is invalid.</param>
-/// <param name="WhyNot">The reason why the cell is invalid; null if it is valid.</param>
-internal readonly record struct CellValue(Literal? Value, string? WhyNot)
+/// <param name="Error">The reason why the cell is invalid; null if it is valid.</param>
+internal readonly record struct CellValue(Literal? Value, string? Error)
 {
     /// <summary>Converts a cell according to the type of its column.</summary>
     /// <param name="column">The column.</param>
     /// <param name="cell">The cell as read from the database.</param>
-    /// <param name="respell">Converts a value inside the JSON of a typed table from the database's own format.</param>
-    public static CellValue Of(TableColumn column, Literal cell, Func<CellKind, Literal, Literal>? respell = null)
+    /// <param name="fromDatabaseFormat">Converts a value inside the JSON of a typed table from the database's own format.</param>
+    public static CellValue Of(TableColumn column, Literal cell, Func<CellKind, Literal, Literal>? fromDatabaseFormat = null)
     {
         var whole = OfWhole(column, cell);
         if (column.Type?.Parts is null || whole.Value is not { } json || json.Equals(ItemJson.Null) || json.Equals(ItemJson.Absent)) return whole;
-        string? why = null;
-        return CellPart.Convert(column.Type, json, Taken) is { } value ? new(value, null) : Refused(column, why ?? "is nested too deep");
+        string? error = null;
+        return CellPart.Convert(column.Type, json, ConvertPart) is { } value ? new(value, null) : Refused(column, error ?? "is nested too deep");
 
-        Literal? Taken(CellPart part, Literal written)
+        Literal? ConvertPart(CellPart part, Literal written)
         {
-            var (kind, its) = (part.Type!.Kind, column with { Type = part.Type });
-            if (column.IsStrict && respell is not null) written = respell(kind, written);
-            var taken = kind is CellKind.List or CellKind.Map ? null : As(kind, its, written);
-            if (taken is not null) return column.IsStrict ? TypedCells.Take(its, taken) : taken;
-            why ??= $"takes {Expected(kind, part.Type)} in {part.Name ?? "each element"}, and '{Reject.Excerpt(TextOf(written))}' is none";
+            var (kind, partColumn) = (part.Type!.Kind, column with { Type = part.Type });
+            if (column.IsStrict && fromDatabaseFormat is not null) written = fromDatabaseFormat(kind, written);
+            var converted = kind is CellKind.List or CellKind.Map ? null : ConvertTo(kind, partColumn, written);
+            if (converted is not null) return column.IsStrict ? TypedCells.FromCell(partColumn, converted) : converted;
+            error ??= $"takes {Expected(kind, part.Type)} in {part.Name ?? "each element"}, and '{Reject.Excerpt(TextOf(written))}' is none";
             return null;
         }
     }
@@ -42,28 +42,28 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
         var kind = column.Type?.Kind ?? CellKinds.Of(column.Holds);
         if (kind is CellKind.Any || cell.Equals(ItemJson.Absent)) return new(cell, null);
         // The fields of a record may have different types, even if they all had the same type so far. So no value is refused.
-        if (column is { Role: ColumnRole.Item, IsUniform: false, Type: null }) return new(Guess(kind, column, cell) ?? cell, null);
+        if (column is { Role: ColumnRole.Item, IsUniform: false, Type: null }) return new(TryConvert(kind, column, cell) ?? cell, null);
         // An empty string counts as NULL, because CSV imports write empty cells that way.
         if (kind != CellKind.Text && cell is Literal.String { Value: "" }) return new(ItemJson.Absent, null);
-        if (As(kind, column, cell) is { } value) return new(value, null);
+        if (ConvertTo(kind, column, cell) is { } value) return new(value, null);
         return Refused(column, $"takes {Expected(kind, column.Type)}, and '{Reject.Excerpt(TextOf(cell))}' is none");
     }
 
     /// <summary>
     /// Converts a register's cell to the type of the register's previous value, if possible. A register may change its type, so no value is refused.
     /// </summary>
-    public static Literal Like(Literal? before, Literal cell)
+    public static Literal ConvertLike(Literal? before, Literal cell)
     {
         if (before is null || cell.Equals(ItemJson.Absent)) return cell;
-        var column = SeenValues.ColumnOf(before);
-        if (Guess(CellKinds.Of(column.Holds), column, cell) is { } value) return value;
+        var column = ColumnStatistics.ColumnOf(before);
+        if (TryConvert(CellKinds.Of(column.Holds), column, cell) is { } value) return value;
         // Try to parse a string as JSON, because PostgreSQL stores all registers in one text column.
         return before is not Literal.String && cell is Literal.String { Value: var text }
             && LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var read, out _) ? read : cell;
     }
 
     /// <summary>Creates a refusal whose message starts with the column's name.</summary>
-    public static CellValue Refused(TableColumn column, string why) => new(null, $"{column.Name} {why}");
+    public static CellValue Refused(TableColumn column, string error) => new(null, $"{column.Name} {error}");
 
     // NULL is stored as an explicit null, because the column would show the default value for a removed property.
     private static CellValue OfStrict(TableColumn column, Literal cell)
@@ -71,21 +71,23 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
         var kind = column.Type!.Kind;
         bool isNull = cell.Equals(ItemJson.Absent) || (kind is not (CellKind.Text or CellKind.Bytes) && cell is Literal.String { Value: "" });
         if (isNull) return column.Typed!.IsNullable ? new(ItemJson.Null, null) : Refused(column, "cannot be NULL");
-        if (As(kind, column, cell) is not { } value)
+        if (ConvertTo(kind, column, cell) is not { } value)
             return Refused(column, $"takes {Expected(kind, column.Type)}, and '{Reject.Excerpt(TextOf(cell))}' is none");
-        return TypedCells.Take(column, value) is { } taken ? new(taken, null) : Refused(column, "is a counter, which has at most 15 digits before the point");
+        return TypedCells.FromCell(column, value) is { } converted
+            ? new(converted, null)
+            : Refused(column, "is a counter, which has at most 15 digits before the point");
     }
 
-    private static Literal? Guess(CellKind kind, TableColumn column, Literal cell) => kind == CellKind.Text ? null : As(kind, column, cell);
+    private static Literal? TryConvert(CellKind kind, TableColumn column, Literal cell) => kind == CellKind.Text ? null : ConvertTo(kind, column, cell);
 
-    private static Literal? As(CellKind kind, TableColumn column, Literal cell)
+    private static Literal? ConvertTo(CellKind kind, TableColumn column, Literal cell)
     {
         string text = TextOf(cell), trimmed = text.Trim();
         return kind switch
         {
             CellKind.Text => text,
             CellKind.Character => text.Length == 1 ? (Literal)text : null,
-            CellKind.Truth => TruthOf(trimmed),
+            CellKind.Truth => ParseBoolean(trimmed),
             CellKind.Number => NumberCells.AsNumber(trimmed, keepsZeros: column.Holds.HasFlag(ColumnValues.Decimals)),
             CellKind.Whole => NumberCells.AsWhole(trimmed, column.Type!.Min!.Value, column.Type.Max!.Value),
             CellKind.Decimal => NumberCells.AsDecimal(trimmed),
@@ -99,7 +101,7 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
             CellKind.Duration => TimeCells.AsDuration(trimmed),
             CellKind.Guid => Guid.TryParse(trimmed, out var guid) ? (Literal)guid.ToString() : null,
             CellKind.Enum or CellKind.Flags => column.Type!.MemberOf(trimmed),
-            CellKind.Bytes => TypedCells.Show(column.Type!, text),
+            CellKind.Bytes => TypedCells.ToCell(column.Type!, text),
             CellKind.Json => CellJson.Read(text),
             CellKind.List => CellJson.Read(text) as Literal.Array,
             CellKind.Map => CellJson.Read(text) as Literal.Map,
@@ -125,7 +127,7 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
         _ => "a JSON array or object",
     };
 
-    private static Literal? TruthOf(string text) => text.ToUpperInvariant() switch
+    private static Literal? ParseBoolean(string text) => text.ToUpperInvariant() switch
     {
         "1" or "1.0" or "TRUE" or "T" or "YES" or "Y" or "ON" => Literal.Boolean.True,
         "0" or "0.0" or "FALSE" or "F" or "NO" or "N" or "OFF" => Literal.Boolean.False,

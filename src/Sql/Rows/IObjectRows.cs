@@ -35,7 +35,7 @@ internal interface IObjectRows
     RowKind Kind { get; }
 
     /// <summary>The built-in columns, which come before the columns of the properties.</summary>
-    IReadOnlyList<string> Columns => Kind switch
+    IReadOnlyList<string> BuiltInColumns => Kind switch
     {
         RowKind.List => ["key", "place"],
         RowKind.Log => ["key", "author"],
@@ -50,24 +50,24 @@ internal interface IObjectRows
     /// </summary>
     /// <returns>The rows are null if any row may have changed. The caller must then read all rows again.</returns>
     /// <exception cref="HhsException">The version is not stored locally.</exception>
-    Task<(IReadOnlyList<Row>? Changed, Position At)> SinceAsync(Position version, Position? until, CancellationToken cancel);
+    Task<(IReadOnlyList<Row>? Changed, Position At)> ChangedSinceAsync(Position version, Position? until, CancellationToken cancel);
 
     /// <summary>Returns the conflicts from concurrent writes in the rows with the given keys, or in all rows if <paramref name="keys"/> is null.</summary>
-    Task<IReadOnlyList<Disputed>> DisputedAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel);
+    Task<IReadOnlyList<CellConflict>> ConflictsAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel);
 }
 
 /// <summary>Conflict in one cell: the value that is shown, and another value that was written concurrently, with its author.</summary>
-internal sealed record Disputed(string Key, string Property, string? Shown, string? Other, string? Author)
+internal sealed record CellConflict(string Key, string Property, string? Shown, string? Other, string? Author)
 {
     /// <summary>Converts a record's conflicts to cell conflicts. Conflicts that belong to no row are omitted.</summary>
-    public static IReadOnlyList<Disputed> In(IEnumerable<Conflict> conflicts, RowKind kind) => [.. from conflict in conflicts
+    public static IReadOnlyList<CellConflict> From(IEnumerable<Conflict> conflicts, RowKind kind) => [.. from conflict in conflicts
         let field = kind == RowKind.Record ? (Key: conflict.Subject, Property: "value") : StoredItem.Of(conflict.Subject)
         where field.Key is not null
         let shown = conflict.Candidates[ConflictWinner.Index]
         from other in conflict.Candidates
         // With a hint, equal values conflict too: two concurrent decrements can produce the same number.
         where conflict.Hint is null ? !Equals(other.Value, shown.Value) : other.Entry != shown.Entry
-        select new Disputed(field.Key!, field.Property, TextOf(shown.Value), TextOf(other.Value), other.Author)];
+        select new CellConflict(field.Key!, field.Property, TextOf(shown.Value), TextOf(other.Value), other.Author)];
 
     private static string? TextOf(Literal? value) => value is null || value.Equals(ItemJson.Absent) ? null
         : value is Literal.String { Value: var text } ? text : TableColumns.Json(value);

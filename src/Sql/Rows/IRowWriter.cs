@@ -6,27 +6,27 @@ internal interface IRowWriter : IDisposable
     /// <summary>The columns that are known so far.</summary>
     IReadOnlyList<TableColumn> Columns { get; }
 
-    /// <summary>Whether the column types are derived from the rows. If so, pass every row to <see cref="Look"/> before writing the first row.</summary>
-    bool LooksFirst { get; }
+    /// <summary>Whether the column types are derived from the rows. If so, pass every row to <see cref="Examine"/> before writing the first row.</summary>
+    bool ExaminesRowsFirst { get; }
 
     /// <summary>A callback that receives the key of each row that differed from the table. All calls happen before <see cref="Finish"/> returns.</summary>
-    Action<string>? Changed { get; set; }
+    Action<string>? OnChanged { get; set; }
 
     /// <summary>Whether rows are only compared with the table, and not written.</summary>
-    bool OnlyCompares { get; set; }
+    bool CompareOnly { get; set; }
 
     /// <summary>Adds the built-in columns, and allows the rows to add more columns. The first column of a table is its key.</summary>
-    void Open(IEnumerable<string> columns);
+    void OpenColumns(IEnumerable<string> columns);
 
     /// <summary>Adds columns with types for an app's properties, even to an existing table. The new cells stay empty until the rows are written.</summary>
-    void Add(IEnumerable<(string Property, CellType? Type)> properties);
+    void AddColumns(IEnumerable<(string Property, CellType? Type)> properties);
 
     /// <summary>Examines a row to derive the columns and their types, without writing it.</summary>
-    void Look(Row row);
+    void Examine(Row row);
 
     /// <summary>Inserts or updates a row, or deletes it if it has no cells.</summary>
     void Write(Row row);
 
-    /// <summary>Completes the writing. After <see cref="Open"/>, this also fixes the set of columns.</summary>
+    /// <summary>Completes the writing. After <see cref="OpenColumns"/>, this also fixes the set of columns.</summary>
     void Finish();
 }

@@ -15,11 +15,11 @@ namespace Hhs.Sql;
 internal sealed class MemberRows : IObjectRows
 {
     private readonly SpaceMember _member;
-    private readonly object? _held, _was;
+    private readonly object? _contents, _previous;
     private readonly HashSet<string> _edited;
 
-    private MemberRows(SpaceMember member, object? held, object? was, HashSet<string> edited) =>
-        (_member, _held, _was, _edited, Kind) = (member, held, was, edited, KindOf(member, held));
+    private MemberRows(SpaceMember member, object? contents, object? previous, HashSet<string> edited) =>
+        (_member, _contents, _previous, _edited, Kind) = (member, contents, previous, edited, KindOf(member, contents));
 
     /// <summary>Returns the rows of an object in a space; null if the object is a single value. An object that no longer exists has no rows.</summary>
     /// <param name="member">The object in the space.</param>
@@ -29,8 +29,8 @@ internal sealed class MemberRows : IObjectRows
     public static MemberRows? Of(SpaceMember member, SpaceSnapshot now, SpaceSnapshot? before = null, IEnumerable<string>? edited = null)
     {
         if (member is CounterMember or RegisterMember or TextMember) return null;
-        object? held = now.PlainOf(member);
-        return held is null or Literal && now.Members.Contains(member) ? null : new(member, held, before?.PlainOf(member), [.. edited ?? []]);
+        object? contents = now.PlainOf(member);
+        return contents is null or Literal && now.Members.Contains(member) ? null : new(member, contents, before?.PlainOf(member), [.. edited ?? []]);
     }
 
     /// <summary>Returns the value of a counter, register or text in a space.</summary>
@@ -41,44 +41,45 @@ internal sealed class MemberRows : IObjectRows
     public RowKind Kind { get; }
 
     /// <summary>Whether the object had no rows in the earlier snapshot, or there is no earlier snapshot.</summary>
-    public bool AreFirst => _was is null or IReadOnlyCollection<object> { Count: 0 };
+    public bool WasEmpty => _previous is null or IReadOnlyCollection<object> { Count: 0 };
 
     /// <summary>Whether the object has no rows now.</summary>
-    public bool AreNone => _held is null or IReadOnlyCollection<object> { Count: 0 };
+    public bool IsEmpty => _contents is null or IReadOnlyCollection<object> { Count: 0 };
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<Row> AllAsync(Position at, CancellationToken cancel) => RowsOf(_member, Kind, _held).ToAsyncEnumerable();
+    public IAsyncEnumerable<Row> AllAsync(Position at, CancellationToken cancel) => RowsOf(_member, Kind, _contents).ToAsyncEnumerable();
 
     /// <inheritdoc/>
-    public Task<(IReadOnlyList<Row>? Changed, Position At)> SinceAsync(Position version, Position? until, CancellationToken cancel) =>
-        Task.FromResult((KindOf(_member, _was) == Kind ? Changed() : null, until!));
+    public Task<(IReadOnlyList<Row>? Changed, Position At)> ChangedSinceAsync(Position version, Position? until, CancellationToken cancel) =>
+        Task.FromResult((KindOf(_member, _previous) == Kind ? ChangedRows() : null, until!));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<Disputed>> DisputedAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel)
+    public Task<IReadOnlyList<CellConflict>> ConflictsAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel)
     {
-        var fields = (_held as IReadOnlyList<RecordField> ?? []).Where(field => field.IsDisputed);
-        var all = Disputed.In(fields.Select(field => new Conflict(field.Name, field.Candidates)), Kind);
-        return Task.FromResult<IReadOnlyList<Disputed>>([.. all.Where(each => keys?.Contains(each.Key) != false)]);
+        var fields = (_contents as IReadOnlyList<RecordField> ?? []).Where(field => field.IsDisputed);
+        var all = CellConflict.From(fields.Select(field => new Conflict(field.Name, field.Candidates)), Kind);
+        return Task.FromResult<IReadOnlyList<CellConflict>>([.. all.Where(each => keys?.Contains(each.Key) != false)]);
     }
 
-    private IReadOnlyList<Row> Changed()
+    private IReadOnlyList<Row> ChangedRows()
     {
-        var (held, was) = (_held, _was);
+        var (contents, previous) = (_contents, _previous);
         // An unchanged field keeps the same list of candidates, so a reference comparison skips most of a record.
-        if (held is IReadOnlyList<RecordField> fields && was is IReadOnlyList<RecordField> before)
+        if (contents is IReadOnlyList<RecordField> fields && previous is IReadOnlyList<RecordField> before)
         {
             var old = before.ToDictionary(field => field.Name, field => field.Candidates, StringComparer.Ordinal);
-            var differ = new HashSet<string>(_edited, StringComparer.Ordinal);
-            differ.UnionWith(fields.Where(field => !old.Remove(field.Name, out var same) || !ReferenceEquals(same, field.Candidates)).Select(KeyOf));
-            differ.UnionWith(before.Where(field => old.ContainsKey(field.Name)).Select(KeyOf));
-            (held, was) = (fields.Where(field => differ.Contains(KeyOf(field))).ToList(), before.Where(field => differ.Contains(KeyOf(field))).ToList());
+            var changedKeys = new HashSet<string>(_edited, StringComparer.Ordinal);
+            changedKeys.UnionWith(fields.Where(field => !old.Remove(field.Name, out var same) || !ReferenceEquals(same, field.Candidates)).Select(KeyOf));
+            changedKeys.UnionWith(before.Where(field => old.ContainsKey(field.Name)).Select(KeyOf));
+            (contents, previous) = (fields.Where(field => changedKeys.Contains(KeyOf(field))).ToList(),
+                before.Where(field => changedKeys.Contains(KeyOf(field))).ToList());
         }
-        var shown = RowsOf(_member, Kind, was).ToDictionary(row => row.Key, StringComparer.Ordinal);
-        var gone = shown.Keys.Concat(_edited).ToHashSet(StringComparer.Ordinal);
+        var shown = RowsOf(_member, Kind, previous).ToDictionary(row => row.Key, StringComparer.Ordinal);
+        var deleted = shown.Keys.Concat(_edited).ToHashSet(StringComparer.Ordinal);
         var changed = new List<Row>();
-        foreach (var row in RowsOf(_member, Kind, held))
-            if (!gone.Remove(row.Key) || _edited.Contains(row.Key) || !shown[row.Key].Cells!.SequenceEqual(row.Cells!)) changed.Add(row);
-        return [.. changed, .. gone.Select(key => new Row(key, null))];
+        foreach (var row in RowsOf(_member, Kind, contents))
+            if (!deleted.Remove(row.Key) || _edited.Contains(row.Key) || !shown[row.Key].Cells!.SequenceEqual(row.Cells!)) changed.Add(row);
+        return [.. changed, .. deleted.Select(key => new Row(key, null))];
     }
 
     private string KeyOf(RecordField field) => Kind == RowKind.Map ? StoredItem.Of(field.Name).Key! : field.Name;
@@ -86,9 +87,9 @@ internal sealed class MemberRows : IObjectRows
     /// <summary>Finds the object in a space whose table has the given name, in the form SPACE_OBJECT. Returns null if there is none.</summary>
     public static async Task<(string Name, ContentHash Space, SpaceMember Member)?> FindAsync(HhsNode node, string table, CancellationToken cancel)
     {
-        foreach (var (name, id) in SqlNames.In(node.Journal))
+        foreach (var (name, id) in SqlNames.All(node.Journal))
         {
-            if (!CanBeIn(table, name)) continue;
+            if (!HasSpacePrefix(table, name)) continue;
             if ((await node.OpenAsync(id, cancel).ConfigureAwait(false)).TypeId != SpaceType.Id) continue;
             var members = await (await node.OpenSpaceAsync(id, cancel).ConfigureAwait(false)).MembersAsync(cancel).ConfigureAwait(false);
             var found = members.FirstOrDefault(member => TableOf(name, member.Name).Equals(table, StringComparison.OrdinalIgnoreCase));
@@ -98,13 +99,13 @@ internal sealed class MemberRows : IObjectRows
     }
 
     /// <summary>Returns whether the table's name starts with the prefix that the tables of this space have.</summary>
-    public static bool CanBeIn(string table, string space) => table.StartsWith(TableOf(space, ""), StringComparison.OrdinalIgnoreCase);
+    public static bool HasSpacePrefix(string table, string space) => table.StartsWith(TableOf(space, ""), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the table name for an object in a space.</summary>
     public static string TableOf(string space, string member) => SqlText.NameOf($"{space}_{member}");
 
     /// <summary>Returns the kind of an object in a space, judging by its contents.</summary>
-    public static RowKind KindOf(SpaceMember member, object? held) => held switch
+    public static RowKind KindOf(SpaceMember member, object? contents) => contents switch
     {
         IReadOnlyList<RecordField> { Count: > 0 } fields when fields.All(field => StoredItem.Of(field.Name).Key is not null) => RowKind.Map,
         IReadOnlyList<LogRecord> => RowKind.Log,
@@ -112,12 +113,12 @@ internal sealed class MemberRows : IObjectRows
         _ => RowKind.Record,
     };
 
-    private static IEnumerable<Row> RowsOf(SpaceMember member, RowKind kind, object? held) => held switch
+    private static IEnumerable<Row> RowsOf(SpaceMember member, RowKind kind, object? contents) => contents switch
     {
         IReadOnlyList<RecordField> fields when kind == RowKind.Map => StoredItem.From(fields).Select(item => RowOf.Item(item)),
         IReadOnlyList<RecordField> fields => fields.Select(RowOf.Field),
         IReadOnlyList<LogRecord> records => records.Select(RowOf.Record),
-        IReadOnlyList<Literal> items when member is ListMember => items.Select(RowOf.Placed),
+        IReadOnlyList<Literal> items when member is ListMember => items.Select(RowOf.ByPosition),
         IReadOnlyList<Literal> elements => elements.Select(RowOf.Element),
         _ => [],   // The object no longer exists.
     };

@@ -32,7 +32,7 @@ internal static partial class NumberCells
         if (text.Length > LengthMax || text.AsSpan().ContainsAny('e', 'E') || ExactOf(text) is not { } exact) return AsFinite(text, double.MaxValue);
         string digits = exact.ToString(CultureInfo.InvariantCulture);
         if (keepsZeros) return Stored(digits);
-        if (NumberText.Keeps(exact, out double same)) return same;
+        if (NumberText.FitsDouble(exact, out double same)) return same;
         return Stored(exact.Scale == 0 ? digits : digits.TrimEnd('0').TrimEnd('.'));
     }
 

@@ -31,13 +31,13 @@ internal sealed class ObjectRows : IObjectRows
             : await source.AskAsync<bool>(new MapMessages.HasFields(), null, cancel).ConfigureAwait(false) ? RowKind.Record : RowKind.Map),
         LogType.Id => new ObjectRows(source, RowKind.Log),
         SequenceType.Id => new ObjectRows(source, RowKind.List),
-        _ => await ShownAsync(source, null, cancel).ConfigureAwait(false) is { Row: not null } ? new ObjectRows(source, RowKind.Set) : null,
+        _ => await GetValueAsync(source, null, cancel).ConfigureAwait(false) is { Row: not null } ? new ObjectRows(source, RowKind.Set) : null,
     };
 
     /// <summary>Returns the value of an object that is a single value; null for other objects.</summary>
     public static async Task<Literal?> ValueOfAsync(ObjectHandle source, CancellationToken cancel) =>
         source.TypeId is RecordType.Id or LogType.Id ? null
-            : await ShownAsync(source, null, cancel).ConfigureAwait(false) is not { Row: null, Value: var value } ? null
+            : await GetValueAsync(source, null, cancel).ConfigureAwait(false) is not { Row: null, Value: var value } ? null
             : source.TypeId == CounterType.Id ? NumberOf(value) : value;
 
     /// <summary>Converts a counter's total to a number if it fits. The total is a string, because it can exceed the range of numbers.</summary>
@@ -58,7 +58,7 @@ internal sealed class ObjectRows : IObjectRows
                     if (page.Count < PageRows) yield break;
                 }
             case RowKind.Set:
-                var elements = (Literal.Array)(await ShownAsync(_source, at, cancel).ConfigureAwait(false)).Value!;
+                var elements = (Literal.Array)(await GetValueAsync(_source, at, cancel).ConfigureAwait(false)).Value!;
                 foreach (var element in elements.Items.ToArray()) yield return RowOf.Element(element);
                 break;
             case RowKind.Record:
@@ -67,19 +67,19 @@ internal sealed class ObjectRows : IObjectRows
                 break;
             case RowKind.List when IsSequence:
                 var items = await _source.AskAsync<IReadOnlyList<Literal>>(new SequenceMessages.GetItems(), at, cancel).ConfigureAwait(false);
-                foreach (var row in items.Select(RowOf.Placed)) yield return row;
+                foreach (var row in items.Select(RowOf.ByPosition)) yield return row;
                 break;
             default:
                 IObjectQuery all = Kind == RowKind.List ? new ListMessages.Get() : new MapMessages.Get();
-                int place = 0;
+                int position = 0;
                 foreach (var item in await _source.AskAsync<IReadOnlyList<StoredItem>>(all, at, cancel).ConfigureAwait(false))
-                    yield return RowOf.Item(item, Kind == RowKind.List ? ++place : null);
+                    yield return RowOf.Item(item, Kind == RowKind.List ? ++position : null);
                 break;
         }
     }
 
     /// <inheritdoc/>
-    public async Task<(IReadOnlyList<Row>? Changed, Position At)> SinceAsync(Position version, Position? until, CancellationToken cancel)
+    public async Task<(IReadOnlyList<Row>? Changed, Position At)> ChangedSinceAsync(Position version, Position? until, CancellationToken cancel)
     {
         IObjectDelta delta = Kind switch
         {
@@ -101,19 +101,19 @@ internal sealed class ObjectRows : IObjectRows
     }
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<Disputed>> DisputedAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel)
+    public async Task<IReadOnlyList<CellConflict>> ConflictsAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel)
     {
         if (Kind is RowKind.Log or RowKind.Set || IsSequence || keys is []) return [];
-        return Disputed.In(await _source.AskAsync<IReadOnlyList<Conflict>>(new MapMessages.Apart(keys), at, cancel).ConfigureAwait(false), Kind);
+        return CellConflict.From(await _source.AskAsync<IReadOnlyList<Conflict>>(new MapMessages.Apart(keys), at, cancel).ConfigureAwait(false), Kind);
     }
 
     private bool IsSequence => _source.TypeId == SequenceType.Id;
 
-    private static Task<PlainValue> ShownAsync(ObjectHandle source, Position? at, CancellationToken cancel) =>
+    private static Task<PlainValue> GetValueAsync(ObjectHandle source, Position? at, CancellationToken cancel) =>
         source.AskAsync<PlainValue>(new ObjectMessages.GetValue(), at, cancel);
 
     /// <summary>The name of the table that all texts, counters and registers share.</summary>
-    public const string Values = "hhs_values";
+    public const string ValuesTable = "hhs_values";
 
     private const int PageRows = 1024;
 }

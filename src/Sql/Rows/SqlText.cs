@@ -12,7 +12,7 @@ internal static class SqlText
     {
         string plain = string.Concat(name.Select(c => char.IsLetterOrDigit(c) || IsMark(c) ? c : '_'));
         // File names on a Mac can have 'ü' as two characters, but users type it as one.
-        if (Accents.Spellings(plain) is [_, var composed, _]) plain = composed;
+        if (NameNormalizer.Spellings(plain) is [_, var composed, _]) plain = composed;
         return plain is [>= '0' and <= '9', ..] or "" ? "_" + plain : plain;
     }
 
@@ -25,21 +25,21 @@ internal static class SqlText
     /// <summary>Runs a statement, and returns the number of affected rows. The values are bound to <c>@p0</c>, <c>@p1</c> and so on.</summary>
     public static int Execute(this DbConnection database, string sql, params ReadOnlySpan<object?> values)
     {
-        using var command = database.Command(sql, values);
+        using var command = database.CreateSqlCommand(sql, values);
         return command.ExecuteNonQuery();
     }
 
     /// <summary>Runs a query, and returns its first column as strings.</summary>
-    public static IReadOnlyList<string> Texts(this DbConnection database, string sql, params ReadOnlySpan<object?> values)
+    public static IReadOnlyList<string> QueryStrings(this DbConnection database, string sql, params ReadOnlySpan<object?> values)
     {
-        using var command = database.Command(sql, values);
-        using var read = command.ExecuteReader();
+        using var command = database.CreateSqlCommand(sql, values);
+        using var reader = command.ExecuteReader();
         var texts = new List<string>();
-        while (read.Read()) texts.Add(read.GetString(0));
+        while (reader.Read()) texts.Add(reader.GetString(0));
         return texts;
     }
 
-    public static DbCommand Command(this DbConnection database, string sql, params ReadOnlySpan<object?> values)
+    public static DbCommand CreateSqlCommand(this DbConnection database, string sql, params ReadOnlySpan<object?> values)
     {
         var command = database.CreateCommand();
         command.CommandText = sql;

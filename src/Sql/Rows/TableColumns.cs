@@ -98,15 +98,15 @@ internal enum ColumnValues
 /// <param name="known">The columns of an existing table; empty for a new table.</param>
 internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<TableColumn> known)
 {
-    private readonly Dictionary<(string, ColumnRole), int> _numbers = known.Select((column, i) => (SlotOf(column.Property, column.Role), i)).ToDictionary();
+    private readonly Dictionary<(string, ColumnRole), int> _indexes = known.Select((column, i) => (SlotOf(column.Property, column.Role), i)).ToDictionary();
     private readonly List<TableColumn> _all = [.. known];
-    private readonly List<SeenValues> _seen = [.. known.Select(_ => new SeenValues())];
+    private readonly List<ColumnStatistics> _statistics = [.. known.Select(_ => new ColumnStatistics())];
     private bool _isTyped = known.Any(column => column.Typed is not null);
 
     public IReadOnlyList<TableColumn> All => _all;
 
     /// <summary>Whether the rows affect the columns. In a typed table, they only affect columns without a declared type.</summary>
-    public bool FollowsRows => !_isTyped || _all.Exists(column => column is { Role: ColumnRole.Property or ColumnRole.Item, IsStrict: false });
+    public bool DependsOnRows => !_isTyped || _all.Exists(column => column is { Role: ColumnRole.Property or ColumnRole.Item, IsStrict: false });
 
     /// <summary>
     /// Whether rows can no longer add columns. Further properties are put in the overflow column, because an untrusted peer could create thousands.
@@ -114,30 +114,30 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
     public bool IsClosed { get; set; } = known.Count > 0;
 
     /// <summary>Adds built-in columns: key or name, place, author, and value for items without properties.</summary>
-    /// <param name="own">The names of the built-in columns.</param>
+    /// <param name="builtIn">The names of the built-in columns.</param>
     /// <param name="holds">The kinds of values in these columns. The column place always contains numbers.</param>
-    public void Open(IEnumerable<string> own, ColumnValues holds = ColumnValues.Any)
+    public void AddBuiltIn(IEnumerable<string> builtIn, ColumnValues holds = ColumnValues.Any)
     {
-        foreach (string name in own)
+        foreach (string name in builtIn)
         {
             var role = name switch { "place" => ColumnRole.Place, "author" => ColumnRole.Author, Value => ColumnRole.Item, _ => ColumnRole.Key };
-            Begin(name, role, role == ColumnRole.Place ? ColumnValues.Numbers : holds);
+            Declare(name, role, role == ColumnRole.Place ? ColumnValues.Numbers : holds);
         }
     }
 
     /// <summary>Adds a column for each of an app's properties, even if no row has it. Existing columns get the declared types.</summary>
-    public void Begin(IEnumerable<(string Property, CellType? Type)> properties)
+    public void Declare(IEnumerable<(string Property, CellType? Type)> properties)
     {
         foreach (var (property, type) in properties)
         {
-            Begin(property, ColumnRole.Property, type?.Holds ?? ColumnValues.Any);
-            int column = _numbers[(property, ColumnRole.Property)];
+            Declare(property, ColumnRole.Property, type?.Holds ?? ColumnValues.Any);
+            int column = _indexes[(property, ColumnRole.Property)];
             _all[column] = _all[column] with { Type = type, Role = ColumnRole.Property };
         }
     }
 
     /// <summary>Adds the columns of a typed table. If a column with a property's SQL name exists, that column is reused for the property.</summary>
-    public void BeginTyped(IReadOnlyList<TableColumn> wanted)
+    public void DeclareTyped(IReadOnlyList<TableColumn> wanted)
     {
         _isTyped = true;
         foreach (var (property, type, typed) in wanted.Select(column => (column.Property, column.Type, column.Typed)))
@@ -145,14 +145,14 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
             string name = nameOf(property);
             bool IsNamesake(TableColumn other) => other.Role is ColumnRole.Property or ColumnRole.Item
                 && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase) && wanted.All(each => each.Property != other.Property);
-            int column = _numbers.GetValueOrDefault((property, ColumnRole.Property), _all.FindIndex(IsNamesake));
+            int column = _indexes.GetValueOrDefault((property, ColumnRole.Property), _all.FindIndex(IsNamesake));
             if (column < 0) column = Add(property, ColumnRole.Property);
             var holds = type?.Holds ?? (_all[column].IsStrict ? ColumnValues.Any : _all[column].Holds);
-            _numbers.Remove((_all[column].Property, ColumnRole.Property));
-            _numbers[(property, ColumnRole.Property)] = column;
+            _indexes.Remove((_all[column].Property, ColumnRole.Property));
+            _indexes[(property, ColumnRole.Property)] = column;
             _all[column] = new(property, _all[column].Name, holds) { Type = type, Typed = typed };
         }
-        Begin(More, ColumnRole.Rest, ColumnValues.Json);
+        Declare(More, ColumnRole.Rest, ColumnValues.Json);
     }
 
     /// <summary>Assigns a row's cells to columns, and returns the values by column index.</summary>
@@ -160,22 +160,22 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
     /// <param name="fits">Returns whether the column at an index can store a value. Otherwise the value is put in the overflow column.</param>
     public IReadOnlyDictionary<int, Literal> Place(IEnumerable<Cell> cells, Func<int, Literal, bool>? fits = null)
     {
-        var more = new List<KeyValuePair<string, Literal>>();
+        var overflow = new List<KeyValuePair<string, Literal>>();
         var placed = new Dictionary<int, Literal>();
         foreach (var (name, value, role, isField) in _isTyped ? PlaceStrict([.. cells], placed) : cells)
         {
             if (value is null || value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent)) continue;
-            bool hasColumn = _numbers.TryGetValue(SlotOf(name, role), out int column) || TryAdd(name, role, out column);
+            bool hasColumn = _indexes.TryGetValue(SlotOf(name, role), out int column) || TryAdd(name, role, out column);
             if (hasColumn && !_all[column].IsStrict && fits?.Invoke(column, value) != false)
             {
                 if (!IsClosed && role == ColumnRole.Property && _all[column].Role == ColumnRole.Item) _all[column] = _all[column] with { Role = role };
-                if (!IsClosed) _seen[column].Add(value, isField);
+                if (!IsClosed) _statistics[column].Add(value, isField);
                 placed[column] = value;
             }
-            else more.Add(new(name, value));
+            else overflow.Add(new(name, value));
         }
-        if (more.Count == 0) return placed;
-        placed[_numbers.TryGetValue((More, ColumnRole.Rest), out int rest) ? rest : Add(More, ColumnRole.Rest)] = Literal.Map.FromPairs([.. more]);
+        if (overflow.Count == 0) return placed;
+        placed[_indexes.TryGetValue((More, ColumnRole.Rest), out int rest) ? rest : Add(More, ColumnRole.Rest)] = Literal.Map.FromPairs([.. overflow]);
         return placed;
     }
 
@@ -186,13 +186,13 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         IsClosed = true;
         for (int i = 0; i < _all.Count; i++)
         {
-            var seen = _seen[i].Describe(_all[i]);
-            if (canChange?.Invoke(i, seen) != false) _all[i] = seen;
+            var inferred = _statistics[i].Describe(_all[i]);
+            if (canChange?.Invoke(i, inferred) != false) _all[i] = inferred;
         }
     }
 
     /// <summary>The columns in which a number was observed that is stored as a string.</summary>
-    public IEnumerable<TableColumn> WithStoredNumbers => _all.Where((_, i) => _seen[i].HasStoredNumbers);
+    public IEnumerable<TableColumn> WithStoredNumbers => _all.Where((_, i) => _statistics[i].HasStoredNumbers);
 
     public static string Json(Literal value) => System.Text.Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(value)));
 
@@ -200,27 +200,27 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
     private List<Cell> PlaceStrict(Cell[] cells, Dictionary<int, Literal> placed)
     {
         var names = Array.ConvertAll(cells, cell => cell.Role == ColumnRole.Property ? cell.Name : null);
-        var (left, isShown) = (new List<Cell>(), new bool[cells.Length]);
+        var (remaining, isShown) = (new List<Cell>(), new bool[cells.Length]);
         for (int i = 0; i < _all.Count; i++)
         {
             if (_all[i] is not { Typed: { } typed, Type: var type } column) continue;
             int found = TypedProperty.Find(column, names, _all);
             var stored = found < 0 ? null : cells[found].Value;
-            var cell = stored is null || type is null ? stored : TypedCells.Show(type, stored);
+            var cell = stored is null || type is null ? stored : TypedCells.ToCell(type, stored);
             bool isNull = typed.IsNullable && ItemJson.Null.Equals(stored);
             if (found >= 0) isShown[found] |= cell is not null || isNull;
-            if (type is null) left.Add(new(column.Property, cell ?? typed.Missing));
-            else if (!isNull && (cell ?? (typed.Missing is { } missing ? TypedCells.Show(type, missing) : null)) is { } shown) placed[i] = shown;
+            if (type is null) remaining.Add(new(column.Property, cell ?? typed.Missing));
+            else if (!isNull && (cell ?? (typed.Missing is { } missing ? TypedCells.ToCell(type, missing) : null)) is { } shown) placed[i] = shown;
         }
-        for (int i = 0; i < cells.Length; i++) if (!isShown[i]) left.Add(cells[i]);
-        return left;
+        for (int i = 0; i < cells.Length; i++) if (!isShown[i]) remaining.Add(cells[i]);
+        return remaining;
     }
 
     private static (string, ColumnRole) SlotOf(string property, ColumnRole role) => (property, role == ColumnRole.Item ? ColumnRole.Property : role);
 
-    private void Begin(string property, ColumnRole role, ColumnValues holds)
+    private void Declare(string property, ColumnRole role, ColumnValues holds)
     {
-        if (_numbers.ContainsKey(SlotOf(property, role))) return;
+        if (_indexes.ContainsKey(SlotOf(property, role))) return;
         int column = Add(property, role);
         _all[column] = _all[column] with { Holds = holds };
     }
@@ -236,12 +236,12 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
     private int Add(string property, ColumnRole role)
     {
         string plain = SqlText.NameOf(property), name = nameOf(property);
-        bool IsOwn(TableColumn other) => other.Role is ColumnRole.Key or ColumnRole.Place or ColumnRole.Author;
-        if (_all.Exists(other => IsOwn(other) && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))) name += "_";
+        bool IsBuiltIn(TableColumn other) => other.Role is ColumnRole.Key or ColumnRole.Place or ColumnRole.Author;
+        if (_all.Exists(other => IsBuiltIn(other) && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))) name += "_";
         for (int i = 2; _all.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)); i++) name = $"{nameOf(plain)}_{i}";
         _all.Add(new(property, name) { Role = role });
-        _seen.Add(new());
-        return _numbers[SlotOf(property, role)] = _all.Count - 1;
+        _statistics.Add(new());
+        return _indexes[SlotOf(property, role)] = _all.Count - 1;
     }
 
     private const int ColumnsMax = 200;

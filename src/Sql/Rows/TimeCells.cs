@@ -11,14 +11,14 @@ internal static partial class TimeCells
     /// <summary>Classifies a string as a date, an ISO 8601 time with or without a zone, or ordinary text.</summary>
     public static ColumnValues KindOf(string text)
     {
-        if (text is not [_, _, _, _, '-', _, _, '-', _, _, ..] || !Stored().IsMatch(text) || !Exists(text)) return ColumnValues.Texts;
+        if (text is not [_, _, _, _, '-', _, _, '-', _, _, ..] || !StoredPattern().IsMatch(text) || !IsValid(text)) return ColumnValues.Texts;
         if (text.Length == DateLength) return ColumnValues.Dates;
         return text.AsSpan(DateLength).ContainsAny('Z', '+', '-') ? ColumnValues.ZonedTimes : ColumnValues.Times;
     }
 
     /// <summary>Parses a date; null if the text is invalid. A time of midnight is allowed, because a <see cref="DateTime"/> is written that way.</summary>
     public static Literal? AsDate(string text) =>
-        Written().Match(text) is { Success: true } time && time.Groups["date"].Value is var date && Exists(date)
+        InputPattern().Match(text) is { Success: true } time && time.Groups["date"].Value is var date && IsValid(date)
             && !(time.Groups["minute"].Value + time.Groups["second"].Value + time.Groups["part"].Value).AsSpan().ContainsAnyExcept("0:") ? (Literal)date : null;
 
     /// <summary>Parses a date and time; null if the text is invalid.</summary>
@@ -27,7 +27,7 @@ internal static partial class TimeCells
     /// <param name="keepsDates">Whether a date without a time stays a date. Otherwise it becomes midnight of that day.</param>
     public static Literal? AsTime(string text, string zone, bool keepsDates)
     {
-        if (Written().Match(text) is not { Success: true } time) return null;
+        if (InputPattern().Match(text) is not { Success: true } time) return null;
         string Part(string name, string missing) => time.Groups[name] is { Success: true, Value: var part } ? part : missing;
 
         if (keepsDates && text.Length == DateLength) return AsDate(text);
@@ -37,13 +37,13 @@ internal static partial class TimeCells
         if (time.Groups["hours"].Success) zone = $"{Part("hours", "")}:{Part("minutes", "00")}";
         else if (time.Groups["utc"].Success) zone = "Z";
         string stored = $"{Part("date", "")}T{Part("minute", "00:00")}:{Part("second", "00")}{(part.Length > 0 ? "." : "")}{part}{zone}";
-        return Exists(stored) ? (Literal)stored : null;
+        return IsValid(stored) ? (Literal)stored : null;
     }
 
     /// <summary>Converts a stored time to UTC in SQLite's format; null if the text is not a time. A time without a zone is treated as UTC.</summary>
     public static string? InUtc(string stored)
     {
-        if (!Stored().IsMatch(stored) || !TryRead(stored, out var time)) return null;
+        if (!StoredPattern().IsMatch(stored) || !TryRead(stored, out var time)) return null;
         // The round-trip format is several times as fast as a custom one.
         Span<char> text = stackalloc char[FullLength];
         DateTime.SpecifyKind(time.UtcDateTime, DateTimeKind.Unspecified).TryFormat(text, out _, "O", CultureInfo.InvariantCulture);
@@ -73,25 +73,26 @@ internal static partial class TimeCells
     /// The format is exact, because .NET would otherwise read '5' and '24:00:00' as days. Inside JSON, EF Core writes ':' or ' ' after the days.
     /// </remarks>
     public static Literal? AsDuration(string text) =>
-        text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParseExact(Days().Replace(text, "$1.$2"), "c", CultureInfo.InvariantCulture, out var span)
+        text.Contains(':', StringComparison.Ordinal)
+            && TimeSpan.TryParseExact(DaysPattern().Replace(text, "$1.$2"), "c", CultureInfo.InvariantCulture, out var span)
             ? (Literal)span.ToString("c") : null;
 
     /// <summary>Parses a stored time. A time without a zone is treated as UTC.</summary>
     public static bool TryRead(string stored, out DateTimeOffset time) =>
         DateTimeOffset.TryParse(stored, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);
 
-    private static bool Exists(string stored) => TryRead(stored, out _);
+    private static bool IsValid(string stored) => TryRead(stored, out _);
 
     private const int DateLength = 10, FullLength = 27;
     private const string Json = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF";
 
     [GeneratedRegex(@"^[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]{1,9})?)?(Z|[+-][0-9]{2}:[0-9]{2})?)?\z", RegexOptions.ExplicitCapture)]
-    private static partial Regex Stored();
+    private static partial Regex StoredPattern();
 
     [GeneratedRegex(@"^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})([ Tt](?<minute>[0-9]{2}:[0-9]{2})(:(?<second>[0-9]{2})(\.(?<part>[0-9]{1,9}))?)?"
         + @" ?((?<utc>[Zz]|UTC)|(?<hours>[+-][0-9]{2})(:?(?<minutes>[0-9]{2}))?)?)?\z", RegexOptions.ExplicitCapture)]
-    private static partial Regex Written();
+    private static partial Regex InputPattern();
 
     [GeneratedRegex("^(-?[0-9]+)[: ]([0-9]+:[0-9]+:)")]
-    private static partial Regex Days();
+    private static partial Regex DaysPattern();
 }

@@ -31,11 +31,11 @@ internal sealed class TypedProperty
     public static IReadOnlyList<TableColumn> ColumnsOf<T>(ItemSerializer<T> format) where T : notnull
     {
         // Create two blank items to detect defaults such as Guid.NewGuid(), which differ each time and so cannot be shown.
-        var (blank, again) = (BlankOf(format), BlankOf(format));
+        var (blank, secondBlank) = (BlankOf(format), BlankOf(format));
         return [.. format.StoredProperties.Select(property =>
         {
             var type = CellType.InTypedTable(property);
-            var missing = Equals(blank[property.Name], again[property.Name]) ? blank[property.Name] : null;
+            var missing = Equals(blank[property.Name], secondBlank[property.Name]) ? blank[property.Name] : null;
             if (missing is null || missing.Equals(ItemJson.Null)) missing = property.IsGetNullable ? null : ZeroOf(type?.Kind);
             var typed = new TypedProperty
             {
@@ -53,10 +53,10 @@ internal sealed class TypedProperty
     public static int Find(TableColumn column, string?[] names, IReadOnlyList<TableColumn> all)
     {
         int found = Array.IndexOf(names, column.Property);
-        return found >= 0 ? found : FindOtherwise(column, names, all);
+        return found >= 0 ? found : FindByOtherName(column, names, all);
     }
 
-    private static int FindOtherwise(TableColumn column, string?[] names, IReadOnlyList<TableColumn> all)
+    private static int FindByOtherName(TableColumn column, string?[] names, IReadOnlyList<TableColumn> all)
     {
         foreach (string wanted in (column.Typed?.FormerNames ?? []).Prepend(column.Property))
         {

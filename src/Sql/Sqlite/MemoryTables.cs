@@ -24,19 +24,19 @@ internal sealed class MemoryTables : IAsyncDisposable
     private readonly SqliteConnection _database = new("Data Source=:memory:");
     private readonly HhsNode _node;
     private readonly ILookup<string, (string Name, ContentHash Id)> _objects;
-    private string _question = "";
+    private string _sql = "";
 
     private MemoryTables(HhsNode node)
     {
         _node = node;
-        _objects = SqlNames.In(node.Journal).ToLookup(named => SqlText.NameOf(named.Name), StringComparer.OrdinalIgnoreCase);
+        _objects = SqlNames.All(node.Journal).ToLookup(named => SqlText.NameOf(named.Name), StringComparer.OrdinalIgnoreCase);
     }
 
     public static async Task<MemoryTables> OpenAsync(HhsNode node)
     {
         var tables = new MemoryTables(node);
         await tables._database.OpenAsync().ConfigureAwait(false);
-        Letters.Teach(tables._database);
+        UnicodeCasing.Register(tables._database);
         // Otherwise sorting could write data to a temporary file, including the data of private objects.
         tables._database.Execute("pragma temp_store = memory");
         // Forbid attaching databases, so that a query cannot read or write files.
@@ -45,7 +45,7 @@ internal sealed class MemoryTables : IAsyncDisposable
     }
 
     /// <summary>A callback that receives the name and status of each object that a query reads.</summary>
-    public Action<string, ObjectProtocol.Status>? Reads { get; set; }
+    public Action<string, ObjectProtocol.Status>? OnObjectRead { get; set; }
 
     /// <summary>The memory in bytes that a query may use in addition to its tables.</summary>
     public long BytesMax { get; set; } = QueryLimits.BytesMax;
@@ -53,47 +53,47 @@ internal sealed class MemoryTables : IAsyncDisposable
     /// <summary>Runs a query. Disposing of the reader also closes this database.</summary>
     /// <exception cref="HhsException">The query refers to an unknown table, lacks a parameter, or needs too much memory.</exception>
     /// <exception cref="SqliteException">The query is invalid.</exception>
-    public async Task<DbDataReader> AskAsync(string sql, IReadOnlyList<object?> parameters, CancellationToken cancel)
+    public async Task<DbDataReader> QueryAsync(string sql, IReadOnlyList<object?> parameters, CancellationToken cancel)
     {
-        _question = sql;
+        _sql = sql;
         var limits = new QueryLimits(_database, BytesMax, cancel);
         while (true)
         {
-            var question = _database.CreateCommand();
-            question.CommandText = sql;
-            for (int i = 0; i < parameters.Count; i++) question.Parameters.AddWithValue($"@p{i}", ValueOf(parameters[i]));
+            var command = _database.CreateCommand();
+            command.CommandText = sql;
+            for (int i = 0; i < parameters.Count; i++) command.Parameters.AddWithValue($"@p{i}", ValueOf(parameters[i]));
             _database.Execute("pragma query_only = on");
             try
             {
-                return await RunAsync(question, limits, cancel).ConfigureAwait(false);
+                return await RunAsync(command, limits, cancel).ConfigureAwait(false);
             }
             catch (SqliteException missing) when (MissingTableOf(missing) is { } table)
             {
-                await question.DisposeAsync().ConfigureAwait(false);
+                await command.DisposeAsync().ConfigureAwait(false);
                 _database.Execute("pragma query_only = off");
                 await FillAsync(table, cancel).ConfigureAwait(false);
             }
-            catch (SqliteException stopped) when (limits.ReasonOf(stopped) is { } reason)
+            catch (SqliteException stopped) when (limits.ExceptionFor(stopped) is { } reason)
             {
                 throw reason;
             }
             catch (InvalidOperationException unbound) when (unbound.Message.Contains("parameter", StringComparison.OrdinalIgnoreCase))
             {
-                throw HhsException.Invalid(Unbound);
+                throw HhsException.Invalid(UnboundParameterError);
             }
         }
     }
 
-    private static async Task<DbDataReader> RunAsync(SqliteCommand question, QueryLimits limits, CancellationToken cancel)
+    private static async Task<DbDataReader> RunAsync(SqliteCommand command, QueryLimits limits, CancellationToken cancel)
     {
-        limits.Begin();
+        limits.Apply();
         try
         {
-            return new QueryRows(await question.ExecuteReaderAsync(CommandBehavior.CloseConnection, cancel).ConfigureAwait(false), limits);
+            return new QueryRows(await command.ExecuteReaderAsync(CommandBehavior.CloseConnection, cancel).ConfigureAwait(false), limits);
         }
         catch
         {
-            limits.Lift();
+            limits.Remove();
             throw;
         }
     }
@@ -104,41 +104,42 @@ internal sealed class MemoryTables : IAsyncDisposable
     {
         string table = SqliteCells.NameOf(_database, _objects.SelectMany(named => named).FirstOrDefault(named => named.Id == map).Name ?? "items");
         var columns = new TableColumns(name => SqliteCells.NameOf(_database, name), []);
-        columns.Open(["key"]);
-        columns.Begin(properties);
+        columns.AddBuiltIn(["key"]);
+        columns.Declare(properties);
         await FillAsync(table, ["key"], rows.ToAsyncEnumerable(), cancel, columns.All).ConfigureAwait(false);
         return table;
     }
 
     /// <summary>Returns SQLite's error message without the error code and quotes.</summary>
-    public static string WordsOf(SqliteException failure) =>
+    public static string DescribeError(SqliteException failure) =>
         failure.SqliteErrorCode == Busy ? "another program writes there, and does not end its transaction"
-        : failure.Message.Split('\'', 2) is [_, var words] ? words.TrimEnd('.').TrimEnd('\'') : failure.Message;
+        : failure.Message.Split('\'', 2) is [_, var message] ? message.TrimEnd('.').TrimEnd('\'') : failure.Message;
 
     /// <summary>Returns the error message for a failed query, with hints such as the available columns.</summary>
-    public string WhyNot(SqliteException failure)
+    public string DescribeQueryError(SqliteException failure)
     {
-        string words = WordsOf(failure);
-        if (words.StartsWith("too many attached", StringComparison.Ordinal)) return "a query can read only this node's objects, and cannot attach other files";
+        string message = DescribeError(failure);
+        if (message.StartsWith("too many attached", StringComparison.Ordinal))
+            return "a query can read only this node's objects, and cannot attach other files";
         if (failure.SqliteErrorCode == ReadOnly) return "a query only reads (SQLite: readonly database)";
-        if (words.EndsWith("syntax error", StringComparison.Ordinal))
+        if (message.EndsWith("syntax error", StringComparison.Ordinal))
         {
             // Names such as 'order' and 'my-list' are not valid identifiers, so mention their SQL names.
-            var renamed = Tables.Where(each => each.Name != each.Table && _question.Contains(each.Name, StringComparison.OrdinalIgnoreCase));
-            return string.Join("; ", renamed.Select(each => $"'{each.Name}' is {each.Table} in SQL").Prepend(words));
+            var renamed = Tables.Where(each => each.Name != each.Table && _sql.Contains(each.Name, StringComparison.OrdinalIgnoreCase));
+            return string.Join("; ", renamed.Select(each => $"'{each.Name}' is {each.Table} in SQL").Prepend(message));
         }
-        if (!words.StartsWith("no such column", StringComparison.Ordinal)) return words;
+        if (!message.StartsWith("no such column", StringComparison.Ordinal)) return message;
         _database.Execute("pragma query_only = on");
-        var there = _database.Texts("select t.name || ' has ' || substr(group_concat(c.name, ', '), 1, 500) "
+        var available = _database.QueryStrings("select t.name || ' has ' || substr(group_concat(c.name, ', '), 1, 500) "
             + "from sqlite_master t join pragma_table_info(t.name) c where t.type = 'table' group by t.name");
-        return string.Join("; ", there.Prepend(words));
+        return string.Join("; ", available.Prepend(message));
     }
 
     public ValueTask DisposeAsync() => _database.DisposeAsync();
 
     private async Task FillAsync(string table, CancellationToken cancel)
     {
-        if (table.Equals(ObjectRows.Values, StringComparison.OrdinalIgnoreCase))
+        if (table.Equals(ObjectRows.ValuesTable, StringComparison.OrdinalIgnoreCase))
         {
             await FillValuesAsync(cancel).ConfigureAwait(false);
             return;
@@ -148,15 +149,15 @@ internal sealed class MemoryTables : IAsyncDisposable
         var found = _objects[plain].Concat(plain is [.., '_'] ? _objects[plain[..^1]] : []).Select(named => named.Id).Distinct().ToList();
         if (found.Count == 0 && await MemberAsync(table, cancel).ConfigureAwait(false) is { } member)
         {
-            await FillAsync(table, member.Columns, member.AllAsync(Position.Empty, cancel), cancel).ConfigureAwait(false);
+            await FillAsync(table, member.BuiltInColumns, member.AllAsync(Position.Empty, cancel), cancel).ConfigureAwait(false);
             return;
         }
         if (found.Count > 1) throw HhsException.Invalid($"several objects here are called '{table}' in SQL: give one of them another name");
         if (found.Count == 0)
         {
-            string[] there = [.. Tables.Take(TablesTold).Select(each => each.Table)];
-            string others = there.Length == 0 ? "this node has no tables yet" : $"there are {string.Join(", ", [.. there, ObjectRows.Values])}";
-            throw HhsException.Invalid($"no object here has the name '{table}': {others}. {SqlNames.Advice}");
+            string[] available = [.. Tables.Take(ListedTablesMax).Select(each => each.Table)];
+            string others = available.Length == 0 ? "this node has no tables yet" : $"there are {string.Join(", ", [.. available, ObjectRows.ValuesTable])}";
+            throw HhsException.Invalid($"no object here has the name '{table}': {others}. {SqlNames.NamingAdvice}");
         }
         var source = await _node.OpenAsync(found[0]).WaitAsync(cancel).ConfigureAwait(false);
         if (source.TypeId == SpaceType.Id)
@@ -166,31 +167,32 @@ internal sealed class MemoryTables : IAsyncDisposable
             throw HhsException.Invalid($"'{table}' is a space, and its members are tables: {(tables.Length > 0 ? tables : "it has none yet")}");
         }
         if (await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false) is not { } rows)
-            throw HhsException.Invalid(NoTable(table));
+            throw HhsException.Invalid(NotATableError(table));
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);
-        Reads?.Invoke(table, status);
-        await FillAsync(table, rows.Columns, rows.AllAsync(status.Frontier, cancel), cancel).ConfigureAwait(false);
+        OnObjectRead?.Invoke(table, status);
+        await FillAsync(table, rows.BuiltInColumns, rows.AllAsync(status.Frontier, cancel), cancel).ConfigureAwait(false);
     }
 
-    private static string NoTable(string value) => $"'{value}' is a single value, not a table: select value from {ObjectRows.Values} where name = '{value}'";
+    private static string NotATableError(string value) =>
+        $"'{value}' is a single value, not a table: select value from {ObjectRows.ValuesTable} where name = '{value}'";
 
     private async Task FillAsync(
         string table, IEnumerable<string> columns, IAsyncEnumerable<Row> rows, CancellationToken cancel, params IReadOnlyList<TableColumn> known)
     {
-        using var all = _database.BeginTransaction();
-        using var filled = new SqliteWriter(_database, table, known);
-        filled.Open(columns);
+        using var transaction = _database.BeginTransaction();
+        using var writer = new SqliteWriter(_database, table, known);
+        writer.OpenColumns(columns);
         bool isEmpty = true;
         await foreach (var row in rows.ConfigureAwait(false))
         {
             cancel.ThrowIfCancellationRequested();
-            filled.Write(row);
+            writer.Write(row);
             isEmpty = false;
         }
-        if (isEmpty) filled.Open(["value"]);   // Add a value column, so that a query does not fail just because the object is empty.
-        filled.Finish();
-        filled.Declare();
-        await all.CommitAsync(cancel).ConfigureAwait(false);
+        if (isEmpty) writer.OpenColumns(["value"]);   // Add a value column, so that a query does not fail just because the object is empty.
+        writer.Finish();
+        writer.DeclareTypes();
+        await transaction.CommitAsync(cancel).ConfigureAwait(false);
         _database.Execute("pragma writable_schema = reset");
     }
 
@@ -199,19 +201,19 @@ internal sealed class MemoryTables : IAsyncDisposable
         if (await MemberRows.FindAsync(_node, table, cancel).ConfigureAwait(false) is not var (_, id, member)) return null;
         var space = await _node.OpenSpaceAsync(id, cancel).ConfigureAwait(false);
         return MemberRows.Of(member, await space.ReadAsync([member], cancel).ConfigureAwait(false))
-            ?? throw HhsException.Invalid(NoTable(table));
+            ?? throw HhsException.Invalid(NotATableError(table));
     }
 
     // Fills hhs_values with all texts, counters and registers, including those in spaces.
     private async Task FillValuesAsync(CancellationToken cancel)
     {
-        _database.Execute($"create table {ObjectRows.Values} (name text primary key, value)");
+        _database.Execute($"create table {ObjectRows.ValuesTable} (name text primary key, value)");
         // Each row has its own type. For example, a text object that contains 1.10 must not become a number.
         void Write(string name, Literal? value, bool isAsStored)
         {
-            var column = value is null || isAsStored ? new("", "") : SeenValues.ColumnOf(value);
+            var column = value is null || isAsStored ? new("", "") : ColumnStatistics.ColumnOf(value);
             bool isNull = value is null || value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent);
-            _database.Execute($"insert or replace into {ObjectRows.Values} values (@p0, @p1)", name, isNull ? null : SqliteCells.Write(column, value!));
+            _database.Execute($"insert or replace into {ObjectRows.ValuesTable} values (@p0, @p1)", name, isNull ? null : SqliteCells.Write(column, value!));
         }
 
         // The last row with a name wins. Write local names last, so that they take precedence over seeds.
@@ -227,7 +229,7 @@ internal sealed class MemoryTables : IAsyncDisposable
             }
             else if (await ObjectRows.ValueOfAsync(source, cancel).ConfigureAwait(false) is { } value)
             {
-                Reads?.Invoke(name, await source.StatusAsync(cancel).ConfigureAwait(false));
+                OnObjectRead?.Invoke(name, await source.StatusAsync(cancel).ConfigureAwait(false));
                 Write(name, value, source.TypeId != RegisterType.Id);
             }
         }
@@ -243,7 +245,7 @@ internal sealed class MemoryTables : IAsyncDisposable
             await source.AskAsync<string>(new ObjectMessages.GetTypeId(), null, cancel).ConfigureAwait(false);
             return source;
         }
-        catch (HhsException refused) when (refused.Why == LocalObject.NotForUs || refused.Why.Code == RejectCode.Unsupported)
+        catch (HhsException refused) when (refused.Why == LocalObject.NoReadAccess || refused.Why.Code == RejectCode.Unsupported)
         {
             return null;
         }
@@ -263,14 +265,14 @@ internal sealed class MemoryTables : IAsyncDisposable
 
     private static string? MissingTableOf(SqliteException failure)
     {
-        int at = failure.Message.IndexOf(Missing, StringComparison.Ordinal);
+        int at = failure.Message.IndexOf(MissingTablePrefix, StringComparison.Ordinal);
         if (at < 0) return null;
-        string name = failure.Message[(at + Missing.Length)..].TrimEnd('.').TrimEnd('\'');
+        string name = failure.Message[(at + MissingTablePrefix.Length)..].TrimEnd('.').TrimEnd('\'');
         return name.StartsWith("main.", StringComparison.Ordinal) ? name["main.".Length..] : name;
     }
 
-    private const string Unbound = "a parameter such as ? or :name has no value: write the value in its place, as in name = 'Ann'";
-    private const string Missing = "no such table: ";
+    private const string UnboundParameterError = "a parameter such as ? or :name has no value: write the value in its place, as in name = 'Ann'";
+    private const string MissingTablePrefix = "no such table: ";
     private const int Busy = 5, ReadOnly = 8;
-    private const int TablesTold = 50;
+    private const int ListedTablesMax = 50;
 }

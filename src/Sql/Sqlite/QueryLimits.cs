@@ -16,24 +16,24 @@ namespace Hhs.Sql.Sqlite;
 internal sealed class QueryLimits(SqliteConnection database, long bytesMax, CancellationToken cancel)
 {
     private long _allowedBytes, _ceilingBytes;
-    private bool _isFull, _isOver;
+    private bool _isOverLimit, _isEnded;
     private int _valueBytesBefore;
 
     /// <summary>The cancellation token of the call that is reading the next row.</summary>
-    public CancellationToken Reading { get; set; }
+    public CancellationToken ReadCancellation { get; set; }
 
     /// <summary>Applies the limits to all statements that the connection runs from now on.</summary>
-    public void Begin()
+    public void Apply()
     {
-        using var size = database.Command("select page_count * page_size from pragma_page_count, pragma_page_size");
+        using var size = database.CreateSqlCommand("select page_count * page_size from pragma_page_count, pragma_page_size");
         _allowedBytes = bytesMax + (2 * (long)size.ExecuteScalar()!);
         _ceilingBytes = raw.sqlite3_memory_used() + _allowedBytes;
         _valueBytesBefore = raw.sqlite3_limit(database.Handle, raw.SQLITE_LIMIT_LENGTH, ValueBytesMax);
-        raw.sqlite3_progress_handler(database.Handle, StepsBetweenLooks, _ => MustStop() ? 1 : 0, null);
+        raw.sqlite3_progress_handler(database.Handle, StepsBetweenChecks, _ => MustStop() ? 1 : 0, null);
     }
 
     /// <summary>Removes the limits, so that a table can be filled.</summary>
-    public void Lift()
+    public void Remove()
     {
         if (database.Handle is null) return;   // A statement that failed during execution has already closed the connection.
         raw.sqlite3_limit(database.Handle, raw.SQLITE_LIMIT_LENGTH, _valueBytesBefore);
@@ -41,21 +41,21 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
     }
 
     /// <summary>Cancels all remaining statements, which a reader would otherwise run when it is closed.</summary>
-    public void End() => _isOver = true;
+    public void End() => _isEnded = true;
 
     /// <summary>Returns the exception to throw for a statement that these limits have stopped; null for other failures.</summary>
-    public Exception? ReasonOf(SqliteException failure)
+    public Exception? ExceptionFor(SqliteException failure)
     {
         if (failure.SqliteErrorCode == raw.SQLITE_TOOBIG) return HhsException.Invalid($"a value or row of the query is longer than {ValueBytesMax >> 20} MiB");
         if (failure.SqliteErrorCode != raw.SQLITE_INTERRUPT) return null;
-        if (!_isFull) return new OperationCanceledException(Reading.IsCancellationRequested ? Reading : cancel);
+        if (!_isOverLimit) return new OperationCanceledException(ReadCancellation.IsCancellationRequested ? ReadCancellation : cancel);
         return HhsException.Invalid($"the query needs more than {_allowedBytes >> 20} MiB of memory: sort or group fewer rows, and limit each recursion");
     }
 
     private bool MustStop()
     {
-        _isFull |= raw.sqlite3_memory_used() > _ceilingBytes;
-        return _isFull || _isOver || cancel.IsCancellationRequested || Reading.IsCancellationRequested;
+        _isOverLimit |= raw.sqlite3_memory_used() > _ceilingBytes;
+        return _isOverLimit || _isEnded || cancel.IsCancellationRequested || ReadCancellation.IsCancellationRequested;
     }
 
     /// <summary>The default memory limit in bytes.</summary>
@@ -63,5 +63,5 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
 
     // Single values need their own limit, because one step can create a large value, and memory is checked only between steps.
     private const int ValueBytesMax = 64 << 20;
-    private const int StepsBetweenLooks = 100;
+    private const int StepsBetweenChecks = 100;
 }

@@ -107,12 +107,12 @@ internal sealed class QueryRows(SqliteDataReader rows, QueryLimits limits) : DbD
     private bool Step(Func<SqliteDataReader, bool> step, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        limits.Reading = cancel;
+        limits.ReadCancellation = cancel;
         try
         {
             return step(rows);
         }
-        catch (SqliteException failure) when (limits.ReasonOf(failure) is { } reason)
+        catch (SqliteException failure) when (limits.ExceptionFor(failure) is { } reason)
         {
             throw reason;
         }

@@ -47,7 +47,7 @@ internal static class SqliteCells
         try
         {
             // Check the result too, because SQLite accepts a column named current_date, but returns today's date for it.
-            return database.Texts($"select {plain} from (select 'column' as {plain})") is ["column"] ? plain : plain + "_";
+            return database.QueryStrings($"select {plain} from (select 'column' as {plain})") is ["column"] ? plain : plain + "_";
         }
         catch (SqliteException)
         {

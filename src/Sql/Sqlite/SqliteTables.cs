@@ -16,9 +16,9 @@ internal sealed class SqliteTables : TablesDatabase
 {
     private readonly string _path;
     private readonly SqliteConnection _database;
-    private string? _journal;   // The journal mode to restore when the file is closed; null to stay in WAL mode.
+    private string? _modeToRestore;   // The journal mode to restore when the file is closed; null to stay in WAL mode.
     private bool _isNew;
-    private (string Table, long Rows) _touched = ("", 0);
+    private (string Table, long Rows) _writtenRows = ("", 0);
 
     private SqliteTables(string path)
     {
@@ -42,34 +42,34 @@ internal sealed class SqliteTables : TablesDatabase
         if (!File.Exists(_path)) _database.Close();
         if (_database.State != ConnectionState.Open)
         {
-            (_isNew, _journal) = (!File.Exists(_path), null);
+            (_isNew, _modeToRestore) = (!File.Exists(_path), null);
             _database.Open();
             // Use secure_delete, because deleted rows can be private, and would otherwise remain in free pages.
             _database.Execute("pragma busy_timeout = 250; pragma synchronous = normal; pragma secure_delete = on");
-            if (Has("hhs_file")) _journal = _database.Texts("select journal from hhs_file") is [var owed, ..] ? owed : null;
+            if (Exists("hhs_file")) _modeToRestore = _database.QueryStrings("select journal from hhs_file") is [var savedMode, ..] ? savedMode : null;
             // An earlier release created this file, and recorded no journal mode.
-            else if (Has("hhs_tables") && _database.Texts(OthersTables).Count == 0) _journal = "delete";
+            else if (Exists("hhs_tables") && _database.QueryStrings(UserTablesQuery).Count == 0) _modeToRestore = "delete";
         }
-        string mode = _database.Texts("pragma journal_mode")[0];
-        if (mode == "wal" && IsWhole) return;
-        if (mode != "wal") _journal = mode;
+        string mode = _database.QueryStrings("pragma journal_mode")[0];
+        if (mode == "wal" && HasAllBookkeeping) return;
+        if (mode != "wal") _modeToRestore = mode;
         _database.Execute("pragma journal_mode = wal");
-        using var all = _database.BeginTransaction(deferred: false);
-        bool isWhole = IsWhole;
+        using var transaction = _database.BeginTransaction(deferred: false);
+        bool isComplete = HasAllBookkeeping;
         _database.Execute(Tables);
         foreach (var (table, column) in LaterColumns)
         {
-            if (_database.Texts("select name from pragma_table_info(@p0) where name = @p1", table, column).Count == 0)
+            if (_database.QueryStrings("select name from pragma_table_info(@p0) where name = @p1", table, column).Count == 0)
                 _database.Execute($"alter table {table} add column {column} text");
         }
-        if (!isWhole) _database.Execute($"{Together} {CompareAll}");
-        _database.Execute("delete from hhs_file; insert into hhs_file select @p0 where @p0 is not null", _journal);
-        all.Commit();
+        if (!isComplete) _database.Execute($"{TransactionTriggers} {CompareAll}");
+        _database.Execute("delete from hhs_file; insert into hhs_file select @p0 where @p0 is not null", _modeToRestore);
+        transaction.Commit();
     }
 
     /// <inheritdoc/>
     /// <remarks>The connection does not recreate a deleted file, because the empty file would be mistaken for the original.</remarks>
-    public override SqliteConnection Another()
+    public override SqliteConnection OpenConnection()
     {
         var other = new SqliteConnection(new SqliteConnectionStringBuilder(_database.ConnectionString) { Mode = SqliteOpenMode.ReadWrite }.ToString());
         other.Open();
@@ -80,56 +80,57 @@ internal sealed class SqliteTables : TablesDatabase
     public override string NameOf(string name) => SqliteCells.NameOf(_database, name);
 
     /// <inheritdoc/>
-    public override bool Has(string table) => _database.Texts("select name from sqlite_master where name = @p0 collate nocase", table).Count > 0;
+    public override bool Exists(string table) => _database.QueryStrings("select name from sqlite_master where name = @p0 collate nocase", table).Count > 0;
 
     /// <inheritdoc/>
-    public override IRowWriter Writer(string table, IReadOnlyList<TableColumn> known) => new SqliteWriter(_database, table, known);
+    public override IRowWriter CreateWriter(string table, IReadOnlyList<TableColumn> known) => new SqliteWriter(_database, table, known);
 
     /// <inheritdoc/>
-    public override void Declare(TableNote note) => SqliteTypes.Declare(_database, note.Name, note.Declared);
+    public override void DeclareColumns(TableDefinition definition) => SqliteTypes.Declare(_database, definition.Name, definition.DeclaredColumns);
 
     /// <inheritdoc/>
     /// <remarks>
     /// That release's repair writes rows without writing a definition. It is detected because it first disables the triggers through <c>hhs_own</c>.
     /// </remarks>
-    protected override void KeepReleasedOut()
+    protected override void RejectOldRelease()
     {
-        base.KeepReleasedOut();
-        KeepOut("hhs_typed_rows", "before insert on hhs_own", "new.is_writing = 1");
+        base.RejectOldRelease();
+        CreateRejectTrigger("hhs_typed_rows", "before insert on hhs_own", "new.is_writing = 1");
     }
 
     /// <inheritdoc/>
-    protected override void KeepOut(string name, string at, string when) => _database.Execute(
-        $"create trigger if not exists {name} {at} when {when} begin select raise(abort, {TableRules.Text(TableRules.NeedsNewerRelease)}); end");
+    protected override void CreateRejectTrigger(string name, string at, string when) => _database.Execute(
+        $"create trigger if not exists {name} {at} when {when} begin select raise(abort, {TableRules.Quote(TableRules.NeedsNewerRelease)}); end");
 
     /// <inheritdoc/>
-    public override void Guard(TableNote note) => new SqliteTriggers(_database, note).Make();
+    public override void CreateTriggers(TableDefinition definition) => new SqliteTriggers(_database, definition).Create();
 
     /// <inheritdoc/>
-    public override bool IsGuarded(TableNote note) =>
-        new SqliteTriggers(_database, note).AreThere && _database.Texts("select 'off' from hhs_own where is_writing = 1").Count == 0;
+    public override bool HasAllTriggers(TableDefinition definition) =>
+        new SqliteTriggers(_database, definition).AreInstalled && _database.QueryStrings("select 'off' from hhs_own where is_writing = 1").Count == 0;
 
     /// <inheritdoc/>
-    public override bool IsOurs(string table) => SqliteTriggers.Of(_database, table).Count > 0;
+    public override bool IsLiveTable(string table) => SqliteTriggers.NamesOn(_database, table).Count > 0;
 
     /// <inheritdoc/>
-    public override bool HasOtherTriggers(string table) => _database.Texts("select name from sqlite_master where type = 'trigger' "
+    public override bool HasUserTriggers(string table) => _database.QueryStrings("select name from sqlite_master where type = 'trigger' "
         + "and tbl_name = @p0 collate nocase and substr(name, 1, 4) <> 'hhs_' union all select 'key' from pragma_foreign_key_list(@p0)", table).Count > 0;
 
     /// <inheritdoc/>
-    public override long Touched(string table)
+    public override long WrittenRowCount(string table)
     {
-        _touched.Table = table;
-        raw.sqlite3_update_hook(_database.Handle, (object _, int _, string _, string of, long _) => _touched.Rows += of == _touched.Table ? 1 : 0, null);
-        return _touched.Rows;
+        _writtenRows.Table = table;
+        raw.sqlite3_update_hook(_database.Handle, (object _, int _, string _, string of, long _) =>
+            _writtenRows.Rows += of == _writtenRows.Table ? 1 : 0, null);
+        return _writtenRows.Rows;
     }
 
     /// <inheritdoc/>
-    public override int OtherUniqueIndexes(string table) =>
-        _database.Texts("select name from pragma_index_list(@p0) where \"unique\" and origin <> 'pk'", table).Count;
+    public override int CountUniqueIndexes(string table) =>
+        _database.QueryStrings("select name from pragma_index_list(@p0) where \"unique\" and origin <> 'pk'", table).Count;
 
     /// <inheritdoc/>
-    public override void Silence(string table) => _database.Execute("delete from hhs_own; insert into hhs_own values (@p0)", table);
+    public override void SuspendTriggers(string table) => _database.Execute("delete from hhs_own; insert into hhs_own values (@p0)", table);
 
     /// <inheritdoc/>
     /// <remarks>
@@ -142,33 +143,33 @@ internal sealed class SqliteTables : TablesDatabase
         if (!File.Exists(path)) return;   // The file system does not support WAL mode, so each commit is already flushed.
         using (var wal = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete))
             FileFlush.Flush(wal, path);
-        Stepped?.Invoke(RoundStep.Flushed);
+        OnStep?.Invoke(RoundStep.Flushed);
     }
 
     /// <inheritdoc/>
-    public override string Pairs(string parameter) => $"json_each({parameter})";
+    public override string JsonPairs(string parameter) => $"json_each({parameter})";
 
     /// <inheritdoc/>
     public override CellValue Read(TableColumn column, object value) => SqliteCells.Read(column, value);
 
     /// <inheritdoc/>
-    public override string? WordsOf(DbException failure) =>
-        failure is SqliteException { SqliteErrorCode: not Full } sqlite ? MemoryTables.WordsOf(sqlite) : null;
+    public override string? DescribeError(DbException failure) =>
+        failure is SqliteException { SqliteErrorCode: not DiskFull } sqlite ? MemoryTables.DescribeError(sqlite) : null;
 
     /// <inheritdoc/>
-    protected override string NewView => $"drop view if exists {Dangling.View}; create view";
+    protected override string ReplaceViewPrefix => $"drop view if exists {DanglingReferences.ViewName}; create view";
 
     /// <inheritdoc/>
-    protected override IEnumerable<string> Own => OwnTables.Concat(OnlyHere).Select(table => $"table {table}");
+    protected override IEnumerable<string> BookkeepingObjects => BookkeepingTables.Concat(SqliteOnlyTables).Select(table => $"table {table}");
 
     /// <inheritdoc/>
     public override void Dispose()
     {
         // Delete only a file that this instance created and never used. Any other file belongs to the user, who may have replaced it.
-        bool isOpen = _database.State == ConnectionState.Open && File.Exists(_path), isUnused = isOpen && HasLeft && _isNew && !HasShown;
+        bool isOpen = _database.State == ConnectionState.Open && File.Exists(_path), isUnused = isOpen && IsRemoved && _isNew && !HasSavedDefinition;
         try
         {
-            isUnused = isUnused && _database.Texts("select name from sqlite_master").Count == 0;
+            isUnused = isUnused && _database.QueryStrings("select name from sqlite_master").Count == 0;
             if (isOpen) RestoreMode();
         }
         catch (SqliteException)   // Another program has the file open, or it is not a database. hhs_file keeps the journal mode for the next attempt.
@@ -180,47 +181,49 @@ internal sealed class SqliteTables : TablesDatabase
 
     private void RestoreMode()
     {
-        _database.Execute($"pragma busy_timeout = {(HasLeft ? 1_000 : 0)}");
+        _database.Execute($"pragma busy_timeout = {(IsRemoved ? 1_000 : 0)}");
         // Use the raw API, because an ADO.NET command would retry a busy database for 30 seconds.
-        bool isRestored = _journal is not null && raw.sqlite3_exec(_database.Handle, $"pragma journal_mode = {SqlText.Quoted(_journal)}") == raw.SQLITE_OK;
-        if (HasLeft) return;
+        bool isRestored = _modeToRestore is not null
+            && raw.sqlite3_exec(_database.Handle, $"pragma journal_mode = {SqlText.Quoted(_modeToRestore)}") == raw.SQLITE_OK;
+        if (IsRemoved) return;
         if (isRestored) raw.sqlite3_exec(_database.Handle, "delete from hhs_file");
         // The file stays in WAL mode. Keep the -wal and -shm files, because a user with read-only access needs them.
         else if (raw.sqlite3_exec(_database.Handle, "select * from hhs_file; pragma wal_checkpoint(truncate)") == raw.SQLITE_OK)
             raw.sqlite3_db_config(_database.Handle, NoCheckpointOnClose, 1, out _);
     }
 
-    private bool IsWhole => _database.Texts("select name from sqlite_master where type = 'table' union all select name from pragma_table_info('hhs_tables')")
-        .ToHashSet(StringComparer.Ordinal).IsSupersetOf([.. OwnTables, .. OnlyHere, "refers", "owed"]);
+    private bool HasAllBookkeeping =>
+        _database.QueryStrings("select name from sqlite_master where type = 'table' union all select name from pragma_table_info('hhs_tables')")
+        .ToHashSet(StringComparer.Ordinal).IsSupersetOf([.. BookkeepingTables, .. SqliteOnlyTables, "refers", "owed"]);
 
     /// <inheritdoc/>
     public override async Task WriteAsync(Func<Task> work)
     {
-        using var all = _database.BeginTransaction(deferred: false);
+        using var transaction = _database.BeginTransaction(deferred: false);
         _database.Execute("delete from hhs_together");
         await work().ConfigureAwait(false);
         _database.Execute("delete from hhs_own");
-        await all.CommitAsync().ConfigureAwait(false);
+        await transaction.CommitAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public override async Task TransactAsync(Func<DbConnection, string, Task> write, CancellationToken cancel)
     {
-        using var other = Another();
-        using var all = other.BeginTransaction(deferred: false);
+        using var other = OpenConnection();
+        using var transaction = other.BeginTransaction(deferred: false);
         other.Execute("insert into hhs_together values ('begin')");
-        await write(other, other.Texts("select substr(what, 2) from hhs_together")[0]).ConfigureAwait(false);
+        await write(other, other.QueryStrings("select substr(what, 2) from hhs_together")[0]).ConfigureAwait(false);
         other.Execute("insert into hhs_together values ('end')");
-        await all.CommitAsync(cancel).ConfigureAwait(false);
+        await transaction.CommitAsync(cancel).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     /// <remarks>SQLite has no notifications between processes, so this watches the WAL file, and also polls every second.</remarks>
-    public override async Task WatchAsync(Action told, CancellationToken end)
+    public override async Task WatchAsync(Action onChange, CancellationToken stopping)
     {
-        using var other = Another();
+        using var other = OpenConnection();
         using var wal = new FileSystemWatcher(Path.GetDirectoryName(_path)!, Path.GetFileName(_path) + "-wal");
-        wal.Changed += (_, _) => told();
+        wal.Changed += (_, _) => onChange();
         try
         {
             wal.EnableRaisingEvents = true;
@@ -229,27 +232,27 @@ internal sealed class SqliteTables : TablesDatabase
         {
         }
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
-        for (string known = ""; await timer.WaitForNextTickAsync(end).ConfigureAwait(false);)
+        for (string known = ""; await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false);)
         {
             if (!File.Exists(_path))
             {
-                told();
+                onChange();
                 return;
             }
-            string now = other.Texts("select cast(data_version as text) from pragma_data_version")[0];
-            if (now != known) told();
+            string now = other.QueryStrings("select cast(data_version as text) from pragma_data_version")[0];
+            if (now != known) onChange();
             known = now;
         }
     }
 
-    private const int Full = 13, NoCheckpointOnClose = 1006;
-    private const string OthersTables =
+    private const int DiskFull = 13, NoCheckpointOnClose = 1006;
+    private const string UserTablesQuery =
         "select name from sqlite_master where type = 'table' and name not like 'hhs%' and name not in (select name from hhs_tables)";
-    private static readonly string[] OnlyHere = ["hhs_own", "hhs_together", "hhs_file"];
+    private static readonly string[] SqliteOnlyTables = ["hhs_own", "hhs_together", "hhs_file"];
 
     // Triggers cannot detect transactions, so programs mark the start and the end in hhs_together.
     // While that table has a row, new edits get its value as their transaction id. The id starts with '?' until the end is marked.
-    private const string Together = """
+    private const string TransactionTriggers = """
         create trigger if not exists hhs_together_said before insert on hhs_together
             when new.what is not 'begin' and (new.what is not 'end' or not exists (select 1 from hhs_together)) begin
             select raise(abort, 'hhs_together takes ''begin'', and then ''end''');

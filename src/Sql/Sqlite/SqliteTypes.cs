@@ -13,19 +13,21 @@ internal static class SqliteTypes
     /// <summary>Adds the missing columns to a table. A column with another type is dropped and added again, and so is empty afterwards.</summary>
     public static void Declare(SqliteConnection database, string table, IEnumerable<TableColumn> columns)
     {
-        const string TypeThere = "select lower(type) from pragma_table_info(@p0) where name = @p1 collate nocase";
+        const string ExistingTypeQuery = "select lower(type) from pragma_table_info(@p0) where name = @p1 collate nocase";
         string alter = $"alter table {SqlText.Quoted(table)}";
-        var wrong = columns.Select(column => (Column: column, There: database.Texts(TypeThere, table, column.Name)))
+        var mismatched = columns.Select(column => (Column: column, There: database.QueryStrings(ExistingTypeQuery, table, column.Name)))
             .Where(each => !each.There.Contains(Of(each.Column))).ToList();
         // SQLite cannot drop a column that an index, view or trigger uses. So these are dropped first, and recreated afterwards.
-        var standing = wrong.Any(each => each.There.Count > 0) ? database.Texts($"select sql {Standing} order by type = 'trigger', rowid", table) : [];
-        if (standing.Count > 0) foreach (string drop in database.Texts($"select {Dropping} {Standing}", table)) database.Execute(drop);
-        foreach (var (column, there) in wrong)
+        var dependents = mismatched.Any(each => each.There.Count > 0)
+            ? database.QueryStrings($"select sql {FromDependents} order by type = 'trigger', rowid", table)
+            : [];
+        if (dependents.Count > 0) foreach (string drop in database.QueryStrings($"select {DropStatement} {FromDependents}", table)) database.Execute(drop);
+        foreach (var (column, existingTypes) in mismatched)
         {
-            if (there.Count > 0) database.Execute($"{alter} drop column {SqlText.Quoted(column.Name)}");
+            if (existingTypes.Count > 0) database.Execute($"{alter} drop column {SqlText.Quoted(column.Name)}");
             database.Execute($"{alter} add column {Declaration(column)}");
         }
-        foreach (string made in standing) database.Execute(made);
+        foreach (string create in dependents) database.Execute(create);
     }
 
     // The type numeric is avoided, because it stores 2.0 as an integer, and Dapper reads all rows with the type of the first row.
@@ -37,7 +39,7 @@ internal static class SqliteTypes
         _ => "text",
     };
 
-    private const string Standing = "from sqlite_master where sql is not null "
+    private const string FromDependents = "from sqlite_master where sql is not null "
         + "and (type in ('view', 'trigger') or (type = 'index' and tbl_name = @p0 collate nocase))";
-    private const string Dropping = """printf('drop %s if exists "%w"', type, name)""";
+    private const string DropStatement = """printf('drop %s if exists "%w"', type, name)""";
 }

@@ -10,7 +10,7 @@ internal sealed class SqliteWriter : IRowWriter
     private readonly string _name, _table;
     private readonly TableColumns _columns;
     private DbCommand? _write, _remove;
-    private int _made;   // The number of columns that already exist in the database.
+    private int _createdColumns;   // The number of columns that already exist in the database.
     private bool _isNew;   // Whether the table is being created, so that its column types are known only after the last row.
 
     /// <summary>Creates a writer. The table is created when it is first written.</summary>
@@ -20,56 +20,57 @@ internal sealed class SqliteWriter : IRowWriter
     public SqliteWriter(SqliteConnection database, string table, params IReadOnlyList<TableColumn> known)
     {
         (_database, _name, _table, _columns) = (database, table, SqlText.Quoted(table), new(name => SqliteCells.NameOf(database, name), known));
-        if (known.Count > 0 && database.Texts("select name from sqlite_master where type = 'table' and name = @p0", table).Count > 0) _made = known.Count;
+        if (known.Count > 0 && database.QueryStrings("select name from sqlite_master where type = 'table' and name = @p0", table).Count > 0)
+            _createdColumns = known.Count;
     }
 
     /// <inheritdoc/>
     public IReadOnlyList<TableColumn> Columns => _columns.All;
 
     /// <inheritdoc/>
-    public bool LooksFirst => _made > 0 && _columns.FollowsRows;
+    public bool ExaminesRowsFirst => _createdColumns > 0 && _columns.DependsOnRows;
 
     /// <inheritdoc/>
-    public Action<string>? Changed { get; set; }
+    public Action<string>? OnChanged { get; set; }
 
     /// <inheritdoc/>
-    public bool OnlyCompares { get; set; }
+    public bool CompareOnly { get; set; }
 
     /// <inheritdoc/>
-    public void Open(IEnumerable<string> columns)
+    public void OpenColumns(IEnumerable<string> columns)
     {
-        _isNew |= _made == 0;
+        _isNew |= _createdColumns == 0;
         _columns.IsClosed = false;
-        _columns.Open(columns);
+        _columns.AddBuiltIn(columns);
     }
 
     /// <inheritdoc/>
-    public void Add(IEnumerable<(string Property, CellType? Type)> properties)
+    public void AddColumns(IEnumerable<(string Property, CellType? Type)> properties)
     {
-        _columns.Begin(properties);
-        if (_made > 0) Make();
+        _columns.Declare(properties);
+        if (_createdColumns > 0) CreateColumns();
     }
 
     /// <inheritdoc/>
-    public void Look(Row row) => _columns.Place(row.Cells!);
+    public void Examine(Row row) => _columns.Place(row.Cells!);
 
     /// <inheritdoc/>
     public void Write(Row row)
     {
         if (row.Cells is null)
         {
-            _remove ??= _database.Command($"{(OnlyCompares ? "select 1" : "delete")} from {_table} where {SqlText.Quoted(Columns[0].Name)} = @p0", "");
+            _remove ??= _database.CreateSqlCommand($"{(CompareOnly ? "select 1" : "delete")} from {_table} where {SqlText.Quoted(Columns[0].Name)} = @p0", "");
             _remove.Parameters[0].Value = row.Key;
             Run(_remove, row);
             return;
         }
         var cells = _columns.Place(row.Cells);
         if (!_isNew && !_columns.IsClosed) _columns.Close();   // All rows have already been examined.
-        if (_write is null || _made < Columns.Count)
+        if (_write is null || _createdColumns < Columns.Count)
         {
-            Make();
+            CreateColumns();
             _write?.Dispose();
-            _write = _database.Command(OnlyCompares ? Differs : Upsert, new object?[Columns.Count]);
+            _write = _database.CreateSqlCommand(CompareOnly ? CompareQuery : Upsert, new object?[Columns.Count]);
         }
         for (int i = 0; i < Columns.Count; i++)
         {
@@ -81,17 +82,17 @@ internal sealed class SqliteWriter : IRowWriter
 
     private void Run(DbCommand command, Row row)
     {
-        if (OnlyCompares ? command.ExecuteScalar() is not null : command.ExecuteNonQuery() > 0) Changed?.Invoke(row.Key);
+        if (CompareOnly ? command.ExecuteScalar() is not null : command.ExecuteNonQuery() > 0) OnChanged?.Invoke(row.Key);
     }
 
     /// <inheritdoc/>
     public void Finish()
     {
         if (_columns.IsClosed) return;
-        Make();
+        CreateColumns();
         _columns.Close();
         // Skip hhs_values, because each of its rows is a separate object with its own type.
-        if (_isNew && _name != ObjectRows.Values) foreach (var column in _columns.WithStoredNumbers) Rewrite(column);
+        if (_isNew && _name != ObjectRows.ValuesTable) foreach (var column in _columns.WithStoredNumbers) Rewrite(column);
         _isNew = false;
     }
 
@@ -107,7 +108,7 @@ internal sealed class SqliteWriter : IRowWriter
     /// Declares the inferred column types, so that comparisons convert values. For example, the number 1 in another table then matches the key '1'.
     /// </summary>
     /// <remarks>Call this only after the last write, because SQLite would then convert '0471' to a number. The schema must be reloaded afterwards.</remarks>
-    public void Declare()
+    public void DeclareTypes()
     {
         string[] columns = [.. Columns.Select((column, i) => $"{SqlText.Quoted(column.Name)} {(i == 0 ? "text primary key" : TypeOf(column))}")];
         _database.Execute("pragma writable_schema = on");
@@ -128,16 +129,17 @@ internal sealed class SqliteWriter : IRowWriter
         _remove?.Dispose();
     }
 
-    private void Make()
+    private void CreateColumns()
     {
         string[] names = [.. Columns.Select(SqliteTypes.Declaration)];
         // The key column has the type text, so the number 5 means '5' in both writes and queries.
-        if (_made == 0) _database.Execute($"create table {_table} ({names[0]} text primary key{string.Concat(names[1..].Select(name => $", {name}"))})");
-        else foreach (string name in names[_made..]) _database.Execute($"alter table {_table} add column {name}");
-        _made = Columns.Count;
+        if (_createdColumns == 0)
+            _database.Execute($"create table {_table} ({names[0]} text primary key{string.Concat(names[1..].Select(name => $", {name}"))})");
+        else foreach (string name in names[_createdColumns..]) _database.Execute($"alter table {_table} add column {name}");
+        _createdColumns = Columns.Count;
     }
 
-    private string Differs => $"select 1 where not exists (select 1 from {_table} "
+    private string CompareQuery => $"select 1 where not exists (select 1 from {_table} "
         + $"where {string.Join(" and ", Columns.Select((column, i) => $"{SqlText.Quoted(column.Name)} is @p{i}"))})";
 
     // The statement skips unchanged rows, so that the user's triggers and cascades do not fire for them.

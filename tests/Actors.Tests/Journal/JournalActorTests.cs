@@ -175,16 +175,16 @@ public sealed class JournalActorTests : IAsyncDisposable
         var actor = Start();
         var chain = Chain(2);
         _journal.Gate.Reset();
-        _inbox.Send(actor, JournalProtocol.Watch.Instance);
+        _inbox.Send(actor, JournalProtocol.WatchSizes.Instance);
         _inbox.Send(actor, Append(1, "a", chain[0]));
         Assert.True(_journal.Entered.WaitOne(Hang.Wait));
         _inbox.Send(actor, Append(1, "b", chain[1]));
         _inbox.Send(actor, new JournalProtocol.Drop(ObjectId(1)));
         _journal.Gate.Set();
         Assert.Equal(new JournalProtocol.Appended("a"), _inbox.Receive(Hang.Wait));
-        Assert.True(Assert.IsType<JournalProtocol.Grew>(_inbox.Receive(Hang.Wait)).Bytes > 0);
+        Assert.True(Assert.IsType<JournalProtocol.ObjectGrew>(_inbox.Receive(Hang.Wait)).Bytes > 0);
         Assert.Equal(new JournalProtocol.Appended("b"), _inbox.Receive(Hang.Wait));
-        Assert.IsType<JournalProtocol.Grew>(_inbox.Receive(Hang.Wait));
+        Assert.IsType<JournalProtocol.ObjectGrew>(_inbox.Receive(Hang.Wait));
         Assert.Equal(new JournalProtocol.Dropped(ObjectId(1)), _inbox.Receive(Hang.Wait));
         Assert.Empty(_journal.Objects);
     }

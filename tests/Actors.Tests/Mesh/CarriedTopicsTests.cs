@@ -29,8 +29,8 @@ public sealed class CarriedTopicsTests
             }
             Assert.Equal(expected.Keys.Order(), topics.Names.Order());
             Assert.All(expected, e => Assert.True(topics.TryFind(e.Key, out var found) && found == e.Value));
-            Assert.All(topics.ToEveryone.Values, carried => Assert.Null(carried.Policy.Keys));
-            Assert.All(topics.ToSome.Values, carried => Assert.NotNull(carried.Policy.Keys));
+            Assert.All(topics.Unrestricted.Values, carried => Assert.Null(carried.Policy.Keys));
+            Assert.All(topics.Restricted.Values, carried => Assert.NotNull(carried.Policy.Keys));
         }));
     }
 }

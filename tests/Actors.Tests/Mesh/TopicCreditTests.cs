@@ -22,12 +22,12 @@ public sealed class TopicCreditTests
     {
         var connection = new Counting();
         var credit = new TopicCredit(connection);
-        for (int i = 0; i < 3; i++) credit.Passed(100);
-        credit.Processed(100);
+        for (int i = 0; i < 3; i++) credit.Add(100);
+        credit.Release(100);
         Assert.Equal((100, 1), connection.Returned);
         credit.Abandon();
         Assert.Equal((300, 3), connection.Returned);
-        credit.Processed(100);
+        credit.Release(100);
         credit.Abandon();
         Assert.Equal((300, 3), connection.Returned);
     }

@@ -29,7 +29,7 @@ public sealed class FacadeTests
         await using var node = await HhsNode.StartAsync(new());
         var set = await node.CreateSetAsync(new SetOptions { Seed = "large" });
         Literal deep = 1;
-        for (int i = 0; i < Model.Limits.OriginalDepthMax; i++) deep = new Literal.Array(deep);
+        for (int i = 0; i < Model.Limits.TypeScriptDepthMax; i++) deep = new Literal.Array(deep);
         foreach (var element in (Literal[])[new string('x', Model.Limits.PayloadBytesMax), deep])
             Assert.Equal(Model.RejectCode.OverLimit, (await Assert.ThrowsAsync<HhsException>(() => set.AddAsync(element))).Why.Code);
         await set.AddAsync("small");

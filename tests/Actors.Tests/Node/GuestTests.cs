@@ -166,7 +166,7 @@ public sealed class GuestTests : IDisposable
     [Fact]
     public void Paths_are_meant_from_where_the_program_was_when_it_made_the_node()
     {
-        var settings = new HhsSettings { DataDirectory = "data", IdentityPath = "id", Tls = new() { Certificate = "own.crt", Key = "own.key", Ca = "ca.crt" } }.Rooted();
+        var settings = new HhsSettings { DataDirectory = "data", IdentityPath = "id", Tls = new() { Certificate = "own.crt", Key = "own.key", Ca = "ca.crt" } }.WithAbsolutePaths();
         Assert.Equal(Path.GetFullPath("data"), settings.DataDirectory);
         Assert.Equal(Path.GetFullPath("id"), settings.IdentityPath);
         Assert.Equal(new TlsSettings { Certificate = Path.GetFullPath("own.crt"), Key = Path.GetFullPath("own.key"), Ca = Path.GetFullPath("ca.crt") }, settings.Tls);

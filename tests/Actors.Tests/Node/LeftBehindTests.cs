@@ -15,7 +15,7 @@ public sealed class LeftBehindTests
         node.System.Scheduler.Advanced.ScheduleOnce(TimeSpan.Zero, () => timers.SetResult(Thread.CurrentThread), null);
         var journal = new TaskCompletionSource<Thread>(TaskCreationOptions.RunContinuationsAsynchronously);
         node.System.Dispatchers.Lookup("hhs.journal.dispatcher").Schedule(() => journal.SetResult(Thread.CurrentThread));
-        Thread[] threads = [await timers.Task, await journal.Task, await StoreThreads.AskAsync(node.System, () => Thread.CurrentThread)];
+        Thread[] threads = [await timers.Task, await journal.Task, await StoreThreads.RunAsync(node.System, () => Thread.CurrentThread)];
         await (await node.CreateSetAsync()).AddAsync("bread");
 
         await node.DisposeAsync();

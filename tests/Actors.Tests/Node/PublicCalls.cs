@@ -110,7 +110,7 @@ internal sealed class PublicCalls
         ]);
         Assert.True(ObjectInvitations.TryWrite(some.Id, "", node.KeyId.Hash, [], [], out byte[] invitation, out _));
         _byName["invitation"] = InvitationUri.Write(invitation);
-        _byName["card"] = CardText.Write(Card.Make(new MemberSecret(SecretKey.Generate(SystemRandom.Instance)), new(node.Identity)));
+        _byName["card"] = CardText.Write(Card.Create(new MemberSecret(SecretKey.Generate(SystemRandom.Instance)), new(node.Identity)));
         _byName["original"] = RuleSet.Newest.Name;
         _byName["part"] = "all";
     }

@@ -57,7 +57,7 @@ public sealed class ReadersAtTheEndTests : IAsyncDisposable
     {
         var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var elsewhere = new Probe(_app, "object").Ref;
-        var link = new NodeLink(_app, _app.ActorOf(Props.Create(() => new NodeWithObjectElsewhere(elsewhere, asked))), Hang.Wait);
+        var link = new NodeClient(_app, _app.ActorOf(Props.Create(() => new NodeWithObjectElsewhere(elsewhere, asked))), Hang.Wait);
         var reading = ReadAsync(link);
         await asked.Task;
 
@@ -70,7 +70,7 @@ public sealed class ReadersAtTheEndTests : IAsyncDisposable
     public async Task A_reader_that_begins_while_the_actor_system_ends_is_told_that_the_node_has_stopped()
     {
         var (stopping, mayStop) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
-        var link = new NodeLink(_app, _app.ActorOf(Props.Create(() => new SlowToStop(stopping, mayStop.Task))), Hang.Wait);
+        var link = new NodeClient(_app, _app.ActorOf(Props.Create(() => new SlowToStop(stopping, mayStop.Task))), Hang.Wait);
         try
         {
             _ = _app.Terminate();
@@ -85,7 +85,7 @@ public sealed class ReadersAtTheEndTests : IAsyncDisposable
         }
     }
 
-    private static Task<int> ReadAsync(NodeLink link) =>
+    private static Task<int> ReadAsync(NodeClient link) =>
         link.ChangesAsync(CanonicalJson.Hash("an object"), new ObjectMessages.Something(), null, Cancel).CountAsync(Cancel).AsTask();
 
     // The object answers and outlives the node, so neither its end nor a time limit ends the reader.

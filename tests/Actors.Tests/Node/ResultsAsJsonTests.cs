@@ -93,7 +93,7 @@ public sealed class ResultsAsJsonTests
         new MemberUndo([Id], [new(Key.KeyId, MemberRight.Write, [Key.KeyId])], [], [Id], [Id]),
         new HistoryChange([Id], [Id], DateTimeOffset.UnixEpoch, null, [new("Ann", Key.KeyId), new(null, null)], 2, Id),
         new Authorship("Ann", Key.KeyId, DateTimeOffset.UnixEpoch), new TextAuthorship(3, null, null, null),
-        Attachment.Of(Id, new byte[32], "fern.jpg", 5, "image/jpeg", null), new AttachmentStatus(5, true),
+        Attachment.Create(Id, new byte[32], "fern.jpg", 5, "image/jpeg", null), new AttachmentStatus(5, true),
         new PresentPerson("000102030405060708090a0b0c0d0e0f", true, Literal.Map.Of(("name", "Ann"))),
         new ObjectLink(Key.KeyId, MemberRight.Write, 3, 1, Key.KeyId), new OwnDevice(Key.KeyId, "phone", true, true), new ObjectMove(Id, Key.KeyId),
         new StoredObjectList([(Id, 3)]), new EquivocationList([(Id, Id)]),

@@ -70,7 +70,7 @@ public sealed class TimerSchedulerTests : IDisposable
     [InlineData(1250, 400, 1250)]
     [InlineData(1030, 100, 1030)]
     public void What_is_repeated_slowly_is_done_at_the_same_moments(int due, int interval, int at) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(at), TimerScheduler.Together(TimeSpan.FromMilliseconds(due), TimeSpan.FromMilliseconds(interval)));
+        Assert.Equal(TimeSpan.FromMilliseconds(at), TimerScheduler.Coalesce(TimeSpan.FromMilliseconds(due), TimeSpan.FromMilliseconds(interval)));
 
     [Fact]
     public void A_delay_may_be_as_long_as_can_be_said_and_nothing_is_taken_after_the_end()

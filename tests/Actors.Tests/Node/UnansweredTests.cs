@@ -22,7 +22,7 @@ public sealed class UnansweredTests
         try
         {
             var silent = new Probe(system, "silent");
-            var link = new NodeLink(system, silent.Ref, Soon);
+            var link = new NodeClient(system, silent.Ref, Soon);
             var write = new ObjectsProtocol.ToObject(Id, new ObjectProtocol.Apply(new SetMessages.Add("x")));
             var written = await Assert.ThrowsAsync<HhsException>(() => link.AskAsync<ObjectProtocol.Applied>(write, Soon));
             Assert.Equal(RejectCode.TimedOut, written.Why.Code);

@@ -39,7 +39,7 @@ public sealed class EntryIntakeTests
         var create = Entry.Make(CapabilityPayloads.Create(CapabilityType.Ours, "team", [author.PublicKey], new Dictionary<string, string[]>()), Position.Empty);
         using var journal = new MemoryJournal();
         var payloads = new PayloadStore(create.Hash, journal, 0);
-        var team = new LocalObject(StoredReplica.Read(create.Hash, journal, payloads, TypeRegistry.BuiltIn), payloads);
+        var team = new LocalObject(ReplicaStorage.Load(create.Hash, journal, payloads, TypeRegistry.BuiltIn), payloads);
         team.Judge([create]);
         var signed = payloads.PayloadOf(team.Write([new CapabilityMessages.CreateCap("write", ["creator"])], author).Last);
         var intake = Intake(team.Replica.Object);
@@ -86,11 +86,11 @@ public sealed class EntryIntakeTests
     private EntryIntake Intake(ReplicatedObject? target)
     {
         EntryIntake intake = null!;
-        return intake = new(() => target, () => _posted.Enqueue(() => intake.Next()), _ =>
+        return intake = new(() => target, () => _posted.Enqueue(() => intake.ProcessNext()), _ =>
         {
             _verifying.Add(new());
             return _verifying[^1].Task;
-        }, worthMin: 1);
+        }, signaturesMin: 1);
     }
 
     private void Add(EntryIntake intake, string name) => intake.Add([], () => _judged.Add(name));

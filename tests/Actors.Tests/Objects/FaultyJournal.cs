@@ -22,7 +22,7 @@ internal sealed class FaultyJournal : IJournal
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
         Writable.Wait();
-        if (DiskFull) throw new JournalException(JournalFault.Full, "the disk is full") { MayPass = FullForNow };
+        if (DiskFull) throw new JournalException(JournalFault.Full, "the disk is full") { IsTransient = FullForNow };
         _inner.Append(batches);
     }
 

@@ -56,7 +56,7 @@ public sealed class ManyTipsTests
             var first = Entry.Make(create, Position.Empty);
             _id = first.Hash;
             var payloads = new PayloadStore(_id, _journal, 1 << 20);
-            Local = new(StoredReplica.Read(_id, _journal, payloads, TypeRegistry.BuiltIn, new Foreign(caps), new Seeded(seed)), payloads, tipsMax);
+            Local = new(ReplicaStorage.Load(_id, _journal, payloads, TypeRegistry.BuiltIn, new Foreign(caps), new Seeded(seed)), payloads, tipsMax);
             Take([first]);
         }
 
@@ -79,14 +79,14 @@ public sealed class ManyTipsTests
             return written.Refused?.Why;
         }
 
-        public IReadOnlyList<Entry> Entries => Local.Log(new(1, int.MaxValue)).Entries;
+        public IReadOnlyList<Entry> Entries => Local.ReadLog(new(1, int.MaxValue)).Entries;
 
         private void Store()
         {
             var entries = Local.TakeUnstored();
             if (entries.Count == 0) return;
             _journal.Append([new ObjectBatch(_id, entries)]);
-            Local.Stored(entries);
+            Local.MarkStored(entries);
         }
     }
 

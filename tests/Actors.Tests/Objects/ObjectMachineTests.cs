@@ -24,12 +24,12 @@ public sealed class ObjectMachineTests
     public void A_stored_batch_goes_to_peers_then_the_next_to_the_journal_then_followers_writers_and_subscribers_hear()
     {
         var machine = Here();
-        machine.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
         _effects.Take();
 
-        machine.Say(Increment, "ann");
+        machine.Submit(Increment, "ann");
         var first = machine.Local.TakeUnstored();
-        machine.Say(Increment, "bob");
+        machine.Submit(Increment, "bob");
         Assert.Equal(["Wrote", "Store", "Wrote", "Store"], _effects.Take());
 
         Store(machine, first);
@@ -45,8 +45,8 @@ public sealed class ObjectMachineTests
     {
         var machine = Here();
         var delta = new Watched(_effects);
-        machine.Say(new ObjectProtocol.Subscribe(delta), "reader");
-        machine.Say(Increment, "ann");
+        machine.Submit(new ObjectProtocol.Subscribe(delta), "reader");
+        machine.Submit(Increment, "ann");
         Store(machine);
         Assert.Contains("Applied to ann", delta.DoneBefore);
     }
@@ -54,9 +54,9 @@ public sealed class ObjectMachineTests
     [Fact]
     public void Only_an_asker_that_holds_its_answer_back_is_answered_before_the_journal_has_the_entry()
     {
-        var machine = Here(Setup with { HoldsAnswerBack = asker => asker is "call" });
-        machine.Say(Increment, "call");
-        machine.Say(Increment, "ann");
+        var machine = Here(Setup with { DelaysResponse = asker => asker is "call" });
+        machine.Submit(Increment, "call");
+        machine.Submit(Increment, "ann");
         Assert.Equal(["Wrote", "Applied to call", "Store", "Wrote", "Store"], _effects.Take());
         Store(machine);
         Assert.Equal(["Gossip", "Grew", "Applied to ann"], _effects.Take());
@@ -65,7 +65,7 @@ public sealed class ObjectMachineTests
     [Fact]
     public void An_empty_list_of_commands_is_answered_at_once()
     {
-        Here().Say(new ObjectProtocol.ApplyAll([]), "ann");
+        Here().Submit(new ObjectProtocol.ApplyAll([]), "ann");
         Assert.Equal(["Applied to ann"], _effects.Take());
     }
 
@@ -87,10 +87,10 @@ public sealed class ObjectMachineTests
     public void An_object_that_is_not_here_is_sought_and_its_askers_and_subscribers_hear_when_it_is_durable()
     {
         var machine = Machine(_create.Hash, Setup);
-        machine.Say(ObjectProtocol.Open.Instance, "ann");
-        machine.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
-        machine.Create(new(_create), asker: null);
-        machine.CannotCome(new(RejectCode.TimedOut, "too late to matter"));
+        machine.Submit(ObjectProtocol.Open.Instance, "ann");
+        machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        machine.Create(new(_create), caller: null);
+        machine.FetchFailed(new(RejectCode.TimedOut, "too late to matter"));
         Assert.Equal(["Seek", "Subscribed to reader", "Store"], _effects.Take());
 
         Store(machine);
@@ -103,8 +103,8 @@ public sealed class ObjectMachineTests
     {
         var invalid = Entry.Make(CounterPayloads.Create("counter", 0).With("nonsense", true), Position.Empty);
         var machine = Machine(invalid.Hash, Setup);
-        machine.Say(ObjectProtocol.Open.Instance, "ann");
-        machine.Create(new(invalid), asker: null);
+        machine.Submit(ObjectProtocol.Open.Instance, "ann");
+        machine.Create(new(invalid), caller: null);
         Assert.Equal(RejectCode.InvalidOperation, Assert.Single(_effects.Refusals).Code);
         Assert.Equal(["Seek", "GiveUp", "Refused to ann"], _effects.Take());
     }
@@ -114,11 +114,11 @@ public sealed class ObjectMachineTests
     {
         var machine = Machine(_create.Hash, Setup);
         var early = new ObjectProtocol.Take([Entry.Make(CounterPayloads.Add(1), [_create.Hash])]);
-        machine.Say(early, "import");
+        machine.Submit(early, "import");
         Assert.Equal(["Refused to import", "GiveUp"], _effects.Take());
 
-        machine.Say(ObjectProtocol.Open.Instance, "ann");
-        machine.Say(early, "import");
+        machine.Submit(ObjectProtocol.Open.Instance, "ann");
+        machine.Submit(early, "import");
         Assert.Equal(["Seek", "Refused to import"], _effects.Take());
     }
 
@@ -126,17 +126,17 @@ public sealed class ObjectMachineTests
     public void Subscribers_hear_of_another_object_before_waiting_questions_are_asked_again()
     {
         var machine = Here();
-        machine.Say(new ObjectProtocol.Subscribe(new Watched(_effects)), "reader");
-        machine.Say(new ObjectProtocol.Ask(new NeedsAnother()), "ann");
+        machine.Submit(new ObjectProtocol.Subscribe(new Watched(_effects)), "reader");
+        machine.Submit(new ObjectProtocol.Ask(new NeedsAnother()), "ann");
         Assert.Equal(["Subscribed to reader"], _effects.Take());
-        machine.ReferencesGrew();
+        machine.DependenciesChanged();
         Assert.Equal(["RetryDeferred", "Tell reader", "AskAgain"], _effects.Take());
     }
 
     [Fact]
     public void Without_peers_a_question_that_needs_another_object_is_refused_soon()
     {
-        Here(Setup with { IsAlone = true }).Say(new ObjectProtocol.Ask(new NeedsAnother()), "ann");
+        Here(Setup with { IsOffline = true }).Submit(new ObjectProtocol.Ask(new NeedsAnother()), "ann");
         Assert.Equal(["RefuseSoon"], _effects.Take());
     }
 
@@ -146,9 +146,9 @@ public sealed class ObjectMachineTests
     public void At_the_end_writers_askers_and_subscribers_are_refused_and_offers_get_no_verdict(bool isBatchRefused, string toWriter)
     {
         var machine = Here();
-        machine.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
-        machine.Say(new ObjectProtocol.Ask(new NeedsAnother()), "bob");
-        machine.Say(Increment, "ann");
+        machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        machine.Submit(new ObjectProtocol.Ask(new NeedsAnother()), "bob");
+        machine.Submit(Increment, "ann");
         _effects.Take();
 
         machine.IsBatchRefused = isBatchRefused;
@@ -163,8 +163,8 @@ public sealed class ObjectMachineTests
     {
         Here();
         var machine = Machine(_create.Hash, Setup, readOnly: "the disk is broken");
-        machine.Say(Increment, "ann");
-        machine.Say(new ObjectProtocol.Ask(new ObjectMessages.GetTypeId()), "bob");
+        machine.Submit(Increment, "ann");
+        machine.Submit(new ObjectProtocol.Ask(new ObjectMessages.GetTypeId()), "bob");
         Assert.Equal(RejectCode.NotStored, Assert.Single(_effects.Refusals).Code);
         Assert.Equal(["Refused to ann", "Answered to bob"], _effects.Take());
     }
@@ -173,57 +173,57 @@ public sealed class ObjectMachineTests
     public void An_object_is_needed_while_something_is_not_stored_or_somebody_listens()
     {
         var machine = Here();
-        Assert.False(machine.IsNeeded);
-        machine.Say(Increment, "ann");
+        Assert.False(machine.MustStayLoaded);
+        machine.Submit(Increment, "ann");
         var batch = machine.Local.TakeUnstored();
-        Assert.True(machine.IsNeeded);
+        Assert.True(machine.MustStayLoaded);
         Store(machine, batch);
-        Assert.False(machine.IsNeeded);
+        Assert.False(machine.MustStayLoaded);
 
-        machine.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
-        Assert.True(machine.IsNeeded);
-        machine.Forget("reader");
-        machine.PartAsked(new("phone"), new PartMessage.Follow());
-        Assert.True(machine.IsNeeded);
+        machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        Assert.True(machine.MustStayLoaded);
+        machine.RemoveCaller("reader");
+        machine.OnPartMessage(new("phone"), new PartMessage.Follow());
+        Assert.True(machine.MustStayLoaded);
         machine.PeerLeft(new("phone"));
-        Assert.False(machine.IsNeeded);
+        Assert.False(machine.MustStayLoaded);
     }
 
     [Fact]
     public void Upkeep_of_a_private_object_is_armed_last_and_once_until_it_is_done()
     {
-        var create = TypeRegistry.BuiltIn.CreateEntry(new OwnPerson(_journal, _identity).Seal(CounterPayloads.Create("private", 0)), null);
+        var create = TypeRegistry.BuiltIn.CreateEntry(new DeviceUser(_journal, _identity).Seal(CounterPayloads.Create("private", 0)), null);
         var machine = Machine(create.Hash, Setup);
         machine.Create(new(create), "ann");
         Store(machine);
         Assert.Equal(["Wrote", "Store", "Gossip", "Grew", "Applied to ann", "ArmTimer"], _effects.Take());
-        Assert.True(machine.IsNeeded);
+        Assert.True(machine.MustStayLoaded);
 
-        machine.Say(Increment, "ann");
+        machine.Submit(Increment, "ann");
         Store(machine);
         Assert.DoesNotContain("ArmTimer", _effects.Take());
         machine.TimerFired(ObjectTimer.Upkeep);
-        Assert.False(machine.IsNeeded);
+        Assert.False(machine.MustStayLoaded);
     }
 
-    private ReplicaSetup Setup => new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero);
+    private ObjectMachineSetup Setup => new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero);
 
-    private ObjectMachine Here(ReplicaSetup? setup = null)
+    private ObjectMachine Here(ObjectMachineSetup? setup = null)
     {
         var machine = Machine(_create.Hash, setup ?? Setup);
-        machine.Create(new(_create), asker: null);
+        machine.Create(new(_create), caller: null);
         Store(machine);
         _effects.Take();
         return machine;
     }
 
-    private ObjectMachine Machine(ContentHash id, ReplicaSetup setup, string? readOnly = null)
+    private ObjectMachine Machine(ContentHash id, ObjectMachineSetup setup, string? readOnly = null)
     {
         var payloads = new PayloadStore(id, _journal, 1 << 20);
-        var replica = StoredReplica.Read(id, _journal, payloads, TypeRegistry.BuiltIn, setup.Foreign, setup.Random);
-        var local = new LocalObject(replica, payloads) { Reader = _identity };
+        var replica = ReplicaStorage.Load(id, _journal, payloads, TypeRegistry.BuiltIn, setup.Foreign, setup.Random);
+        var local = new LocalObject(replica, payloads) { DecryptionKey = _identity };
         local.Durable.AdvanceTo(replica.Log.Count);
-        return new(local, setup, _effects.Add) { ReadOnly = readOnly };
+        return new(local, setup, _effects.Add) { ReadOnlyReason = readOnly };
     }
 
     private void Store(ObjectMachine machine, IReadOnlyList<JournalEntry>? batch = null)

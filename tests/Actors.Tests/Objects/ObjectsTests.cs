@@ -78,12 +78,12 @@ public sealed class ObjectsTests : IAsyncLifetime
     public async Task A_new_object_follows_the_rules_that_are_chosen_for_it()
     {
         var payload = SetPayloads.Create(new() { Seed = "line\nfeed" });
-        foreach (var rules in RuleSet.OfOriginals)
+        foreach (var rules in RuleSet.TypeScriptVersions)
         {
             var id = Assert.IsType<ObjectProtocol.Applied>(await Say(new ObjectsProtocol.Create(payload) { Rules = rules })).Entry;
             Assert.Equal(Entry.Make(payload, Position.Empty, rules.Spelling).Hash, id);
             Assert.IsType<ObjectProtocol.Applied>(await Add(id, "one"));
-            Assert.Equal(rules, StoredReplica.Read(id, _journal, new(id, _journal, 0), TypeRegistry.BuiltIn).Rules);
+            Assert.Equal(rules, ReplicaStorage.Load(id, _journal, new(id, _journal, 0), TypeRegistry.BuiltIn).Rules);
         }
     }
 

@@ -42,10 +42,10 @@ public sealed class AgreeingPeersTests
     {
         var (id, peers) = (ContentHash.Of("object"u8), new AgreeingPeers());
         PeerId silent = new("silent"), same = new("same"), ahead = new("ahead");
-        foreach (var peer in (PeerId[])[silent, same, ahead]) peers.Doubt(id, peer);
-        foreach (var peer in (PeerId[])[same, ahead]) peers.Agrees(id, peer);
-        peers.Doubt(id, ahead);
-        peers.Woken(id, Position.Of(id));
-        Assert.Equal((0, 1, 0), (peers.Left(id, silent).Length, peers.Left(id, same).Length, peers.Left(id, ahead).Length));
+        foreach (var peer in (PeerId[])[silent, same, ahead]) peers.MarkUnknown(id, peer);
+        foreach (var peer in (PeerId[])[same, ahead]) peers.MarkAgreeing(id, peer);
+        peers.MarkUnknown(id, ahead);
+        peers.OnActivated(id, Position.Of(id));
+        Assert.Equal((0, 1, 0), (peers.OnPeerLeft(id, silent).Length, peers.OnPeerLeft(id, same).Length, peers.OnPeerLeft(id, ahead).Length));
     }
 }

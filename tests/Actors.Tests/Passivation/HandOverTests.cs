@@ -20,15 +20,15 @@ public sealed class HandOverTests
         Assert.False(_handOver.TryHold(Message("t", B, "x")));
         Assert.False(_handOver.TryHold(Message("u", A, "x")));
         Assert.Equal(0, _released);
-        Assert.Equal("1 2 3", Text(_handOver.Handed(new("t", A, [Bytes("1"), Bytes("2")]), TimeSpan.Zero)));
+        Assert.Equal("1 2 3", Text(_handOver.OnHandedOver(new("t", A, [Bytes("1"), Bytes("2")]), TimeSpan.Zero)));
         Assert.Equal(1, _released);
         Assert.False(_handOver.TryHold(Message("t", A, "4")));
-        Assert.False(_handOver.IsAwaiting);
+        Assert.False(_handOver.HasPending);
 
-        Assert.Empty(_handOver.Handed(new("t", B, [Bytes("1")]), TimeSpan.Zero));
+        Assert.Empty(_handOver.OnHandedOver(new("t", B, [Bytes("1")]), TimeSpan.Zero));
         Assert.True(_handOver.TryHold(Message("t", B, "2")));
         Assert.Equal("1 2", Text(_handOver.Joined("t", B, TimeSpan.Zero)));
-        Assert.False(_handOver.IsAwaiting);
+        Assert.False(_handOver.HasPending);
     }
 
     [Fact]
@@ -36,11 +36,11 @@ public sealed class HandOverTests
     {
         _handOver.Joined("t", A, TimeSpan.Zero);
         _handOver.TryHold(Message("t", A, "1"));
-        Assert.Empty(_handOver.Overdue(HandOver.Patience - TimeSpan.FromTicks(1)));
-        var (topic, peer, messages) = Assert.Single(_handOver.Overdue(HandOver.Patience));
+        Assert.Empty(_handOver.TakeOverdue(HandOver.HandOverTimeout - TimeSpan.FromTicks(1)));
+        var (topic, peer, messages) = Assert.Single(_handOver.TakeOverdue(HandOver.HandOverTimeout));
         Assert.Equal(("t", A, "1"), (topic, peer, Text(messages)));
         Assert.Equal(1, _released);
-        Assert.False(_handOver.IsAwaiting);
+        Assert.False(_handOver.HasPending);
     }
 
     [Fact]
@@ -48,9 +48,9 @@ public sealed class HandOverTests
     {
         _handOver.Joined("t", A, TimeSpan.Zero);
         _handOver.TryHold(Message("t", A, "1"));
-        Assert.Equal("1", Text(_handOver.Left("t", A)));
-        Assert.Empty(_handOver.Left("t", A));
-        Assert.False(_handOver.IsAwaiting);
+        Assert.Equal("1", Text(_handOver.TakeMessages("t", A)));
+        Assert.Empty(_handOver.TakeMessages("t", A));
+        Assert.False(_handOver.HasPending);
     }
 
     [Fact]

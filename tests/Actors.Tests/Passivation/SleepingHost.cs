@@ -178,7 +178,7 @@ internal sealed class FakeSession(ActorSystem system, string name, PeerKind kind
     public void Push(IActorRef channel, ContentHash topic, params Entry[] entries)
     {
         var buffer = new JsonBuffer();
-        EntriesWriter.News([entries[^1].Hash], [.. entries.Select(e => new EntryText(e.Header, JsonText.Write(e.Payload)))], buffer);
+        EntriesWriter.WriteAnnouncement([entries[^1].Hash], [.. entries.Select(e => new EntryText(e.Header, JsonText.Write(e.Payload)))], buffer);
         channel.Tell(new MeshProtocol.TopicMessage(topic.ToString(), Peer, buffer.Written.ToArray(), () => Released++), Probe.Ref);
     }
 

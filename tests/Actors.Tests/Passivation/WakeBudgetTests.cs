@@ -8,7 +8,7 @@ namespace Hhs.Actors.Tests.Passivation;
 public sealed class WakeBudgetTests
 {
     private static readonly PeerId A = new("a"), B = new("b");
-    private readonly WakeBudget _budget = new(placesMax: 3, waitingMax: 10);
+    private readonly WakeBudget _budget = new(slotsMax: 3, waitingMax: 10);
 
     [Fact]
     public void One_peer_has_so_many_woken_and_the_next_when_one_has_grown()
@@ -28,18 +28,18 @@ public sealed class WakeBudgetTests
         Ask(A, WakeCause.Announced, 0, 2);
         Ask(A, WakeCause.Joined, 2, 1);
         Ask(B, WakeCause.Asked, 3, 1);
-        for (int i = 0; i < 4; i++) _budget.Heard(ObjectId(i), i < 3 ? A : B);
+        for (int i = 0; i < 4; i++) _budget.MarkDelivered(ObjectId(i), i < 3 ? A : B);
         _budget.Grew(ObjectId(0));
-        Assert.Null(_budget.Ended(ObjectId(0)));
-        Assert.Equal(A, _budget.Ended(ObjectId(1)));
-        Assert.Null(_budget.Ended(ObjectId(1)));
-        Assert.Null(_budget.Ended(ObjectId(2)));
-        Assert.Null(_budget.Ended(ObjectId(3)));
-        Assert.Null(_budget.Ended(ObjectId(99)));
+        Assert.Null(_budget.Release(ObjectId(0)));
+        Assert.Equal(A, _budget.Release(ObjectId(1)));
+        Assert.Null(_budget.Release(ObjectId(1)));
+        Assert.Null(_budget.Release(ObjectId(2)));
+        Assert.Null(_budget.Release(ObjectId(3)));
+        Assert.Null(_budget.Release(ObjectId(99)));
         Assert.Equal([true, true, true, false], Ask(A, WakeCause.Announced, 10, 4));
-        Assert.Null(_budget.Ended(ObjectId(10)));   // it slept again before it had heard the peer: nobody's fault
-        _budget.Heard(ObjectId(11), B);
-        Assert.Null(_budget.Ended(ObjectId(11)));
+        Assert.Null(_budget.Release(ObjectId(10)));   // it slept again before it had heard the peer: nobody's fault
+        _budget.MarkDelivered(ObjectId(11), B);
+        Assert.Null(_budget.Release(ObjectId(11)));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class WakeBudgetTests
         Ask(A, WakeCause.Announced, 0, 6);
         _budget.Grew(ObjectId(0));
         Assert.Equal([(ObjectId(5), WakeCause.Announced)], _budget.Next(TimeSpan.Zero, (id, peer) => peer == A && id == ObjectId(5)));
-        Assert.False(_budget.NeedsTime);
+        Assert.False(_budget.HasQueued);
     }
 
     [Fact]
@@ -65,14 +65,14 @@ public sealed class WakeBudgetTests
     {
         Ask(A, WakeCause.Announced, 0, 3);
         for (int again = 0; again < 5; again++) Ask(A, WakeCause.Announced, 10, 10);
-        Assert.False(_budget.TryAsk(ObjectId(20), A, WakeCause.Announced, TimeSpan.Zero, out _));
+        Assert.False(_budget.TryRequest(ObjectId(20), A, WakeCause.Announced, TimeSpan.Zero, out _));
         _budget.Forget(A);
-        Assert.False(_budget.NeedsTime);
+        Assert.False(_budget.HasQueued);
         Assert.Equal([true, true, true, false], Ask(A, WakeCause.Announced, 20, 4));
     }
 
     private bool[] Ask(PeerId peer, WakeCause cause, int from, int count) =>
-        [.. Enumerable.Range(from, count).Select(i => _budget.TryAsk(ObjectId(i), peer, cause, TimeSpan.Zero, out bool now) && now)];
+        [.. Enumerable.Range(from, count).Select(i => _budget.TryRequest(ObjectId(i), peer, cause, TimeSpan.Zero, out bool now) && now)];
 
     private IEnumerable<ContentHash> Next(TimeSpan now) => _budget.Next(now, (_, _) => true).Select(n => n.Id);
 }

@@ -41,7 +41,7 @@ public sealed class IdentityPassphraseTests : IDisposable
     {
         File.WriteAllText(Identity, OfThePage);
         KeepToOwner();
-        Assert.True(Assert.Throws<IdentityFileException>(() => IdentityFile.LoadOrCreate(Identity, () => passphrase)).IsAboutPassphrase);
+        Assert.True(Assert.Throws<IdentityFileException>(() => IdentityFile.LoadOrCreate(Identity, () => passphrase)).IsPassphraseError);
         Assert.Equal(OfThePage, File.ReadAllText(Identity));
     }
 
@@ -114,7 +114,7 @@ public sealed class IdentityPassphraseTests : IDisposable
         Assert.Contains(field, OfThePage, StringComparison.Ordinal);
         File.WriteAllText(Identity, OfThePage.Replace(field, changed, StringComparison.Ordinal));
         KeepToOwner();
-        Assert.False(Assert.Throws<IdentityFileException>(() => IdentityFile.LoadOrCreate(Identity, () => throw new InvalidOperationException("asked"))).IsAboutPassphrase);
+        Assert.False(Assert.Throws<IdentityFileException>(() => IdentityFile.LoadOrCreate(Identity, () => throw new InvalidOperationException("asked"))).IsPassphraseError);
     }
 
     [Theory]

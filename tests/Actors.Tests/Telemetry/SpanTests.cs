@@ -112,7 +112,7 @@ public sealed class SpanTests
         for (int i = 0; i < 200; i++)
         {
             if (i == 100) before = GC.GetAllocatedBytesForCurrentThread();   // what is made once is there by then
-            Assert.False(WriteSpan.IsWanted);
+            Assert.False(WriteSpan.HasListeners);
             Assert.False(EntrySpans.Received(id, peer, entries));
             EntrySpans.Judged(id, id, EntrySpans.Begin(), verdict);
             EntrySpans.Stored(id, none);

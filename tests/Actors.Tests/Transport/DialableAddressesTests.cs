@@ -16,7 +16,7 @@ public sealed class DialableAddressesTests
     {
         string[] own = ["169.254.7.7", "192.0.2.7", "fe80::1", "2001:db8::1"];
         AddressRange[] networks = [.. own.Select(address => new AddressRange(IPAddress.Parse(address).GetAddressBytes(), 24))];
-        Assert.Equal(expected, Text(DialableAddresses.InNetworks(new(listening), networks)));
+        Assert.Equal(expected, Text(DialableAddresses.ExpandWildcard(new(listening), networks)));
     }
 
     [Theory]
@@ -45,13 +45,13 @@ public sealed class DialableAddressesTests
     public void An_invitation_has_room_for_the_doors_however_many_addresses_there_are()
     {
         Uri[] listening = [.. Enumerable.Range(0, 6).Select(port => new Uri($"ws://10.0.0.1:{port}"))], doors = [new("wss://relay.example/to/door")];
-        Assert.Equal("ws://10.0.0.1:1 ws://10.0.0.1:2 ws://10.0.0.1:3 wss://relay.example/to/door", Text(DialableAddresses.ToInvite(listening, [], new(), doors)));
-        Assert.Equal("wss://node.example", Text(DialableAddresses.ToInvite(listening, [new("wss://node.example")], new(), [])));
+        Assert.Equal("ws://10.0.0.1:1 ws://10.0.0.1:2 ws://10.0.0.1:3 wss://relay.example/to/door", Text(DialableAddresses.ForInvitation(listening, [], new(), doors)));
+        Assert.Equal("wss://node.example", Text(DialableAddresses.ForInvitation(listening, [new("wss://node.example")], new(), [])));
     }
 
     [Fact]
     public void A_failed_dial_of_an_unspecified_address_says_what_to_put_in_its_place() => Assert.Contains("the other machine's address",
-        DialFailure.WordsOf(new SocketException((int)SocketError.ConnectionRefused), new("ws://0.0.0.0:4000/stand")), StringComparison.Ordinal);
+        DialFailure.Describe(new SocketException((int)SocketError.ConnectionRefused), new("ws://0.0.0.0:4000/stand")), StringComparison.Ordinal);
 
     private static string Text(IEnumerable<Uri> addresses) => string.Join(' ', addresses.Select(address => address.OriginalString));
 }

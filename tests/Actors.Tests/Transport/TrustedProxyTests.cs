@@ -66,9 +66,9 @@ public sealed class TrustedProxyTests : IDisposable
         var proxies = new TrustedProxies(Limits(listed is null ? "" : $"\"{listed}\"").TrustedProxies);
         var request = new DefaultHttpContext { Connection = { RemoteIpAddress = IPAddress.Parse(sender) } };
         request.Request.Headers["X-Forwarded-For"] = header;
-        proxies.Forward(request);
+        proxies.ApplyForwardedFor(request);
         Assert.Equal(IPAddress.Parse(client), request.Connection.RemoteIpAddress);
-        Assert.Equal(listed is not null && client != sender, proxies.Lists(IPAddress.Parse(sender)));
+        Assert.Equal(listed is not null && client != sender, proxies.IsListed(IPAddress.Parse(sender)));
     }
 
     [Theory]

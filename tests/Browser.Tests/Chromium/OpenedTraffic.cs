@@ -46,7 +46,7 @@ internal sealed class OpenedTraffic(WebApplication app, PeerAddress relay) : IAs
     private async Task PassOnAsync(WebSocket accepted, CancellationToken stopping)
     {
         using var ending = stopping.Register(accepted.Abort);
-        IFrames page = new WebSocketFrames(accepted), server = await WebSocketFrames.ConnectAsync(relay.Endpoint);
+        IFrameTransport page = new WebSocketFrames(accepted), server = await WebSocketFrames.ConnectAsync(relay.Endpoint);
         try
         {
             var responder = new ResponderHandshake(HandshakeSettings.For(_key), SystemRandom.Instance);
@@ -61,7 +61,7 @@ internal sealed class OpenedTraffic(WebApplication app, PeerAddress relay) : IAs
         }
     }
 
-    private async Task CopyAsync(IFrames from, SecureChannel opens, IFrames to, SecureChannel seals)
+    private async Task CopyAsync(IFrameTransport from, SecureChannel opens, IFrameTransport to, SecureChannel seals)
     {
         while (await from.ReceiveAsync() is { } frame && opens.TryOpenInPlace(frame, out var message, out _))
         {
@@ -70,7 +70,7 @@ internal sealed class OpenedTraffic(WebApplication app, PeerAddress relay) : IAs
         }
     }
 
-    private static async Task<SecureChannel> ShakeHandsAsync(IFrames frames, IHandshake handshake)
+    private static async Task<SecureChannel> ShakeHandsAsync(IFrameTransport frames, IHandshake handshake)
     {
         for (var step = handshake.Start(); ;)
         {

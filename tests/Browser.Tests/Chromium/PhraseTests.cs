@@ -43,7 +43,7 @@ public sealed class PhraseTests(ChromiumFixture chromium) : IClassFixture<Chromi
         await page.EvaluateFunctionAsync(Write, "mine.hhs", Convert.ToBase64String(StoreOf(identity, isOfOlderRelease ? older : null)));
         await page.EvaluateFunctionAsync(Open);
         string words = await page.EvaluateFunctionAsync<string>("() => h.words()");
-        Assert.True(PersonWords.TryRead(words, out var person, out _));
+        Assert.True(RecoveryPhraseWords.TryRead(words, out var person, out _));
         Assert.Equal(isOfOlderRelease, person.PublicKey.Equals(older.PublicKey));
         Assert.Equal(32, (await ReadAsync(page, "mine.key")).Length);
 

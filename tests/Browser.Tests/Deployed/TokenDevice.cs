@@ -39,7 +39,7 @@ internal sealed class TokenDevice : IAsyncDisposable
         using var request = new HttpRequestMessage(HttpMethod.Get, Server) { Headers = { Authorization = new("Bearer", _token) } };
         using var answer = await http.SendAsync(request);
         var told = (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<Dictionary<string, string>>())!;
-        await Peer.Loop.DoAsync(() => Peer.Login.Begin(Socket, new(told["user"], KeyId.Parse(told["key"]))));
+        await Peer.Loop.InvokeAsync(() => Peer.Login.Start(Socket, new(told["user"], KeyId.Parse(told["key"]))));
         await Peer.Login.OpenAsync(_name, default);
     }
 
@@ -66,7 +66,7 @@ internal sealed class TokenDevice : IAsyncDisposable
 
     private Uri Socket => new UriBuilder(Server) { Scheme = "ws" }.Uri;
 
-    private async Task<IFrames> ConnectAsync(Uri _)
+    private async Task<IFrameTransport> ConnectAsync(Uri _)
     {
         var socket = new ClientWebSocket();
         socket.Options.SetRequestHeader("Authorization", $"Bearer {_token}");

@@ -21,9 +21,9 @@ public sealed class BootstrapTests(SharedPostgres postgres)
         using var data = new DataFolder();
         await data.HhsAsync("id");
         // No peer comes, so a place's second port is its health port. The lowest one forms the cluster.
-        NodePlace[] places = [.. NodePlace.Choose(data.Path, 2).OrderBy(place => place.PeerPort)];
+        DemoNodeConfig[] places = [.. DemoNodeConfig.Choose(data.Path, 2).OrderBy(place => place.PeerPort)];
         string schema = SharedPostgres.NewSchema();
-        HhsProcess Serve(NodePlace place, string method, bool hasHealth = true)
+        HhsProcess Serve(DemoNodeConfig place, string method, bool hasHealth = true)
         {
             string config = data.Write($"{place.ClusterPort}.conf", $$"""
                 hhs.identity-file = "{{Path.Combine(data.Path, "identity.json")}}"

@@ -23,7 +23,7 @@ public sealed class ComposeOverrideTests : IDisposable
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var db = PostgresServer.Start();
         db.Sql("create role hhs superuser login");
-        var places = NodePlace.Choose(_work.Path, Hosts.Length);
+        var places = DemoNodeConfig.Choose(_work.Path, Hosts.Length);
         string[] Command(string service) => Prepare(service, places, db.Port);
 
         var identity = await HhsProcess.RunAsync(Command("identity"));
@@ -46,7 +46,7 @@ public sealed class ComposeOverrideTests : IDisposable
     }
 
     /// <summary>Copies the files that a service mounts, and answers its command.</summary>
-    private string[] Prepare(string service, IReadOnlyList<NodePlace> places, int dbPort)
+    private string[] Prepare(string service, IReadOnlyList<DemoNodeConfig> places, int dbPort)
     {
         string Here(string text) => Regex.Replace(text, @"(?<host>[\w.]+):(?<port>\d{4})", Moved)
             .Replace("Host=db;Database=hhs", $"Host=127.0.0.1;Port={dbPort};SSL Mode=Disable;Database=postgres", StringComparison.Ordinal)

@@ -15,7 +15,7 @@ public sealed class LineTests
     {
         Header first = Make("a", Create), ofPeer = Make("p", Create), merged = Make("b", first, ofPeer), onward = Make("q", merged), last = Make("c", onward);
 
-        Assert.Equal((0, 3), ClusterLogs.Line([Create, first, ofPeer, merged, onward, last], Peers(ofPeer, onward)));
+        Assert.Equal((0, 3), ClusterLogs.CountForks([Create, first, ofPeer, merged, onward, last], Peers(ofPeer, onward)));
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class LineTests
     {
         Header first = Make("a", Create), second = Make("b", Create);
 
-        Assert.Equal((1, 2), ClusterLogs.Line([Create, first, second], Peers()));
+        Assert.Equal((1, 2), ClusterLogs.CountForks([Create, first, second], Peers()));
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class LineTests
     {
         Header first = Make("a", Create), second = Make("b", Create), both = Make("c", first, second);
 
-        Assert.Equal(1, ClusterLogs.Line([Create, first, second, both], Peers()).Forks);
+        Assert.Equal(1, ClusterLogs.CountForks([Create, first, second, both], Peers()).Forks);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class LineTests
     {
         Header one = Make("p", Create), other = Make("q", Create);
 
-        Assert.Equal((0, 0), ClusterLogs.Line([Create, one, other], Peers(one, other)));
+        Assert.Equal((0, 0), ClusterLogs.CountForks([Create, one, other], Peers(one, other)));
     }
 
     private static Header Make(string payload, params Header[] prev) => Entry.Make(Literal.Map.Empty.With("is", payload), Position.Of([.. prev.Select(p => p.Hash)])).Header;

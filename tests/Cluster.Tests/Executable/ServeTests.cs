@@ -17,7 +17,7 @@ public sealed class ServeTests(SharedPostgres postgres)
     public async Task A_node_comes_says_how_the_cluster_stands_is_put_out_and_another_leaves()
     {
         using var data = new DataFolder();
-        var places = NodePlace.Choose(data.Path, 2);
+        var places = DemoNodeConfig.Choose(data.Path, 2);
         string schema = data.Write("schema.conf", $"hhs.journal.postgresql.schema = {SharedPostgres.NewSchema()}");
         string[] configs = [.. places.Select(p => WriteConfig(p, places, schema))];
         await data.HhsAsync("id");
@@ -73,7 +73,7 @@ public sealed class ServeTests(SharedPostgres postgres)
     {
         using var certificates = new Certificates();
         using var data = new DataFolder();
-        var places = NodePlace.Choose(data.Path, 2);
+        var places = DemoNodeConfig.Choose(data.Path, 2);
         string more = data.Write("more.conf", $"hhs.journal.postgresql.schema = {SharedPostgres.NewSchema()}\n{Certificates.Hocon(certificates.For("node"))}");
         string[] configs = [.. places.Select(p => WriteConfig(p, places, more))];
         await data.HhsAsync("id");
@@ -93,7 +93,7 @@ public sealed class ServeTests(SharedPostgres postgres)
     }
 
     // On a busy machine a node may be silent for longer than the demo takes for its death.
-    private string WriteConfig(NodePlace place, IReadOnlyList<NodePlace> all, string more)
+    private string WriteConfig(DemoNodeConfig place, IReadOnlyList<DemoNodeConfig> all, string more)
     {
         string config = place.WriteConfig(all, postgres.Server.ConnectionString, more);
         File.AppendAllText(config, "\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 8s");

@@ -59,7 +59,7 @@ public sealed class UpkeepTests(SharedPostgres postgres)
         string Name(int node) => $"127.0.0.1:{places[node].ClusterPort}";
 
         // In use when its row says that it is up: /health/ready is then 200, too.
-        async Task StartAsync(int node, IEnumerable<NodePlace> seeds)
+        async Task StartAsync(int node, IEnumerable<DemoNodeConfig> seeds)
         {
             var before = nodes[node];
             if (before is not null) await before.DisposeAsync();

@@ -50,7 +50,7 @@ public sealed class AkkaOnPostgresPhraseTests(SharedPostgres shared) : PhraseCon
     {
         using IJournal setter = Open(), creator = Open();
         new PhraseTraces(SecretKey.Generate(SystemRandom.Instance), Identity).WriteAsReleased(Store, isForgotten: true);
-        new PersonSetting(Store).Tidy(null);
+        new UserSetting(Store).Recover(null);
         setter.PutSetting("name/diary", "late"u8.ToArray());
         Assert.True(Store.TryGetSetting("name/diary", out _));
         creator.Append([new(ObjectId(1), [.. Chain(1)])]);

@@ -56,9 +56,9 @@ public sealed partial class ClusterOutageTests
         }
     }
 
-    private static async Task<HhsProcess> StartAsync(NodePlace place, IReadOnlyList<NodePlace> all, string store)
+    private static async Task<HhsProcess> StartAsync(DemoNodeConfig place, IReadOnlyList<DemoNodeConfig> all, string store)
     {
-        string config = place.WriteConfig(all, "", more: null);
+        string config = place.WriteConfig(all, "", userConfigFile: null);
         // On a busy machine a node may be silent for longer than the demo takes for its death.
         File.AppendAllText(config, $"\n{store}\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 60s");
         for (int tries = 1; ; tries++)
@@ -72,7 +72,7 @@ public sealed partial class ClusterOutageTests
     }
 
     // A command whose answer came too late may have made it all the same.
-    private static async Task<bool> IsMadeAsync(NodePlace place, string log) =>
+    private static async Task<bool> IsMadeAsync(DemoNodeConfig place, string log) =>
         (await At(place, "create", "log", log)).Code == ExitCode.Ok || (await At(place, "show", log)).Code == ExitCode.Ok;
 
     private static async Task KillForAsync(PostgresServer server, TimeSpan time, Func<bool> until)
@@ -83,7 +83,7 @@ public sealed partial class ClusterOutageTests
         server.Resume();
     }
 
-    private async Task WriteAsync(NodePlace place, int node, CancellationToken end)
+    private async Task WriteAsync(DemoNodeConfig place, int node, CancellationToken end)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
         for (int i = 0; !end.IsCancellationRequested && await pace.WaitForNextTickAsync(CancellationToken.None); i++)
@@ -101,7 +101,7 @@ public sealed partial class ClusterOutageTests
     }
 
     // Without a configuration: a command finds no store of its own, so it fails if the node has ended.
-    private static Task<HhsProcess.Outcome> At(NodePlace place, params string[] arguments) => InProcess.RunAsync([.. arguments, "--data", place.Folder]);
+    private static Task<HhsProcess.Outcome> At(DemoNodeConfig place, params string[] arguments) => InProcess.RunAsync([.. arguments, "--data", place.Folder]);
 
     private const int StartsMax = 20;
     private static readonly string[] Logs = ["one", "two", "three", "four", "five", "six"];

@@ -65,7 +65,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
         proxy.ComeBack();
 
         await Eventually.Holds(async () => await node.WhyNotReadyAsync(Cancel) is null, "it is ready");
-        await Eventually.Holds(() => PatientJournal.Of(node.Journal).Objects.Single().EntryCount == 3, "it has stored what the peer wrote");
+        await Eventually.Holds(() => OutageTolerantJournal.Of(node.Journal).Objects.Single().EntryCount == 3, "it has stored what the peer wrote");
         await set.AddAsync("after");
         Assert.Equal(["after", "before", "by the peer"], (await set.ElementsAsync()).Select(e => e.ToString()!.Trim('"')).Order());
     }
@@ -95,7 +95,7 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
         using var journal = JournalStore.Open(Settings(StoreKind.Postgres, proxy, giveUpAfter: "1ms").Journal, directory: null);
         proxy.GoAway();
 
-        var writing = Task.Run(() => PatientJournal.Of(journal).PutSetting("hosted", new byte[] { 7 }), Cancel);
+        var writing = Task.Run(() => OutageTolerantJournal.Of(journal).PutSetting("hosted", new byte[] { 7 }), Cancel);
         await Eventually.Holds(() => writing.IsCompleted || proxy.TurnedAway >= 5, "it has tried again");
         proxy.ComeBack();
 

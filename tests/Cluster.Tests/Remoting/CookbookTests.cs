@@ -40,7 +40,7 @@ public sealed partial class CookbookTests
         foreach (string block in blocks)
         {
             Assert.Empty(ClusterConfTests.UnknownToAkka(block));
-            Actors.Configuration.UnknownKeys.Refuse(ConfigurationFactory.ParseString(block), ClusterNode.Reference, "hhs.cluster", "cluster.conf");
+            Actors.Configuration.UnknownKeys.ThrowIfAny(ConfigurationFactory.ParseString(block), ClusterNode.Reference, "hhs.cluster", "cluster.conf");
         }
         foreach (Match key in Key().Matches(Page)) Assert.True(ClusterNode.Reference.HasPath(key.Value), key.Value);
     }

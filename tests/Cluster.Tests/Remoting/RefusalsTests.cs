@@ -10,10 +10,10 @@ public sealed class RefusalsTests
     {
         var (said, clock) = (new List<string>(), new Clock());
         var refusals = new RefusalLog(said.Add, clock);
-        for (int i = 0; i < 1000; i++) refusals.Say("10.0.0.9", "it shows no certificate");
-        refusals.Say("10.0.0.9", "it has expired");
-        clock.Pass(RefusalLog.Pause);
-        refusals.Say("10.0.0.9", "it shows no certificate");
+        for (int i = 0; i < 1000; i++) refusals.Log("10.0.0.9", "it shows no certificate");
+        refusals.Log("10.0.0.9", "it has expired");
+        clock.Pass(RefusalLog.RepeatInterval);
+        refusals.Log("10.0.0.9", "it shows no certificate");
         Assert.Equal(
             ["10.0.0.9 is not let in: it shows no certificate", "10.0.0.9 is not let in: it has expired (999 more were refused before)", "10.0.0.9 is not let in: it shows no certificate"], said);
     }
@@ -23,11 +23,11 @@ public sealed class RefusalsTests
     {
         var (said, clock) = (new List<string>(), new Clock());
         var refusals = new RefusalLog(said.Add, clock);
-        for (int i = 0; i < 5000; i++) refusals.Say($"stranger {i}", "it shows no certificate");
-        Assert.Equal(RefusalLog.DifferentMax, said.Count);
-        clock.Pass(RefusalLog.Pause);
-        refusals.Say("another", "it shows no certificate");
-        Assert.Equal($"another is not let in: it shows no certificate ({5000 - RefusalLog.DifferentMax} more were refused before)", said[^1]);
+        for (int i = 0; i < 5000; i++) refusals.Log($"stranger {i}", "it shows no certificate");
+        Assert.Equal(RefusalLog.DistinctLinesMax, said.Count);
+        clock.Pass(RefusalLog.RepeatInterval);
+        refusals.Log("another", "it shows no certificate");
+        Assert.Equal($"another is not let in: it shows no certificate ({5000 - RefusalLog.DistinctLinesMax} more were refused before)", said[^1]);
     }
 
     private sealed class Clock : TimeProvider

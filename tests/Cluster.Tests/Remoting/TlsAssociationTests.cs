@@ -29,7 +29,7 @@ public sealed class TlsAssociationTests : IAsyncDisposable
         one.ReadHandlerSource.SetResult(answers);
         byte[][] said = [.. Enumerable.Range(0, 300).Select(i => Enumerable.Repeat((byte)i, i % 50 == 0 ? 40_000 : 1 + i).ToArray())];
         foreach (byte[] payload in said) Assert.True(one.Write(ByteString.CopyFrom(payload)));
-        one.Leave();
+        one.CloseGracefully();
         Assert.False(one.Write(ByteString.CopyFrom(1)));
         await heard.Left.Task.WaitAsync(TestContext.Current.CancellationToken);
         Assert.Equal(said, heard.Payloads);
@@ -47,7 +47,7 @@ public sealed class TlsAssociationTests : IAsyncDisposable
         using var heard = new Heard();
         other.ReadHandlerSource.SetResult(heard);
         await Eventually.Holds(() => one.Write(payload), "there is room again");
-        one.Leave();
+        one.CloseGracefully();
         await heard.Left.Task.WaitAsync(TestContext.Current.CancellationToken);
         Assert.Equal(taken + 1, heard.Payloads.Count);
     }
@@ -91,7 +91,7 @@ public sealed class TlsAssociationTests : IAsyncDisposable
     private static TlsAssociation Of((Socket Socket, SslStream Stream) end)
     {
         var association = new TlsAssociation(Somewhere, Somewhere, end.Socket, end.Stream, FrameBytesMax, FlushWait, _ => { });
-        association.Begin();
+        association.Start();
         return association;
     }
 

@@ -87,7 +87,7 @@ public sealed class TlsTests : IDisposable
         var silent = new List<TcpClient>();
         try
         {
-            for (int i = 0; i <= TlsTransport.GreetingMax; i++)
+            for (int i = 0; i <= TlsTransport.HandshakesMax; i++)
             {
                 silent.Add(new());
                 await silent[^1].ConnectAsync(IPAddress.Loopback, port, TestContext.Current.CancellationToken);
@@ -159,7 +159,7 @@ public sealed class TlsTests : IDisposable
         // A system without a port, so that nothing is opened for this.
         string text = $"akka {{ actor.provider = local, loglevel = OFF, stdout-loglevel = OFF }}\nakka.remote.dot-netty.tcp.hostname = \"{host}\"\n{(tls ? Certificates.Hocon(_ours.For("one")) : "")}";
         using var system = ActorSystem.Create("exposure", ClusterNode.Configure(ConfigurationFactory.ParseString(text)));
-        string? exposure = ClusterConfiguration.Exposure(system);
+        string? exposure = ClusterConfiguration.ExposureWarning(system);
         if (said is null) Assert.Null(exposure);
         else Assert.Contains(said, exposure, StringComparison.Ordinal);
         await system.Terminate();

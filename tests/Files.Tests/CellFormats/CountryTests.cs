@@ -176,7 +176,7 @@ public sealed class CountryTests : Scratch
             Assert.Equal(row.Option, Reading.Reads.Refused(file, row.Options).Option);
             return;
         }
-        var source = file.Look(row.Options, null, CancellationToken.None);
+        var source = file.Scan(row.Options, null, CancellationToken.None);
         var values = source.Rows().Skip(1).Select(read => read.Fields!.Single(field => field.Key == row.Name).Value);
         Assert.Equal(row.Values ?? [.. row.Cells.Select(cell => (Literal)cell)], values);
         if (row.Note is not null) Assert.Contains(row.Note, Assert.Single(source.Notes), StringComparison.Ordinal);

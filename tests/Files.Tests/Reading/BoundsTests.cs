@@ -41,7 +41,7 @@ public sealed class BoundsTests
         {
             try
             {
-                Assert.All(File(text).Look(new() { Text = ["nothing"] }, null, CancellationToken.None).Notes, note => Assert.InRange(note.Length, 0, 500));
+                Assert.All(File(text).Scan(new() { Text = ["nothing"] }, null, CancellationToken.None).Notes, note => Assert.InRange(note.Length, 0, 500));
             }
             catch (ImportException refused)
             {

@@ -13,7 +13,7 @@ internal static class Reads
 
     /// <summary>The rows as JSON, with what is not taken in their place.</summary>
     public static string[] Rows(SourceFile file, ImportOptions? options = null, string? valueName = null) =>
-        [.. file.Look(options ?? new(), valueName, CancellationToken.None).Rows().Select(row => row.Problem is { } why ? $"line {row.Line}: {why}" : row.Whole?.ToString() ?? "")];
+        [.. file.Scan(options ?? new(), valueName, CancellationToken.None).Rows().Select(row => row.Problem is { } why ? $"line {row.Line}: {why}" : row.AsValue?.ToString() ?? "")];
 
     public static string[] Rows(string text, ImportOptions? options = null, string? valueName = null) => Rows(File(text), options, valueName);
 

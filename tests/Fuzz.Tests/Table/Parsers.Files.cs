@@ -17,8 +17,8 @@ internal static partial class Parsers
             string text = Text(bytes);
             NumberSpelling.HasUnit(text);
             NumberSpelling.WithoutUnit(text);
-            NearValue.Is(text);
-            RoundedCode.IsOf(text, 1);
+            ValueLikeText.Is(text);
+            RoundedCode.IsRoundingOf(text, 1);
             NumberSpelling.TryRead(text, ',', out _);
             return NumberSpelling.TryRead(text, '.', out double value) ? Reading.Taken(() => Utf8(NumberSpelling.Write(value, '.')), $"{value == Math.Floor(value)}") : Reading.No;
         }) { BytesPerByte = 200 },
@@ -33,8 +33,8 @@ internal static partial class Parsers
         {
             string text = Text(bytes);
             CellText.Of(text);
-            CellText.Truth(text);
-            CellText.Json(text);
+            CellText.ParseBoolean(text);
+            CellText.ParseJson(text);
             string read = CellText.Read(text);
             return Reading.Taken(() => Utf8(CellText.Write(read)));
         }) { BytesPerByte = 400 },
@@ -77,13 +77,13 @@ internal static partial class Parsers
     {
         try
         {
-            var source = new SourceFile(name, () => new MemoryStream(bytes)).Look(new(), bytes.Length % 2 == 0 ? null : "element", CancellationToken.None);
+            var source = new SourceFile(name, () => new MemoryStream(bytes)).Scan(new(), bytes.Length % 2 == 0 ? null : "element", CancellationToken.None);
             int rows = 0, problems = 0;
             foreach (var row in source.Rows())
             {
                 rows++;
                 if (row.Problem is not null) problems++;
-                else if (row.Whole is null && row.Fields is null) return Reading.Refused("");
+                else if (row.AsValue is null && row.Fields is null) return Reading.Refused("");
             }
             return Reading.Taken(null, $"{Math.Min(rows, 10)} {Math.Min(problems, 5)} {source.Notes.Count()}");
         }

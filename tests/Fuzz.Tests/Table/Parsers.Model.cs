@@ -63,9 +63,9 @@ internal static partial class Parsers
             var texts = new List<ReadOnlyMemory<byte>>();
             while (texts.Count < unpacker.Count)
             {
-                if (!unpacker.TryNext(out var text, out why)) return Reading.Refused(why);
+                if (!unpacker.TryReadNext(out var text, out why)) return Reading.Refused(why);
                 texts.Add(text);
-                unpacker.Know(ContentHash.Of(text.Span));
+                unpacker.RegisterHash(ContentHash.Of(text.Span));
             }
             return Reading.Taken(() => Pack([.. texts]), $"{texts.Count}");
         }) { BytesFree = 512 << 10 },
@@ -103,7 +103,7 @@ internal static partial class Parsers
         foreach (var text in texts)
         {
             packer.Add(text);
-            packer.Know(ContentHash.Of(text.Span));
+            packer.RegisterHash(ContentHash.Of(text.Span));
         }
         return packer.ToArray();
     }

@@ -33,7 +33,7 @@ internal static partial class Parsers
             if (id is not null && !arguments.Has("id")) arguments = arguments.With("id", id);
             try
             {
-                var answer = CallTable.DoAsync(peer, parts[0], arguments);
+                var answer = CallTable.InvokeAsync(peer, parts[0], arguments);
                 while (!answer.IsCompleted && peer.Loop.Step()) { }
                 if (!answer.IsCompleted)
                 {

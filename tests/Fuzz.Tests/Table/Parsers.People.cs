@@ -29,9 +29,9 @@ internal static partial class Parsers
             ObjectInvitations.PeersOf(invitation);
             return Reading.Taken(null, $"{invitation.Peers.Count}");
         }) { BytesPerByte = 400 },
-        new("person-words", ["PersonWords.TryRead"], () => Texts(string.Join(' ', PersonWords.Write(Alice)), string.Join('\n', PersonWords.Write(Bob))), bytes =>
-            PersonWords.TryRead(Text(bytes), out var person, out var why) ? Reading.Taken(() => Utf8(string.Join(' ', PersonWords.Write(person)))) : Reading.Refused(why)) { BytesPerByte = 400 },
-        new("card", ["CardText.TryRead"], () => [Utf8(CardText.Write(Card.Make(new(Alice), new(Bob))))], bytes =>
+        new("person-words", ["PersonWords.TryRead"], () => Texts(string.Join(' ', RecoveryPhraseWords.Write(Alice)), string.Join('\n', RecoveryPhraseWords.Write(Bob))), bytes =>
+            RecoveryPhraseWords.TryRead(Text(bytes), out var person, out var why) ? Reading.Taken(() => Utf8(string.Join(' ', RecoveryPhraseWords.Write(person)))) : Reading.Refused(why)) { BytesPerByte = 400 },
+        new("card", ["CardText.TryRead"], () => [Utf8(CardText.Write(Card.Create(new(Alice), new(Bob))))], bytes =>
             CardText.TryRead(Text(bytes), out var card, out var why) ? Reading.Taken(() => Utf8(CardText.Write(card))) : Reading.Refused(why)) { BytesPerByte = 400, Pace = 10_000 },
         new("part-selection", ["PartSelection.TryParse"], () => Texts("all", "last 100", "first 100", "fields a..f", "field NAME", "items a..f", "item KEY", "element VALUE", "hashes 00..7f"), bytes =>
         {
@@ -39,13 +39,13 @@ internal static partial class Parsers
             int meant = 0;
             foreach (var type in Hhs.Model.Tests.States.Oracle.RandomOperations.Types)
             {
-                if (selection.TryWish(type, out _, out string none)) meant++;
+                if (selection.TryGetRange(type, out _, out string none)) meant++;
                 else if (none.Length == 0) return Reading.Refused("");
             }
             return Reading.Taken(() => Utf8(selection.Text), $"{meant}");
         }) { BytesPerByte = 400, Pace = 20_000 },
         new("size", ["Sizes.TryParse"], () => Texts("512MiB", "10 GiB", "4096", "1b"), bytes => Sizes.TryParse(Text(bytes), out long size) && size > 0 ? Reading.Taken(() => Utf8($"{size}")) : Reading.No),
-        new("name", [], () => Texts("shopping", $"{Alice.KeyId}", "e\u0301"), bytes => LocalNames.WhyNot(Text(bytes)) is { } why ? Reading.Refused(why) : Reading.Taken()) { BytesPerByte = 200 },
+        new("name", [], () => Texts("shopping", $"{Alice.KeyId}", "e\u0301"), bytes => LocalNames.WhyInvalid(Text(bytes)) is { } why ? Reading.Refused(why) : Reading.Taken()) { BytesPerByte = 200 },
         new("object-id", ["ObjectNames.TryParse"], () => Texts($"{Alice.KeyId}", $" {Alice.KeyId}\u200b"), bytes => ObjectNames.TryParse(Text(bytes), out var id) ? Reading.Taken(() => Utf8($"{id}")) : Reading.No) { BytesPerByte = 200 },
         // An app's own records, with what strangers have written under them.
         new("item", ["ItemSerializer.TryRead"], () => Texts("{\"text\":\"a\",\"count\":1,\"at\":\"2024-12-31T00:00:00Z\",\"tags\":[\"b\"],\"share\":0.5,\"more\":{\"text\":\"c\"}}"), Json(literal =>
@@ -56,7 +56,7 @@ internal static partial class Parsers
             SealedIdentity.TryRead(Text(bytes), out var identity, out string why) ? Reading.Taken(identity.Write) : Reading.Refused(why)) { BytesPerByte = 1_000, BytesFree = 1 << 20, Pace = 10_000 },
         new("hocon", [], () => Texts("hhs { listen = [\"ws://127.0.0.1:0\"], objects.active-max = 5 }", "hhs.journal.pending-bytes-max = 8 MiB\nhhs.objects.fetch-timeout = 10s", "hhs { peers = [], tracker { } } # x\n// y\na = ${b}\nb = \"\"\"c\"\"\""), bytes =>
         {
-            if (HoconText.WhyNot(Text(bytes)) is { } endless) return Reading.Refused(endless);
+            if (HoconPrecheck.FindError(Text(bytes)) is { } endless) return Reading.Refused(endless);
             Config config;
             try
             {

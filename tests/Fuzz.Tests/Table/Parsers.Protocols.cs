@@ -52,13 +52,13 @@ internal static partial class Parsers
         new("door", ["BlindRelayMessage.TryRead"], () => DoorMessages().Select(message => message.Write()), bytes =>
             BlindRelayMessage.TryRead(bytes, out var message, out var why) ? Reading.Taken(message is null ? null : message.Write, message?.GetType().Name ?? "") : Reading.Refused(why)),
         new("login", ["LoginMessage.TryRead"], () => LoginMessages().Select(message => message.ToBytes()), ReadLogin) { BytesPerByte = 300, Pace = 10_000 },
-        new("neighbour", ["Announcement.TryRead"], () => [Announcement.Make(Alice.KeyId, "a nonce!"u8, 24843, asks: true).Bytes.ToArray()], bytes =>
-            Announcement.TryRead(bytes, out var said, out var why) ? Reading.Taken(() => said.Bytes.ToArray(), $"{said.Asks}") : Reading.Refused(why)),
+        new("neighbour", ["Announcement.TryRead"], () => [Announcement.Create(Alice.KeyId, "a nonce!"u8, 24843, isQuery: true).Bytes.ToArray()], bytes =>
+            Announcement.TryRead(bytes, out var said, out var why) ? Reading.Taken(() => said.Bytes.ToArray(), $"{said.IsQuery}") : Reading.Refused(why)),
         new("introduction", ["Introduction.TryRead"], () => Introductions().Select(said => said.Write()), bytes =>
             Introduction.TryRead(bytes, out var said, out var why) ? Reading.Taken(said.Write, $"{said.Addresses.Count} {said.Objects.Count}") : Reading.Refused(why)),
         new("presence", ["PresenceFrame.TryRead"], () => [Presence([]), Presence("""{"name":"Ann","cursor":[["R"],["L"]]}"""u8.ToArray()), Presence(SealedPresence())], ReadPresence) { BytesPerByte = 400 },
         new("member", ["Acquaintance.TryRead"], Members, bytes =>
-            Acquaintance.TryRead(bytes, out var member, out var why) ? Reading.Taken(member.Write, $"{member.Said.Count}") : Reading.Refused(why)),
+            KnownMember.TryRead(bytes, out var member, out var why) ? Reading.Taken(member.Write, $"{member.Reports.Count}") : Reading.Refused(why)),
         new("invitation", ["InvitationCodec.TryRead"], () => Invitations().Select(bytes => bytes[..^4]), bytes =>
         {
             // With the right checksum, which no mutation would have.
@@ -100,9 +100,9 @@ internal static partial class Parsers
         {
             var state = new KnownState(heard.Session);
             state.Set(heard.When, heard.Value.ToArray(), TimeSpan.Zero);
-            shown += state.Shown(frame.Object, null, TimeSpan.Zero) is null ? 0 : 1;
-            state.ReadAgain();
-            shown += state.Shown(frame.Object, PresenceKeys, TimeSpan.Zero) is null ? 0 : 10;
+            shown += state.ToPresent(frame.Object, null, TimeSpan.Zero) is null ? 0 : 1;
+            state.InvalidateDecoded();
+            shown += state.ToPresent(frame.Object, PresenceKeys, TimeSpan.Zero) is null ? 0 : 10;
         }
         return Reading.Taken(frame.Write, $"{frame.States.Count} {shown}");
     }
@@ -120,8 +120,8 @@ internal static partial class Parsers
 
     private static IEnumerable<byte[]> Members()
     {
-        var member = new Acquaintance(Alice.KeyId) { Day = 20_000 };
-        foreach (var said in Introductions()) member.Take(new(ContentHash.Of(said.Write())), default, said);
+        var member = new KnownMember(Alice.KeyId) { LastSeenDay = 20_000 };
+        foreach (var said in Introductions()) member.SetReport(new(ContentHash.Of(said.Write())), default, said);
         yield return member.Write();
     }
 
@@ -131,7 +131,7 @@ internal static partial class Parsers
         if (message.Kind == EntriesMessage.Headers)
         {
             return message.TryReadHeaders(out var headers, out why)
-                ? Reading.Taken(() => Bytes(to => EntriesWriter.Headers(message.RequestId!, message.Number, headers, to)), $"headers {headers.Length}") : Reading.Refused(why);
+                ? Reading.Taken(() => Bytes(to => EntriesWriter.WriteHeaders(message.RequestId!, message.Number, headers, to)), $"headers {headers.Length}") : Reading.Refused(why);
         }
         if (!message.TryRead(out var entries, out var frontier, out why)) return Reading.Refused(why);
         // What is there twice nobody writes.
@@ -139,8 +139,8 @@ internal static partial class Parsers
         return Reading.Taken(!isWritten ? null : () => Bytes(to =>
         {
             EntryText[] texts = [.. entries.Select(e => new EntryText(e.Entry.Header, JsonText.Write(e.Entry.Payload)) { IsRespelled = e.Entry.IsRespelled })];
-            if (message.Kind == EntriesMessage.News) EntriesWriter.News(frontier, texts, to);
-            else EntriesWriter.Answer(message.RequestId!, message.Number, texts, to);
+            if (message.Kind == EntriesMessage.Announcement) EntriesWriter.WriteAnnouncement(frontier, texts, to);
+            else EntriesWriter.WriteResponse(message.RequestId!, message.Number, texts, to);
         }), $"{message.Kind} {entries.Count} {frontier.Count}");
     }
 
@@ -148,12 +148,12 @@ internal static partial class Parsers
     {
         var replica = History(Hhs.Model.Types.Text.TextType.Id, 8);
         EntryText[] texts = [.. Enumerable.Range(0, replica.Log.Count).Select(i => new EntryText(replica.Log.HeaderOf(i), JsonText.Write(replica.PayloadOf(replica.Log.HashOf(i)))))];
-        yield return Bytes(to => EntriesWriter.News(replica.Log.Frontier, texts, to));
-        yield return Bytes(to => EntriesWriter.News(Position.Of(texts[0].Name, texts[1].Name), texts[^1..], to));
-        yield return Bytes(to => EntriesWriter.News(replica.Log.Frontier, [], to));
-        yield return Bytes(to => EntriesWriter.Answer("0123456789abcdef", 3, texts[2..4], to));
-        yield return Bytes(to => EntriesWriter.Answer("0123456789abcdef", 0, [], to));
-        yield return Bytes(to => EntriesWriter.Headers("0123456789abcdef", 1, [.. Enumerable.Range(0, replica.Log.Count).Reverse().Select(i => new NamedHeader(replica.Log.HashOf(i), replica.Log.HeaderOf(i)))], to));
+        yield return Bytes(to => EntriesWriter.WriteAnnouncement(replica.Log.Frontier, texts, to));
+        yield return Bytes(to => EntriesWriter.WriteAnnouncement(Position.Of(texts[0].Name, texts[1].Name), texts[^1..], to));
+        yield return Bytes(to => EntriesWriter.WriteAnnouncement(replica.Log.Frontier, [], to));
+        yield return Bytes(to => EntriesWriter.WriteResponse("0123456789abcdef", 3, texts[2..4], to));
+        yield return Bytes(to => EntriesWriter.WriteResponse("0123456789abcdef", 0, [], to));
+        yield return Bytes(to => EntriesWriter.WriteHeaders("0123456789abcdef", 1, [.. Enumerable.Range(0, replica.Log.Count).Reverse().Select(i => new NamedHeader(replica.Log.HashOf(i), replica.Log.HeaderOf(i)))], to));
     }
 
     private static IEnumerable<PartMessage> PartMessages()

@@ -30,11 +30,11 @@ internal static partial class Parsers
                 return Reading.Refused(refused.Message);
             }
         }) { BytesPerByte = 400, BytesFree = 256 << 10, Pace = 10_000 },
-        new("store-change", ["StoredChange.Read"], () => StoredChanges().Select(change => change.ToRecord(Marked)[FileRecord.HeadBytes..]), bytes =>
+        new("store-change", ["StoredChange.Read"], () => StoredChanges().Select(change => change.ToRecord(Marked)[RecordFraming.HeaderBytes..]), bytes =>
         {
             try
             {
-                return StoredChange.Read(bytes) is { } change ? Reading.Taken(() => change.ToRecord(Marked)[FileRecord.HeadBytes..], change.GetType().Name) : Reading.No;
+                return StoredChange.Read(bytes) is { } change ? Reading.Taken(() => change.ToRecord(Marked)[RecordFraming.HeaderBytes..], change.GetType().Name) : Reading.No;
             }
             catch (InvalidDataException refused)
             {
@@ -46,23 +46,23 @@ internal static partial class Parsers
             // With the right checksum.
             byte[] sealedBytes = new byte[8 + bytes.Length];
             bytes.CopyTo(sealedBytes, 8);
-            System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(sealedBytes, RecordCode.FrontierChecksum(default, 5, bytes));
-            return FrontierCode.TryRead(default, 5, sealedBytes, out var frontier) ? Reading.Taken(() => FrontierCode.Write(default, 5, frontier)[8..], $"{frontier?.Count}") : Reading.No;
+            System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(sealedBytes, RecordCodec.FrontierChecksum(default, 5, bytes));
+            return FrontierCodec.TryRead(default, 5, sealedBytes, out var frontier) ? Reading.Taken(() => FrontierCodec.Write(default, 5, frontier)[8..], $"{frontier?.Count}") : Reading.No;
         }) { LengthMax = 2 << 10 },
         new("record-prev", ["RecordCode.TryReadPrev"], () => [[], [1], [0x80, 1, 2]], bytes =>
         {
             var prev = new List<long>();
-            return RecordCode.TryReadPrev(1000, bytes, prev) ? Reading.Taken(() => { byte[] to = new byte[(prev.Count * 5) + 1]; return to[..RecordCode.WritePrev(1000, [.. prev], to)]; }, $"{prev.Count}") : Reading.No;
+            return RecordCodec.TryReadPrev(1000, bytes, prev) ? Reading.Taken(() => { byte[] to = new byte[(prev.Count * 5) + 1]; return to[..RecordCodec.WritePrev(1000, [.. prev], to)]; }, $"{prev.Count}") : Reading.No;
         }) { LengthMax = 2 << 10 },
         new("block-links", ["SqliteBlockCode.ReadBlock", "SqliteBlockCode.TrySplit"], () => [Links()], bytes =>
         {
             // The lists as they were before they were compressed and got a checksum: no mutation would have either right.
             ReadOnlySpan<byte> rest = bytes;
             if (!Varint.TryTake(ref rest, out int length) || length > rest.Length) return Reading.No;
-            if (SqliteBlockCode.ReadBlock(5, SqliteBlockCode.WriteLinks(rest[..length], rest[length..])) is not { } block || !SqliteBlockCode.TrySplit(block, out _)) return Reading.No;
+            if (SqliteBlockCodec.ReadBlock(5, SqliteBlockCodec.WriteLinks(rest[..length], rest[length..])) is not { } block || !SqliteBlockCodec.TrySplit(block, out _)) return Reading.No;
             try
             {
-                var log = new DagLog(new LogStart([.. Enumerable.Range(0, 5).Select(i => ContentHash.Of([(byte)i]))], [block]), (_, _) => default);
+                var log = new DagLog(new StoredLogData([.. Enumerable.Range(0, 5).Select(i => ContentHash.Of([(byte)i]))], [block]), (_, _) => default);
                 return Reading.Taken(null, $"{log.Frontier.Count}");
             }
             catch (InvalidDataException refused)
@@ -81,9 +81,9 @@ internal static partial class Parsers
             Audience.Read(bytes) is { } audience ? Reading.Taken(audience.Write, audience.GetType().Name) : Reading.No),
     ];
 
-    private static readonly FileRecord Marked = FileRecord.Of([.. "HHSTORE1"u8, .. new byte[16]])!;
+    private static readonly RecordFraming Marked = RecordFraming.FromFile([.. "HHSTORE1"u8, .. new byte[16]])!;
 
-    private static byte[] StoreFile(StoredChange[] changes) => [.. Marked.FileHead, .. changes.SelectMany(change => change.ToRecord(Marked))];
+    private static byte[] StoreFile(StoredChange[] changes) => [.. Marked.FileHeader, .. changes.SelectMany(change => change.ToRecord(Marked))];
 
     private static IEnumerable<StoredChange> StoredChanges()
     {
@@ -107,11 +107,11 @@ internal static partial class Parsers
         var state = ObjectState.Of(replica.Replica.Object!, replica.Log.FrontierVersion);
         var journal = new MemoryJournal();
         StateItem[] items = [new("a"u8.ToArray(), "1"u8.ToArray()), new("b"u8.ToArray(), "[2]"u8.ToArray())];
-        new StoredPart(journal, PartId.Value).Move(new(Entry.Make(replica.PayloadOf(replica.Replica.Id), Position.Empty), StateClaim.Make(state.Head, Alice),
-            [new HeldRange(StateNames.Fields, StateRange.All, items, 0, 2)], DateTimeOffset.UnixEpoch, "all") { Rules = "newest" });
+        new StoredPart(journal, PartId.Value).ReplaceBase(new(Entry.Make(replica.PayloadOf(replica.Replica.Id), Position.Empty), StateClaim.Make(state.Head, Alice),
+            [new SnapshotRange(StateNames.Fields, StateRange.All, items, 0, 2)], DateTimeOffset.UnixEpoch, "all") { Rules = "newest" });
         journal.TryGetSetting(StoreKeys.PartBase + PartId.Value, out var packed);
         var head = packed.Span;
-        return Varint.TryTake(ref head, out int length) && Deflate.TryExpand(packed[^head.Length..], length, out byte[] bytes) ? bytes : throw new InvalidOperationException("not packed");
+        return Varint.TryTake(ref head, out int length) && Deflate.TryDecompress(packed[^head.Length..], length, out byte[] bytes) ? bytes : throw new InvalidOperationException("not packed");
     }
 
     private sealed class InputFile(byte[] bytes) : IStoreFile

@@ -37,13 +37,13 @@ internal static partial class Parsers
         {
             if (literal is not Literal.Map map) return Reading.No;
             bool isCard = Card.Read(map) is not null || DeviceRevocation.Read(map) is not null || Owner.Read(map) is not null;
-            if (SealedEntry.Read(map, isJudged: false, out var why) is not { } entry) return isCard ? Reading.Taken() : Reading.Refused(why);
+            if (SealedEntry.Read(map, isVerified: false, out var why) is not { } entry) return isCard ? Reading.Taken() : Reading.Refused(why);
             return Reading.Taken(null, $"{entry.Changes.Count} {entry.Keys?.Boxes.Count()} {entry.Needs.Count}");
         })) { BytesPerByte = 400, BytesFree = 256 << 10, Pace = 10_000 },
         new("private-text", ["Plaintext.Open"], () => [Utf8("{\"do\":{\"action\":\"insert\"}}"), [], new byte[100]], bytes =>
         {
-            string sealing = Plaintext.Seal(bytes, new byte[32], default, $"{Alice.KeyId}", default);
-            return Plaintext.Open(sealing, new byte[32], default, $"{Alice.KeyId}", default, out var said) == Opened.Said ? Reading.Taken(() => JsonText.Write(said!)) : Reading.No;
+            string sealing = ContentCipher.Encrypt(bytes, new byte[32], default, $"{Alice.KeyId}", default);
+            return ContentCipher.Decrypt(sealing, new byte[32], default, $"{Alice.KeyId}", default, out var said) == DecryptResult.Decrypted ? Reading.Taken(() => JsonText.Write(said!)) : Reading.No;
         }) { BytesPerByte = 400, Pace = 10_000 },
     ];
 
@@ -93,13 +93,13 @@ internal static partial class Parsers
         var made = new Lazy<(MemoryReplica Replica, string Shown, byte[] Index)>(() =>
         {
             var replica = History(typeId, 40);
-            return (replica, Shown(replica), StoredReplica.PackIndex(replica.Replica.Object!.KeepIndex(0) ?? throw new InvalidOperationException("no index")));
+            return (replica, Shown(replica), ReplicaStorage.PackIndex(replica.Replica.Object!.SaveIndex(0) ?? throw new InvalidOperationException("no index")));
         });
         return new($"index-{typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..]}", Indexes, () => [made.Value.Index], bytes =>
         {
             var opened = made.Value.Replica.Reopen();
-            StoredReplica.TakeIndex(opened.Replica, bytes);
-            bool isTaken = opened.Replica.Object!.KeepIndex(0) is not null;
+            ReplicaStorage.LoadIndex(opened.Replica, bytes);
+            bool isTaken = opened.Replica.Object!.SaveIndex(0) is not null;
             if (Shown(opened) != made.Value.Shown) throw new InvalidOperationException("it shows something else");
             return isTaken ? Reading.Taken() : Reading.No;
         }) { BytesPerByte = 1_000, BytesFree = 4 << 20, Pace = 1_000 };

@@ -88,8 +88,8 @@ public sealed class CopiedFileTests
     {
         await using var rita = await UserDevice.LogInAsync(server, "rita");
         await rita.OpenAsync(name);
-        var (records, id) = (new KeptRecords(server.Node.Journal), rita.IdOf(name));
-        await Eventually.Holds(() => records.Find(stolen.Id)!.By.Contains(id), "the server has seen the stolen reference");
+        var (records, id) = (new AttachmentRecords(server.Node.Journal), rita.IdOf(name));
+        await Eventually.Holds(() => records.Find(stolen.Id)!.Referrers.Contains(id), "the server has seen the stolen reference");
         await Eventually.Holds(async () => await rita.FetchAsync(copied) == TransferOutcome.Whole, "the reader has the copied file");
         Assert.Equal(TransferOutcome.No, await rita.FetchAsync(stolen));
     }

@@ -33,7 +33,7 @@ public sealed class ForgedWriteTests
         var (journal, board) = (new MemoryJournal(), ann.IdOf("boards/a"));
         var entry = await ForgeAsync(server, user, journal, device =>
         {
-            var target = (GuardedObject)device.Peer.Replicas.Get(board).Object!;
+            var target = (GuardedObject)device.Peer.Replicas.GetOrOpen(board).Object!;
             var signed = target.Sign(ForgedCard, target.Scope.Log.FrontierVersion, device.Peer.Identity);
             if (author == "of an editor") signed = signed.With("author", $"{ann.Peer.Identity.KeyId}");
             if (author == "none") signed = signed.Without("author").Without("signature");
@@ -63,7 +63,7 @@ public sealed class ForgedWriteTests
         var (journal, permissions) = (new MemoryJournal(), ann.Heard.OfType<LoginMessage.Opened>().First().Objects[1]);
         var entry = await ForgeAsync(server, user, journal, device =>
         {
-            var target = (ReplicatedCapabilities)device.Peer.Replicas.Get(permissions).Object!;
+            var target = (ReplicatedCapabilities)device.Peer.Replicas.GetOrOpen(permissions).Object!;
             var now = target.Scope.Log.FrontierVersion;
             var change = action == "revoke"
                 ? CapabilityPayloads.Revoke($"{ann.Peer.Identity.KeyId}", "write", [.. target.View(now).SurvivingOrigins("write")])
@@ -89,7 +89,7 @@ public sealed class ForgedWriteTests
         var (journal, board) = (new MemoryJournal(), ann.IdOf("boards/a"));
         var entry = await ForgeAsync(server, "eve", journal, device =>
         {
-            var target = (GuardedObject)device.Peer.Replicas.Get(board).Object!;
+            var target = (GuardedObject)device.Peer.Replicas.GetOrOpen(board).Object!;
             var now = target.Scope.Log.FrontierVersion;
             return Entry.Make(target.Sign(ForgedCard, now, device.Peer.Identity), target.Scope.Log.PositionOf(now));
         });
@@ -117,7 +117,7 @@ public sealed class ForgedWriteTests
             var id = device.IdOf("boards/a");
             var stored = server.Node.Journal;
             await Eventually.Holds(() => journal.ReadIndex(id).Count() == stored.ReadIndex(id).Count(), "the device has the whole board");
-            await device.Peer.Loop.DoAsync(() => entry = forge(device));
+            await device.Peer.Loop.InvokeAsync(() => entry = forge(device));
         }
         await server.AllGoneAsync(user);
         return entry;

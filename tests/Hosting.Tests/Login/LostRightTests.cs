@@ -46,7 +46,7 @@ public sealed class LostRightTests
         await eve.SaveAsync("next");
         Assert.Equal(["important", "next"], await server.TitlesAsync());
 
-        await eve.Peer.Loop.DoAsync(() => eve.Peer.Login.Dismiss(eve.IdOf("boards/a")));
+        await eve.Peer.Loop.InvokeAsync(() => eve.Peer.Login.Dismiss(eve.IdOf("boards/a")));
         await eve.WhenAsync(state => state.Rejected.Count == 0);
     }
 
@@ -64,8 +64,8 @@ public sealed class LostRightTests
 
         await using var other = await UserDevice.LogInAsync(server, "eve");
         await other.OpenAsync();
-        await hidden.Peer.OfferAsync(id, null);
-        await other.Peer.OfferAsync(id, null);
+        await hidden.Peer.SetAllowListAsync(id, null);
+        await other.Peer.SetAllowListAsync(id, null);
         hidden.Meet(other);
         await Eventually.Holds(() => server.Node.Journal.Contains(id, smuggled.Hash), "the entry has reached the server");
         Assert.Equal(["before"], await server.TitlesAsync());

@@ -36,7 +36,7 @@ public sealed class OtherTeamTests
         await bob.Peer.FollowAsync(local.Id);
         bob.Meet(ann);
         await Eventually.Holds(() => bob.Has(local.Id), "Ann's device serves an open object");
-        foreach (var id in ids) Assert.Empty(await bob.Peer.AttachmentPeers.TakingPartAsync(id, default));
+        foreach (var id in ids) Assert.Empty(await bob.Peer.AttachmentPeers.SyncingPeersAsync(id, default));
         Assert.DoesNotContain(ids, bob.Has);
     }
 
@@ -54,7 +54,7 @@ public sealed class OtherTeamTests
         Assert.Equal(TransferOutcome.No, await bob.FetchAsync(secret));
 
         await bob.SaveAsync("stolen", secret, "boards/b");
-        await Eventually.Holds(() => new KeptRecords(server.Node.Journal).Find(secret.Id) is { By.Count: 2 }, "the server has seen the copy");
+        await Eventually.Holds(() => new AttachmentRecords(server.Node.Journal).Find(secret.Id) is { Referrers.Count: 2 }, "the server has seen the copy");
         await eve.OpenAsync();
         await eve.SaveAsync("passed on", shared, "boards/b");
 

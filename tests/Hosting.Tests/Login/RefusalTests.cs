@@ -71,7 +71,7 @@ public sealed class RefusalTests
         Assert.Equal(["before"], await server.TitlesAsync());
 
         (server.Users.Options.CallbackTimeout, server.BeforeAnswer) = (Hang.Wait, (_, _) => Task.CompletedTask);
-        if (hangs) await ann.Peer.Loop.DoAsync(ann.Peer.Login.Reconnect);   // the other case waits until the device asks again by itself
+        if (hangs) await ann.Peer.Loop.InvokeAsync(ann.Peer.Login.Reconnect);   // the other case waits until the device asks again by itself
         Assert.Empty((await ann.SavedAsync()).Rejected);
         Assert.Equal(["before", "meanwhile"], await server.TitlesAsync());
         Assert.Empty(ann.Heard.OfType<LoginMessage.Retired>());

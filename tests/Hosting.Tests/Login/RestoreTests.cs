@@ -61,7 +61,7 @@ public sealed class RestoreTests : IDisposable
             Assert.Empty(await record.FieldsAsync(before));
             Assert.All(await record.FieldsAsync(version), field => Assert.Contains("by eve", field.Name));
             Assert.NotEmpty(await record.FieldsAsync(version));
-            await restarted.Peer.Loop.DoAsync(() => restarted.Peer.Login.Dismiss(restarted.IdOf("boards/a")));
+            await restarted.Peer.Loop.InvokeAsync(() => restarted.Peer.Login.Dismiss(restarted.IdOf("boards/a")));
             await restarted.WhenAsync(state => state.Rejected.Count == 0);
         }
 
@@ -80,8 +80,8 @@ public sealed class RestoreTests : IDisposable
         await eve.WhenAsync(state => state is { Access: Access.None, Rejected.Count: > 0 });
         var id = eve.IdOf("boards/a");
         var late = await (await eve.Peer.FollowAsync(id)).LogAsync().LastAsync();
-        await eve.Peer.OfferAsync(id, null);
-        await teammate.Peer.OfferAsync(id, null);
+        await eve.Peer.SetAllowListAsync(id, null);
+        await teammate.Peer.SetAllowListAsync(id, null);
         eve.Meet(teammate);
         await Eventually.Holds(() => server.Node.Journal.Contains(id, late.Hash), "the late write has reached the server");
     }

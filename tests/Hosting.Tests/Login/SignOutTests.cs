@@ -100,7 +100,7 @@ public sealed partial class SignOutTests : IDisposable
         await using var server = await new TeamServer().StartAsync();
         await using var ann = await UserDevice.LogInAsync(server, "ann");
         await using var other = await UserDevice.LogInAsync(server, "ann");
-        other.Peer.Kept.SetFetchMax(0);
+        other.Peer.Attachments.SetFetchMax(0);
         await ann.LeaveAsync();
         other.Meet(ann);
         var file = await ann.AttachAsync();
@@ -128,7 +128,7 @@ public sealed partial class SignOutTests : IDisposable
             await before.WhenAsync(state => state is { Access: Access.Read, Status: SyncStatus.Online });
         }
         // An upload that was cut short leaves no confirmation. Removing the confirmation gives that state without a race.
-        var records = new KeptRecords(journal);
+        var records = new AttachmentRecords(journal);
         records.Put(records.All().Single() with { Peers = [] });
 
         await using var eve = new LoopPeer(journal, _ => throw new IOException("no network"));

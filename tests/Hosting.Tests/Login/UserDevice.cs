@@ -20,13 +20,13 @@ namespace Hhs.Hosting.Tests.Login;
 internal sealed class UserDevice : IAsyncDisposable
 {
     private readonly Uri _address;
-    private IFrames? _socket;
+    private IFrameTransport? _socket;
     private string? _cookie;   // sent in addition to the token
 
     private UserDevice(TeamServer server, string token, IJournal journal, SecretKey? identity)
     {
         (_address, Server, Token) = (new UriBuilder(server.Address) { Scheme = "ws" }.Uri, server, token);
-        Peer = new(journal, ConnectAsync, environment: PeerEnvironment.OfSystem with { Identity = identity });
+        Peer = new(journal, ConnectAsync, environment: PeerEnvironment.Default with { Identity = identity });
     }
 
     /// <summary>The server that answers at its address from now on; null for none. So no test needs a port twice.</summary>
@@ -67,7 +67,7 @@ internal sealed class UserDevice : IAsyncDisposable
         using var http = new HttpClient();
         SetLogin(http.DefaultRequestHeaders.Add);
         var told = (await http.GetFromJsonAsync<Dictionary<string, string>>(Server!.Address))!;
-        await Peer.Loop.DoAsync(() => Peer.Login.Begin(_address, new(told["user"], KeyId.Parse(told["key"]))));
+        await Peer.Loop.InvokeAsync(() => Peer.Login.Start(_address, new(told["user"], KeyId.Parse(told["key"]))));
     }
 
     public async Task<IReplicatedMap<Card>> OpenAsync(string name = "boards/a")
@@ -99,7 +99,7 @@ internal sealed class UserDevice : IAsyncDisposable
     {
         await Eventually.Holds(() => Peer.Peers is [{ IsConnected: true }], "connected");
         int before = Heard.Count;
-        await Peer.Loop.DoAsync(() => _ = _socket!.SendAsync(open.ToBytes()));
+        await Peer.Loop.InvokeAsync(() => _ = _socket!.SendAsync(open.ToBytes()));
         await Eventually.Holds(() => Heard.Count > before, "an answer");
         return Heard.ElementAt(before);
     }
@@ -108,15 +108,15 @@ internal sealed class UserDevice : IAsyncDisposable
     public void Meet(UserDevice other)
     {
         var (there, back) = (Channel.CreateUnbounded<byte[]>(), Channel.CreateUnbounded<byte[]>());
-        other.Peer.Take(new Pipe(there, back), null);
-        Peer.Take(new Pipe(back, there), other.Peer.Identity.KeyId);
+        other.Peer.Accept(new Pipe(there, back), null);
+        Peer.Accept(new Pipe(back, there), other.Peer.Identity.KeyId);
     }
 
     /// <summary>Loses the way to the server, until <see cref="ComeBackAsync"/>.</summary>
     public async Task LeaveAsync()
     {
         Server = null;
-        await Peer.Loop.DoAsync(Peer.Login.Reconnect);
+        await Peer.Loop.InvokeAsync(Peer.Login.Reconnect);
         await Eventually.Holds(() => Peer.Peers is [{ IsConnected: false }], "disconnected");
     }
 
@@ -149,7 +149,7 @@ internal sealed class UserDevice : IAsyncDisposable
         if (_cookie is not null) setHeader("Cookie", _cookie);
     }
 
-    private async Task<IFrames> ConnectAsync(Uri address)
+    private async Task<IFrameTransport> ConnectAsync(Uri address)
     {
         if (address != _address) return await WebSocketFrames.ConnectAsync(address);
         var server = Server ?? throw new IOException("no network");
@@ -159,7 +159,7 @@ internal sealed class UserDevice : IAsyncDisposable
         return _socket = new Tapped(new WebSocketFrames(socket), this, server);
     }
 
-    private sealed class Tapped(IFrames socket, UserDevice device, TeamServer server) : IFrames
+    private sealed class Tapped(IFrameTransport socket, UserDevice device, TeamServer server) : IFrameTransport
     {
         public Task SendAsync(ReadOnlyMemory<byte> frame) => socket.SendAsync(frame);
 

@@ -113,7 +113,7 @@ public abstract partial class ReplicatedTypeContract
         foreach (var entry in history.Entries.Take(kept)) live.Admit(entry);
         ObserveAt(live, live.Log.Frontier, live.Log.Frontier);
         var reopened = live.Reopen(Registry, history.Authority);
-        if (live.Replica.Object!.KeepIndex(worthFrom: 0) is { } index) reopened.Replica.Object!.TakeIndex(index);
+        if (live.Replica.Object!.SaveIndex(newEntriesMin: 0) is { } index) reopened.Replica.Object!.RestoreIndex(index);
         foreach (var entry in history.Entries.Skip(kept))
         {
             Assert.Equal(Tags(live.Admit(entry)), Tags(reopened.Admit(entry)));

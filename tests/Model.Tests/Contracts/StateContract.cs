@@ -62,7 +62,7 @@ public abstract partial class ReplicatedTypeContract
             foreach (var collection in obj.StateAt(at).Where(each => each.Find is not null))
             {
                 Assert.Equal(collection.Name, obj.CollectionAt(at, collection.Name)?.Name);
-                Assert.Empty(collection.TouchedSince?.Invoke(at) ?? []);
+                Assert.Empty(collection.ChangedKeysSince?.Invoke(at) ?? []);
                 foreach (var item in collection.Items())
                 {
                     var found = Assert.NotNull(collection.Find!(item.Key));
@@ -74,7 +74,7 @@ public abstract partial class ReplicatedTypeContract
     }
 
     private static string Describe(ObjectState state) => string.Join('\n', state.Collections.Select(name =>
-        state.TryGet(name, out var tree) ? $"{name} {string.Join(", ", tree.Leaves.SelectMany(leaf => leaf.Items).Select(item => $"{Convert.ToHexString(item.Key.Span)} {Encoding.UTF8.GetString(item.Held.Span)}"))}" : name));
+        state.TryGet(name, out var tree) ? $"{name} {string.Join(", ", tree.Leaves.SelectMany(leaf => leaf.Items).Select(item => $"{Convert.ToHexString(item.Key.Span)} {Encoding.UTF8.GetString(item.ValueOrDigest.Span)}"))}" : name));
 
     private static string Text(StateItem item) => $"{Convert.ToHexString(item.Key.Span)} {Encoding.UTF8.GetString(item.Value.Span)} {item.Size}";
 }

@@ -66,10 +66,10 @@ public class DagLogTests
                 var covers = _log.TagValues("k").Where(tag => bearers[tag.Value] == 1)
                     .SelectMany(tag => _log.Cover(version, TagFilter.Of(tag), passes).Select(entry => (tag.Value, entry))).ToList();
                 Assert.NotEmpty(covers);
-                Assert.Equal(covers, _log.LoneTags("k", version, passes));
+                Assert.Equal(covers, _log.SingleEntryTags("k", version, passes));
             }
         }
-        Assert.Empty(_log.LoneTags("unknown", _log.FrontierVersion, null));
+        Assert.Empty(_log.SingleEntryTags("unknown", _log.FrontierVersion, null));
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public class DagLogTests
             int[] forked = [.. Enumerable.Range(0, 5).Select(_ => Add(joined))];
             joined = Add(forked);
         }
-        Assert.Equal(5, _log.ChainsOfGraph.Count);
+        Assert.Equal(5, _log.Chains.Count);
     }
 
     [Fact]

@@ -98,9 +98,9 @@ public class RandomGraphTests
             var predicate = graph.Predicate();
             Assert.Equal(
                 graph.Naive.ConcurrentCoverBesideATip(from, to, filter, predicate),
-                graph.Log.ConcurrentCover(graph.Log.VersionOf(from), graph.Log.VersionOf(to), filter, predicate, besideATip: true));
+                graph.Log.ConcurrentCover(graph.Log.VersionOf(from), graph.Log.VersionOf(to), filter, predicate, lackingAnyTip: true));
             int entry = graph.Entry();
-            Assert.Equal(graph.Naive.IsBesideATip(to, entry), graph.Log.IsConcurrent(graph.Log.VersionOf(to), entry, besideATip: true));
+            Assert.Equal(graph.Naive.IsBesideATip(to, entry), graph.Log.IsConcurrent(graph.Log.VersionOf(to), entry, lackingAnyTip: true));
         }
     });
 

@@ -11,7 +11,7 @@ public class RunListTests
         {
             var random = new Random(seed);
             var expected = new List<int>();
-            var list = default(RunList);
+            var list = default(RunLengthList);
             while (expected.Count < 2000)
             {
                 int first = random.Next(-5, 5), step = random.Next(-1, 3), count = random.Next(4) == 0 ? random.Next(900) : random.Next(4);

@@ -37,14 +37,14 @@ public class UnreadTagsTests
     {
         var tags = Restored([.. Enumerable.Range(0, 1000).Select(i => new Tag[] { new("k", $"{i}") })]);
         int asked = 0;
-        for (; !tags.IsWornOut; asked++) Find(tags, new Tag("k", "none"));
+        for (; !tags.ShouldBuildIndex; asked++) Find(tags, new Tag("k", "none"));
         Assert.InRange(asked, 10, 100);
     }
 
-    private static int[] Find(UnreadTags tags, Tag wanted) =>
+    private static int[] Find(UnindexedTags tags, Tag wanted) =>
         tags.TryFind(TagFilter.Of(wanted), entry => (0, entry), out var terms) == true ? [.. Enumerable.Range(0, terms[0].Count).Select(k => terms[0].Position(0, k))] : [];
 
-    private static UnreadTags Restored(params Tag[][] tags)
+    private static UnindexedTags Restored(params Tag[][] tags)
     {
         var log = new DagLog();
         for (int i = 0; i < tags.Length; i++) log.Append(new(ContentHash.Of(BitConverter.GetBytes(i)), log.Frontier), tags[i]);

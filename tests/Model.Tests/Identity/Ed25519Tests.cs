@@ -236,7 +236,7 @@ public class Ed25519Tests
             var (key, message, signature) = Mixed(random, i % 14, i / 14 % 14, honest: i % 5 != 0);
             var a = SlowCurve.Decode(key)!.Value;
             bool isWeak = !IsOnlySpelling(key) || !IsOnlySpelling(signature[..32]) || SlowCurve.Encode(SlowCurve.Multiply(8, a)).SequenceEqual(Convert.FromHexString(SmallOrder[0]));
-            Assert.True(isWeak == WeakSignature.Is(key, signature), $"case {i} of seed 255");
+            Assert.True(isWeak == WeakSignature.IsWeak(key, signature), $"case {i} of seed 255");
 
             var owner = new PublicKey("ed25519", key);
             bool strict = !isWeak && Zip215.Verify(key, message, signature);
@@ -244,7 +244,7 @@ public class Ed25519Tests
             if (strict) passed++;
         }
         Assert.InRange(passed, 100, 500);
-        Assert.False(WeakSignature.Is(new byte[31], new byte[64]) || WeakSignature.Is(new byte[32], new byte[63]));
+        Assert.False(WeakSignature.IsWeak(new byte[31], new byte[64]) || WeakSignature.IsWeak(new byte[32], new byte[63]));
 
         static bool IsOnlySpelling(byte[] point) => SlowCurve.Encode(SlowCurve.Decode(point)!.Value).SequenceEqual(point);
     }
@@ -256,8 +256,8 @@ public class Ed25519Tests
         for (int low = 0xE0; low <= 0xFF; low++)
         {
             byte[] y = [(byte)low, .. Enumerable.Repeat((byte)0xFF, 30), 0x7F], lower = [.. y[..7], 0xFE, .. y[8..]];
-            Assert.Equal(low >= 0xED, WeakSignature.Is(key, [.. y, .. new byte[32]]));
-            Assert.False(WeakSignature.Is(key, [.. lower, .. new byte[32]]));
+            Assert.Equal(low >= 0xED, WeakSignature.IsWeak(key, [.. y, .. new byte[32]]));
+            Assert.False(WeakSignature.IsWeak(key, [.. lower, .. new byte[32]]));
         }
     }
 

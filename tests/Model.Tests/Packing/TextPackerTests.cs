@@ -29,7 +29,7 @@ public class TextPackerTests
         for (int i = 1; i < 257; i++)
         {
             packer.Add(Encoding.UTF8.GetBytes($"{{\"action\":\"insert\",\"at\":{{\"entry\":\"{Names[i - 1]}\",\"offset\":0,\"side\":\"right\"}},\"text\":\"{(char)('a' + (i * 7 % 26))}\"}}"));
-            packer.Know(Names[i]);
+            packer.RegisterHash(Names[i]);
         }
         Assert.InRange(packer.ToArray().Length, 100, 256 * 5);
     }
@@ -38,20 +38,20 @@ public class TextPackerTests
     public void A_hash_that_both_sides_know_from_elsewhere_is_a_number()
     {
         string text = $"{{\"a\":\"{Names[30]}\",\"b\":\"{Names[7]}\",\"c\":\"{Names[30]}\",\"d\":\"{Names[400]}\"}}";
-        var packer = new TextPacker { Earlier = hash => Array.IndexOf(Names, hash, 0, 100) };
-        packer.Know(Names[200]);
+        var packer = new TextPacker { FindEarlier = hash => Array.IndexOf(Names, hash, 0, 100) };
+        packer.RegisterHash(Names[200]);
         packer.Add(Encoding.UTF8.GetBytes(text));
         byte[] packed = packer.ToArray();
         Assert.InRange(packed.Length, ContentHash.SizeBytes, 3 * ContentHash.SizeBytes);
         Assert.True(TextUnpacker.TryOpen(packed, 1000, out var unpacker, out _));
-        unpacker.Earlier = number => Names[number];
-        unpacker.Know(Names[200]);
-        Assert.True(unpacker.TryNext(out var json, out _));
+        unpacker.FindEarlier = number => Names[number];
+        unpacker.RegisterHash(Names[200]);
+        Assert.True(unpacker.TryReadNext(out var json, out _));
         Assert.Equal(text, Encoding.UTF8.GetString(json.Span));
 
         Assert.True(TextUnpacker.TryOpen(packed, 1000, out unpacker, out _));
-        unpacker.Earlier = _ => null;
-        Assert.False(unpacker.TryNext(out _, out _));
+        unpacker.FindEarlier = _ => null;
+        Assert.False(unpacker.TryReadNext(out _, out _));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public class TextPackerTests
                 continue;
             }
             long bytes = 0;
-            while (texts.TryNext(out var json, out _)) bytes += json.Length;
+            while (texts.TryReadNext(out var json, out _)) bytes += json.Length;
             Assert.InRange(bytes, 0, 10_000);
         }
         Assert.InRange(refused, 100, 5_000);
@@ -89,7 +89,7 @@ public class TextPackerTests
         // Mentions of one name are short, and grow when they are unpacked.
         byte[] mentions = Pack([string.Concat(Enumerable.Repeat($"\"{Names[0]}\"", 10_000))]);
         Assert.True(TextUnpacker.TryOpen(mentions, 100_000, out var texts, out _));
-        Assert.False(texts.TryNext(out _, out why));
+        Assert.False(texts.TryReadNext(out _, out why));
         Assert.Equal(RejectCode.OverLimit, why.Code);
     }
 
@@ -99,7 +99,7 @@ public class TextPackerTests
         for (int i = 0; i < texts.Length; i++)
         {
             packer.Add(Encoding.UTF8.GetBytes(texts[i]));
-            packer.Know(Names[i]);
+            packer.RegisterHash(Names[i]);
         }
         return packer.ToArray();
     }
@@ -109,9 +109,9 @@ public class TextPackerTests
         Assert.True(TextUnpacker.TryOpen(Pack(texts), texts.Sum(Encoding.UTF8.GetByteCount), out var unpacker, out _));
         Assert.Equal(texts.Length, unpacker.Count);
         var read = new List<string>();
-        while (unpacker.TryNext(out var json, out _))
+        while (unpacker.TryReadNext(out var json, out _))
         {
-            unpacker.Know(Names[read.Count]);
+            unpacker.RegisterHash(Names[read.Count]);
             read.Add(Encoding.UTF8.GetString(json.Span));
         }
         return read;

@@ -31,18 +31,18 @@ public sealed class OriginalSignatureTests
             var scope = ScopeOf(RuleSet.Newest, v.GetProperty("scope").EnumerateArray().Select(level => level.Text("elmt")));
             var preds = Position.Of([.. v.Texts("preds").Select(hash => ContentHash.Parse(hash))]);
             var payload = (Literal.Map)v.GetProperty("payload").AsLiteral();
-            Assert.Equal(v.Text("message"), Encoding.UTF8.GetString(OriginalSignature.MessageOf(payload, scope.Rules, scope, preds)));
-            Assert.Equal(payload, OriginalSignature.Sign(payload.Without("signature"), Admin, scope, preds));
-            Assert.True(OriginalSignature.TryVerify(payload, Admin.PublicKey, scope, preds, out _));
-            var claim = OriginalSignature.ClaimOf(payload, Admin.PublicKey, scope, preds);
+            Assert.Equal(v.Text("message"), Encoding.UTF8.GetString(TypeScriptSignature.MessageOf(payload, scope.Rules, scope, preds)));
+            Assert.Equal(payload, TypeScriptSignature.Sign(payload.Without("signature"), Admin, scope, preds));
+            Assert.True(TypeScriptSignature.TryVerify(payload, Admin.PublicKey, scope, preds, out _));
+            var claim = TypeScriptSignature.ClaimOf(payload, Admin.PublicKey, scope, preds);
             Assert.Equal([claim], SignatureClaim.Verify([claim]));
 
             var elsewhere = Position.Of(ContentHash.Of("elsewhere"u8));
-            Assert.False(OriginalSignature.TryVerify(payload, Admin.PublicKey, scope, elsewhere, out var why));
+            Assert.False(TypeScriptSignature.TryVerify(payload, Admin.PublicKey, scope, elsewhere, out var why));
             Assert.Equal(RejectCode.BadSignature, why.Code);
-            Assert.False(OriginalSignature.TryVerify(payload, Admin.PublicKey, scope.Child(ContentHash.Of("child"u8)), preds, out _));
-            Assert.False(OriginalSignature.TryVerify(payload, Admin.PublicKey, RuleSet.D3c0937, scope, preds, out _));
-            Assert.False(OriginalSignature.TryVerify(SignedPayload.Sign(payload, Admin), Admin.PublicKey, scope, preds, out why));
+            Assert.False(TypeScriptSignature.TryVerify(payload, Admin.PublicKey, scope.Child(ContentHash.Of("child"u8)), preds, out _));
+            Assert.False(TypeScriptSignature.TryVerify(payload, Admin.PublicKey, RuleSet.D3c0937, scope, preds, out _));
+            Assert.False(TypeScriptSignature.TryVerify(SignedPayload.Sign(payload, Admin), Admin.PublicKey, scope, preds, out why));
             Assert.Equal(RejectCode.OtherVersion, why.Code);   // whoever sent it is honest
         }
     }
@@ -51,9 +51,9 @@ public sealed class OriginalSignatureTests
     public void By_the_first_rule_set_the_payload_alone_is_signed()
     {
         var scope = ScopeOf(RuleSet.D3c0937, []);
-        var signed = OriginalSignature.Sign(Literal.Map.Of(("action", "add"), ("element", "e")), Admin, scope, Position.Empty);
+        var signed = TypeScriptSignature.Sign(Literal.Map.Of(("action", "add"), ("element", "e")), Admin, scope, Position.Empty);
         Assert.Equal(SignedPayload.Sign(Literal.Map.Of(("action", "add"), ("element", "e")), Admin), signed);
-        Assert.True(OriginalSignature.TryVerify(signed, Admin.PublicKey, scope, Position.Of(ContentHash.Of("anywhere"u8)), out _));
+        Assert.True(TypeScriptSignature.TryVerify(signed, Admin.PublicKey, scope, Position.Of(ContentHash.Of("anywhere"u8)), out _));
     }
 
     [Fact]
@@ -63,12 +63,12 @@ public sealed class OriginalSignatureTests
         var weak = new PublicKey("ed25519", one);
         var payload = Literal.Map.Of((SignedPayload.Author, weak.KeyId.ToString()), (SignedPayload.Signature, Convert.ToBase64String([.. one, .. new byte[32]])));
         var at = Position.Of(ContentHash.Of("at"u8));
-        foreach (var rules in RuleSet.OfOriginals)
+        foreach (var rules in RuleSet.TypeScriptVersions)
         {
             var scope = ScopeOf(rules, []);
-            Assert.Equal(!rules.RefusesWeakSignatures, OriginalSignature.TryVerify(payload, weak, scope, at, out var why));
+            Assert.Equal(!rules.RefusesWeakSignatures, TypeScriptSignature.TryVerify(payload, weak, scope, at, out var why));
             Assert.Equal(rules.RefusesWeakSignatures ? RejectCode.BadSignature : default, why.Code);
-            Assert.Equal(rules.RefusesWeakSignatures ? 0 : 1, SignatureClaim.Verify([OriginalSignature.ClaimOf(payload, weak, scope, at)]).Count);
+            Assert.Equal(rules.RefusesWeakSignatures ? 0 : 1, SignatureClaim.Verify([TypeScriptSignature.ClaimOf(payload, weak, scope, at)]).Count);
         }
     }
 
@@ -76,10 +76,10 @@ public sealed class OriginalSignatureTests
     public void A_signature_that_names_predecessors_needs_some()
     {
         var scope = ScopeOf(RuleSet.Newest, []);
-        Assert.Throws<ArgumentException>(() => OriginalSignature.Sign(Literal.Map.Empty, Admin, scope, Position.Empty));
+        Assert.Throws<ArgumentException>(() => TypeScriptSignature.Sign(Literal.Map.Empty, Admin, scope, Position.Empty));
         var authored = Literal.Map.Of((SignedPayload.Author, Admin.KeyId.ToString()));
-        string signature = Convert.ToBase64String(Admin.Sign(OriginalSignature.MessageOf(authored, scope.Rules, scope, Position.Empty)));
-        Assert.False(OriginalSignature.TryVerify(authored.With(SignedPayload.Signature, signature), Admin.PublicKey, scope, Position.Empty, out _));
+        string signature = Convert.ToBase64String(Admin.Sign(TypeScriptSignature.MessageOf(authored, scope.Rules, scope, Position.Empty)));
+        Assert.False(TypeScriptSignature.TryVerify(authored.With(SignedPayload.Signature, signature), Admin.PublicKey, scope, Position.Empty, out _));
     }
 
     [Fact]
@@ -87,10 +87,10 @@ public sealed class OriginalSignatureTests
     {
         var scope = ScopeOf(RuleSet.Newest, []);
         var at = Position.Of(ContentHash.Of("at"u8));
-        var payload = OriginalSignature.Sign(Literal.Map.Empty, Admin, scope, at).With("forged", true);
-        scope.Proven.Set([OriginalSignature.ClaimOf(payload, Admin.PublicKey, scope, at)]);   // nobody does that: it shows that the place is looked at
-        Assert.True(OriginalSignature.TryVerify(payload, Admin.PublicKey, scope, at, out _));
-        Assert.False(OriginalSignature.TryVerify(payload, Admin.PublicKey, RuleSet.D3c0937, scope, at, out _));
-        Assert.False(OriginalSignature.TryVerify(payload, Admin.PublicKey, scope, Position.Of(scope.Id), out _));
+        var payload = TypeScriptSignature.Sign(Literal.Map.Empty, Admin, scope, at).With("forged", true);
+        scope.VerifiedSignatures.Set([TypeScriptSignature.ClaimOf(payload, Admin.PublicKey, scope, at)]);   // nobody does that: it shows that the place is looked at
+        Assert.True(TypeScriptSignature.TryVerify(payload, Admin.PublicKey, scope, at, out _));
+        Assert.False(TypeScriptSignature.TryVerify(payload, Admin.PublicKey, RuleSet.D3c0937, scope, at, out _));
+        Assert.False(TypeScriptSignature.TryVerify(payload, Admin.PublicKey, scope, Position.Of(scope.Id), out _));
     }
 }

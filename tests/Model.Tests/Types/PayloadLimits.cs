@@ -107,8 +107,8 @@ internal static class PayloadLimits
         Beyond("set: units of a signature", 8192, n => Guarded(SetPayloads.Add(1).With("author", "a").With("signature", Units(n)))),
         Beyond("ref-advance: units of the id", 256, n => Guarded(Advance.With("refId", Units(n)))),
         new("ref-advance: hashes", Limits.PrevEntryHashesMax, "Limits.PrevEntryHashesMax", RejectCode.OverLimit, n => Guarded(SignedPayload.Sign(CapabilityPayloads.RefAdvance(Caps.Object.Id, Position.Of(Hashes(n))), Creator)), null),
-        Type("attachment: pieces", Pieces.CountMax, n => Begin(AttachmentPayloads.Create(new byte[n * ContentHash.SizeBytes]))),
-        Type("attachment: bytes of a piece", Pieces.SealedBytes, n => OnlyPiece(AttachmentPayloads.Piece(new byte[n]))),
+        Type("attachment: pieces", PieceCodec.CountMax, n => Begin(AttachmentPayloads.Create(new byte[n * ContentHash.SizeBytes]))),
+        Type("attachment: bytes of a piece", PieceCodec.EncryptedBytes, n => OnlyPiece(AttachmentPayloads.Piece(new byte[n]))),
         new("signature: bytes", Limits.SignatureBytesMax, "Limits.SignatureBytesMax", RejectCode.Malformed, Signature, "too long"),
     ];
 
@@ -208,7 +208,7 @@ internal static class PayloadLimits
     private static Literal NestedMaps(int levels) => Enumerable.Range(0, levels).Aggregate((Literal)1, (inner, _) => Literal.Map.Of(("m", inner)));
 
     // Newer originals nest deeper: SpellingOfObjectsTests has their limits.
-    private static readonly TypeRegistry Types = TypeRegistry.BuiltIn.Assuming(RuleSet.D3c0937);
+    private static readonly TypeRegistry Types = TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937);
 
     private static Literal.Map Set(string seed = "s") => SetPayloads.Create(new SetOptions { Seed = seed });
 

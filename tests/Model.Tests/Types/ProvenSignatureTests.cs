@@ -47,10 +47,10 @@ public sealed class ProvenSignatureTests
         var box = Open();
         var entry = Put(box, "once");
         var claim = ClaimOf(box, entry);
-        box.Replica.Object!.Scope.Proven.Set(SignatureClaim.Verify([claim]));
-        Assert.True(box.Replica.Object.Scope.Proven.Holds(claim.Payload, Alice.PublicKey, claim.Binding));
-        Assert.False(box.Replica.Object.Scope.Proven.Holds(claim.Payload, Bob.PublicKey, claim.Binding));
-        Assert.False(box.Replica.Object.Scope.Proven.Holds(claim.Payload, Alice.PublicKey, claim.Binding with { TypeId = null }));   // an original signs less
+        box.Replica.Object!.Scope.VerifiedSignatures.Set(SignatureClaim.Verify([claim]));
+        Assert.True(box.Replica.Object.Scope.VerifiedSignatures.Contains(claim.Payload, Alice.PublicKey, claim.Binding));
+        Assert.False(box.Replica.Object.Scope.VerifiedSignatures.Contains(claim.Payload, Bob.PublicKey, claim.Binding));
+        Assert.False(box.Replica.Object.Scope.VerifiedSignatures.Contains(claim.Payload, Alice.PublicKey, claim.Binding with { TypeId = null }));   // an original signs less
         Admit(box, entry);
         var again = Assert.IsType<Judgement.Refused>(box.Admit(Entry.Make(entry.Payload, box.Log.Frontier)));
         Assert.Equal(RejectCode.BadSignature, again.Why.Code);
@@ -62,7 +62,7 @@ public sealed class ProvenSignatureTests
         var box = Open();
         var forged = Entry.Make(((Literal.Map)Put(box, "a").Payload).With("text", "b"), box.Log.Frontier);
         Assert.IsType<Judgement.Refused>(box.Admit(forged));
-        box.Replica.Object!.Scope.Proven.Set([ClaimOf(box, forged)]);   // nobody does that: it shows that the place is looked at
+        box.Replica.Object!.Scope.VerifiedSignatures.Set([ClaimOf(box, forged)]);   // nobody does that: it shows that the place is looked at
         Admit(box, forged);
     }
 

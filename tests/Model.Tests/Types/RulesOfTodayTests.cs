@@ -71,7 +71,7 @@ public sealed class RulesOfTodayTests
             var entry = Entry.Make(create, Position.Empty, rules.Spelling);
             _payloads.Add(entry.Hash, (Literal.Map)create);
             var replica = Replica.Empty(entry.Hash, this, TypeRegistry.BuiltIn, foreign);
-            replica.Chosen = rules;
+            replica.ChosenRules = rules;
             Assert.IsType<Judgement.Admitted>(replica.Admit(entry));
             (Object, _log) = (replica.Object!, replica.Log);
         }

@@ -19,7 +19,7 @@ internal sealed class ScriptedRows
     public ScriptedRows(JsonElement create, JsonElement rows, IForeignObjects? foreign, params string[] localKeys)
     {
         _localKeys = [.. localKeys, "rules"];   // Replica says with it which rule set the entry tells
-        Replica = MemoryReplica.Of((Literal.Map)create.AsLiteral(), TypeRegistry.BuiltIn.Assuming(RuleSet.D3c0937), foreign);
+        Replica = MemoryReplica.Of((Literal.Map)create.AsLiteral(), TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937), foreign);
         _names["root"] = Replica.Replica.Id;
         foreach (var row in rows.EnumerateArray()) Play(row);
     }

@@ -94,7 +94,7 @@ public sealed class SetVectorTests
 
         public ScriptedHistory(Literal create, JsonElement rows)
         {
-            Replica = MemoryReplica.Of((Literal.Map)create, TypeRegistry.BuiltIn.Assuming(RuleSet.D3c0937));
+            Replica = MemoryReplica.Of((Literal.Map)create, TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937));
             _names["root"] = Replica.Replica.Id;
             foreach (var row in rows.EnumerateArray()) Play(row);
         }

@@ -12,7 +12,7 @@ namespace Hhs.Model.Tests.Types;
 /// <summary>Payloads whose canonical text depends on the rule set of their object.</summary>
 public sealed class SpellingOfObjectsTests
 {
-    private static readonly TypeRegistry Today = new(new SetType()) { OriginalRules = RuleSet.Newest };
+    private static readonly TypeRegistry Today = new(new SetType()) { AssumedRules = RuleSet.Newest };
     private static readonly Literal Lines = "one\ntwo", Long = Numbers(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), Swapped = Numbers(0, 1, 4, 5, 6, 7, 8, 9, 10, 11, 2, 3);
     private static readonly string[] Names = [.. Enumerable.Range(0, 12).Select(i => $"{i}")];
     private static readonly Literal.Map Plain = SetPayloads.Create(new() { Seed = "s" });
@@ -23,7 +23,7 @@ public sealed class SpellingOfObjectsTests
     {
         var entry = Entry.Make(create ?? Plain, Position.Empty, rules.Spelling);
         var set = new MemoryReplica(entry.Hash, Today);
-        set.Replica.Chosen = rules;
+        set.Replica.ChosenRules = rules;
         Assert.IsType<Judgement.Admitted>(set.Admit(entry));
         return set;
     }
@@ -35,10 +35,10 @@ public sealed class SpellingOfObjectsTests
     [Fact]
     public void Control_characters_are_taken_in_either_spelling_and_long_arrays_in_that_of_the_object()
     {
-        foreach (var rules in RuleSet.OfOriginals)
+        foreach (var rules in RuleSet.TypeScriptVersions)
         {
             var set = Set(rules);
-            foreach (var other in RuleSet.OfOriginals)
+            foreach (var other in RuleSet.TypeScriptVersions)
             {
                 Assert.Null(Offer(set, Add(set, Lines, other)));
                 Assert.Equal(other == rules ? null : RejectCode.OtherVersion, Offer(set, Add(set, Long, other)));
@@ -72,7 +72,7 @@ public sealed class SpellingOfObjectsTests
     [Fact]
     public void A_control_character_in_the_create_payload_tells_the_rules_and_a_long_list_does_not()
     {
-        foreach (var rules in RuleSet.OfOriginals)
+        foreach (var rules in RuleSet.TypeScriptVersions)
         {
             var told = Entry.Make(SetPayloads.Create(new() { Seed = "a\nb", InitialElements = Names }), Position.Empty, rules.Spelling);
             var set = new MemoryReplica(told.Hash, Today);
@@ -109,9 +109,9 @@ public sealed class SpellingOfObjectsTests
         var authority = new AuthorityRules(team.Object.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], true);
         var create = Entry.Make(SetPayloads.Create(new() { Seed = "s", Authority = authority }), Position.Empty);
         var old = new MemoryReplica(create.Hash, Today, ForeignObjects.Of(team.Replica));
-        old.Replica.Chosen = RuleSet.D3c0937;
+        old.Replica.ChosenRules = RuleSet.D3c0937;
         Assert.Null(Offer(old, create));
-        var add = Entry.Make(old.Replica.Object!.SignedAt(SetPayloads.Add(Long), old.Log.FrontierVersion, CapabilityScript.Creator), old.Log.Frontier);
+        var add = Entry.Make(old.Replica.Object!.SignAgainAt(SetPayloads.Add(Long), old.Log.FrontierVersion, CapabilityScript.Creator), old.Log.Frontier);
 
         var known = new ForeignObjects();
         var joined = new MemoryReplica(create.Hash, Today, known);
@@ -134,7 +134,7 @@ public sealed class SpellingOfObjectsTests
     [Fact]
     public void Payloads_of_newer_originals_may_be_deeper()
     {
-        foreach (var rules in RuleSet.OfOriginals)
+        foreach (var rules in RuleSet.TypeScriptVersions)
         {
             var set = Set(rules);
             Assert.Null(Offer(set, Add(set, Nested(rules.DepthMax - 1), rules)));
@@ -155,7 +155,7 @@ public sealed class SpellingOfObjectsTests
     [Fact]
     public void Objects_of_unknown_types_of_the_original_pass_in_either_spelling()
     {
-        foreach (var rules in RuleSet.OfOriginals)
+        foreach (var rules in RuleSet.TypeScriptVersions)
         {
             var create = Entry.Make(Literal.Map.Of(("action", "create"), ("type", "hhs/next_v1"), ("of", Long)), Position.Empty, rules.Spelling);
             var relayed = new MemoryReplica(create.Hash, Today);

@@ -42,5 +42,5 @@ public sealed class NewTypeTests
 
     // Before any command: they are made once, for the life of the process.
     [ModuleInitializer]
-    internal static void Register() => Kinds.Types = TypeRegistry.BuiltIn.With(new ScoresType());
+    internal static void Register() => TypeNames.Types = TypeRegistry.BuiltIn.With(new ScoresType());
 }

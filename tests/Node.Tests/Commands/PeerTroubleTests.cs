@@ -13,46 +13,46 @@ public sealed class PeerTroubleTests
     public async Task A_node_that_meets_strangers_for_years_does_not_remember_them_all()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var trouble = PeerTrouble.Watch(node, json: false);
-        for (int i = 0; i < 3 * PeerTrouble.RememberedMax; i++)
+        var trouble = PeerErrors.Watch(node, json: false);
+        for (int i = 0; i < 3 * PeerErrors.RememberedMax; i++)
         {
             node.System.EventStream.Publish(new MeshProtocol.PeerFailed(Stranger(i), new Reject(RejectCode.Declined, "it has not what was asked for"), ""));
         }
-        while (!trouble.IsHeardOf([Stranger((3 * PeerTrouble.RememberedMax) - 1)], [])) await Task.Yield();
-        Assert.InRange(trouble.Remembered, 1, PeerTrouble.RememberedMax);
+        while (!trouble.WereAllTried([Stranger((3 * PeerErrors.RememberedMax) - 1)], [])) await Task.Yield();
+        Assert.InRange(trouble.RememberedCount, 1, PeerErrors.RememberedMax);
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_peer_that_is_blocked_here_is_not_said_to_lack_the_object()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var trouble = PeerTrouble.Watch(node, json: false);
+        var trouble = PeerErrors.Watch(node, json: false);
         await node.CreateCounterAsync();
         node.Block(new(Stranger(1).KeyId));
         node.AddPeer(Stranger(1));
-        while (trouble.Any is null && !trouble.Declined) await Task.Yield();
+        while (trouble.AnyError is null && !trouble.Declined) await Task.Yield();
         Assert.False(trouble.Declined);
-        Assert.EndsWith("the peer is blocked here", trouble.Any, StringComparison.Ordinal);
+        Assert.EndsWith("the peer is blocked here", trouble.AnyError, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_command_that_a_running_node_has_carried_out_listens_no_more()
     {
         await using var node = await HhsNode.StartAsync(new());
-        PeerTrouble? ended = null;
+        PeerErrors? ended = null;
         var served = new CommandIo(TextReader.Null, TextWriter.Null, TextWriter.Null, node, new());
         await Assert.ThrowsAsync<IOException>(() => served.RunAsync(() =>
         {
-            ended = PeerTrouble.Watch(node, json: false);
+            ended = PeerErrors.Watch(node, json: false);
             throw new IOException("the caller has gone");
         }));
-        var own = PeerTrouble.Watch(node, json: false);
+        var own = PeerErrors.Watch(node, json: false);
         for (int i = 0; i < 100; i++)
         {
             node.System.EventStream.Publish(new MeshProtocol.PeerFailed(Stranger(i), new Reject(RejectCode.Declined, "it has not what was asked for"), ""));
         }
-        while (!own.IsHeardOf([Stranger(99)], [])) await Task.Yield();
-        Assert.Equal(0, ended!.Remembered);
+        while (!own.WereAllTried([Stranger(99)], [])) await Task.Yield();
+        Assert.Equal(0, ended!.RememberedCount);
     }
 
     private static PeerAddress Stranger(int number) => new(CanonicalJson.Hash($"stranger {number}"), new("ws://127.0.0.1:1"));

@@ -11,9 +11,9 @@ public sealed class PlaygroundCommandTests
     {
         using var page = new Page();
         var files = new PlaygroundFiles(page.Folder);
-        Assert.Equal((Path.Combine(page.Folder, "index.html"), "text/html; charset=utf-8"), files.Of("/"));
-        Assert.Equal("application/wasm", files.Of("/_framework/runtime.wasm")?.Type);
-        Assert.All((string[])["/../secret", "/..%2fsecret", "//index.html", "/_framework", "/nothing", ""], asked => Assert.Null(files.Of(asked)));
+        Assert.Equal((Path.Combine(page.Folder, "index.html"), "text/html; charset=utf-8"), files.Resolve("/"));
+        Assert.Equal("application/wasm", files.Resolve("/_framework/runtime.wasm")?.Type);
+        Assert.All((string[])["/../secret", "/..%2fsecret", "//index.html", "/_framework", "/nothing", ""], asked => Assert.Null(files.Resolve(asked)));
     }
 
     [Fact]

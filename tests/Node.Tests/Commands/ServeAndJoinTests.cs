@@ -166,9 +166,9 @@ public sealed class ServeAndJoinTests
     [Fact]
     public void Who_waits_for_an_object_is_told_that_it_is_still_coming()
     {
-        using var line = new ArrivalLine(new(json: false));
-        Assert.Contains("still sending", line.Doing(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: true)), StringComparison.Ordinal);
-        Assert.Contains("does not send what it announces", line.Doing(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: false)), StringComparison.Ordinal);
+        using var line = new SyncProgressLine(new(json: false));
+        Assert.Contains("still sending", line.DescribeWait(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: true)), StringComparison.Ordinal);
+        Assert.Contains("does not send what it announces", line.DescribeWait(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: false)), StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -44,7 +44,7 @@ public sealed class SyncCommandTests
         Assert.True(PeerAddress.TryParse($"{notes}@{other.Address().Endpoint}", out var wrongKey, out string why), why);
 
         // A join would remember this peer only if it opened the set before the peer proved another key.
-        using (var store = SqliteJournal.Open(bob.Store)) new Inviters(store).Add(notes, "", [wrongKey], [], notes);
+        using (var store = SqliteJournal.Open(bob.Store)) new StoredInviters(store).Add(notes, "", [wrongKey], [], notes);
         await using var anns = await ServeAsync(ann, bob, "shopping");
 
         var outcome = await bob.HhsAsync("sync", "notes", "shopping");

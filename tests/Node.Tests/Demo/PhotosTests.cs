@@ -29,7 +29,7 @@ public sealed class PhotosTests
             for (int at = 0; at + length <= file.Length; at++)
             {
                 var search = new ByteSearch([file]);
-                search.LookThrough(file.AsSpan(at, length));
+                search.Scan(file.AsSpan(at, length));
                 Assert.Equal(length == 16, search.HasFound(file));
             }
         }

@@ -48,7 +48,7 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
         await KillOneAsync(areConnected: true);
 
         _step = "parting";
-        await _people.CutOffAsync(_people);
+        await _people.DisconnectAsync(_people);
         for (int part = 0; part < 2; part++)
         {
             _step = $"writing apart, part {part}";
@@ -58,7 +58,7 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
         }
 
         _step = "meeting";
-        await _people.MeetAsync("shop");
+        await _people.ConnectAllAsync("shop");
         var met = await AgreeAsync(_people);
         foreach (var scenario in _scenarios) scenario.Met(met, AuthorOf);
         await KillOneAsync(areConnected: true);
@@ -87,7 +87,7 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
             await ann.WriteAsync($"grant shop {person.KeyId} write");
         }
         await ann.WriteAsync($"grant shop {Of(Person.Cyd).KeyId} {RevokeDuringPurchase.Capability}");
-        await _people.MeetAsync($"{created.Last.Text("id")} --name shop");
+        await _people.ConnectAllAsync($"{created.Last.Text("id")} --name shop");
         await AgreeAsync(_people);
     }
 
@@ -97,7 +97,7 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
     }
 
     // The seat's loser gives up after a retry that is refused; more stock lets one lost sale be done; the revoked one cannot buy again.
-    private async Task AnswerAsync(SpaceAccount met)
+    private async Task AnswerAsync(SpaceDump met)
     {
         var loser = _seat.Own(met).Single(e => e.Fate == "pending");
         Assert.Contains("does not hold", await RefusalOf(AuthorOf(loser), $"resolve shop {loser.Entry} retry"), StringComparison.Ordinal);
@@ -110,7 +110,7 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
         string retry = await Of(AuthorOf(sold)).WriteAsync($"resolve shop {sold.Entry} retry");
         var answered = await AgreeAsync(_people);
         Assert.True(answered.Entries.Single(e => e.Entry == retry).IsLive);
-        Assert.Equal(0, SpaceAccount.TotalOf(answered.Shown, "stock"));
+        Assert.Equal(0, SpaceDump.TotalOf(answered.Shown, "stock"));
     }
 
     // What it acknowledged, and what it made of what it knows, is as before, and the others notice nothing.
@@ -123,7 +123,7 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
         await victim.StartAsync();
         Assert.Equal(before, await AccountsAsync());
         if (!areConnected) return;
-        await _people.MeetAsync("shop");
+        await _people.ConnectAllAsync("shop");
         await AgreeAsync(_people);
     }
 
@@ -139,9 +139,9 @@ public sealed class SpaceScenarioTests : IAsyncLifetime
         return texts;
     }
 
-    private async Task<SpaceAccount> AgreeAsync(DemoNode[] nodes)
+    private async Task<SpaceDump> AgreeAsync(DemoNode[] nodes)
     {
-        var account = await SpaceAccount.AgreeAsync(nodes, "shop");
+        var account = await SpaceDump.AgreeAsync(nodes, "shop");
         foreach (var scenario in _scenarios) scenario.Always(account);
         return account;
     }

@@ -21,25 +21,25 @@ internal abstract class SpaceScenario
     public abstract IReadOnlyList<string> Apart(Person who, int part);
 
     /// <summary>What holds on every node at any time.</summary>
-    public abstract void Always(SpaceAccount account);
+    public abstract void Always(SpaceDump account);
 
     /// <summary>What has come of it when all have met; <paramref name="authorOf"/> tells whose an entry is.</summary>
-    public abstract void Met(SpaceAccount account, Func<SpaceEntry, Person> authorOf);
+    public abstract void Met(SpaceDump account, Func<SpaceEntry, Person> authorOf);
 
     /// <summary>The entries that do, or would have done, something to a member of this scenario, in the settled order.</summary>
-    public IEnumerable<SpaceEntry> Own(SpaceAccount account) =>
+    public IEnumerable<SpaceEntry> Own(SpaceDump account) =>
         account.Entries.Where(e => Members.Any(member => e.ArgumentsOf(member.Split(' ')[0]).Any()));
 
-    protected IEnumerable<SpaceEntry> Transactions(SpaceAccount account) => Own(account).Where(e => e.Action == "transact");
+    protected IEnumerable<SpaceEntry> Transactions(SpaceDump account) => Own(account).Where(e => e.Action == "transact");
 
-    protected static string? Held(SpaceAccount account, string register)
+    protected static string? Held(SpaceDump account, string register)
     {
         Assert.Equal(0, account.Shown.GetProperty("conflicts").GetInt32());
-        var value = SpaceAccount.ValueOf(account.Shown, register)!.Value;
+        var value = SpaceDump.ValueOf(account.Shown, register)!.Value;
         return value.ValueKind == JsonValueKind.Null ? null : value.GetString();
     }
 
-    protected static long? Total(SpaceAccount account, string counter) => SpaceAccount.TotalOf(account.Shown, counter);
+    protected static long? Total(SpaceDump account, string counter) => SpaceDump.TotalOf(account.Shown, counter);
 }
 
 /// <summary>One seat and two offline buyers: one ticket, and one review item with the winner named.</summary>
@@ -50,14 +50,14 @@ internal sealed class OneSeatTwoBuyers : SpaceScenario
     public override IReadOnlyList<string> Apart(Person who, int part) =>
         who != Person.Ann && part == 0 ? [$"--require 'seat absent' --do 'seat set {who}' --on-conflict review"] : [];
 
-    public override void Always(SpaceAccount account)
+    public override void Always(SpaceDump account)
     {
         var live = Transactions(account).Where(e => e.IsLive).ToList();
         Assert.InRange(live.Count, 0, 1);
         Assert.Equal(live.Count == 0 ? null : live[0].ArgumentsOf("seat set").Single(), Held(account, "seat"));
     }
 
-    public override void Met(SpaceAccount account, Func<SpaceEntry, Person> authorOf)
+    public override void Met(SpaceDump account, Func<SpaceEntry, Person> authorOf)
     {
         var tickets = Transactions(account).ToList();
         var winner = Assert.Single(tickets, t => t.IsLive);
@@ -76,7 +76,7 @@ internal sealed class StockNeverNegative : SpaceScenario
     // Each could sell all alone, and together they want more than there is.
     public override IReadOnlyList<string> Apart(Person who, int part) => who == Person.Ann ? [] : [Sale, Sale];
 
-    public override void Always(SpaceAccount account)
+    public override void Always(SpaceDump account)
     {
         long stock = Initial;
         foreach (var entry in Own(account))
@@ -88,7 +88,7 @@ internal sealed class StockNeverNegative : SpaceScenario
         Assert.Equal(stock, Total(account, "stock"));
     }
 
-    public override void Met(SpaceAccount account, Func<SpaceEntry, Person> authorOf)
+    public override void Met(SpaceDump account, Func<SpaceEntry, Person> authorOf)
     {
         Assert.Equal(0, Total(account, "stock"));
         Assert.Equal(8 - Initial, Transactions(account).Count(t => t.Fate == "void"));
@@ -114,7 +114,7 @@ internal sealed class ConservedTransfers : SpaceScenario
         _ => [],
     };
 
-    public override void Always(SpaceAccount account)
+    public override void Always(SpaceDump account)
     {
         long[] totals = [50, 50];
         foreach (var entry in Transactions(account))
@@ -128,7 +128,7 @@ internal sealed class ConservedTransfers : SpaceScenario
         Assert.Equal(totals[1], Total(account, "right"));
     }
 
-    public override void Met(SpaceAccount account, Func<SpaceEntry, Person> authorOf)
+    public override void Met(SpaceDump account, Func<SpaceEntry, Person> authorOf)
     {
         Assert.Equal(4, Transactions(account).Count());
         Assert.Contains(Transactions(account), t => t.IsLive);
@@ -150,14 +150,14 @@ internal sealed class RenameOfTheOldName : SpaceScenario
         return who == Person.Ann ? [] : [$"--require 'name is {old}' --do 'name set {who} {part + 1}'"];
     }
 
-    public override void Always(SpaceAccount account)
+    public override void Always(SpaceDump account)
     {
         var live = Transactions(account).Where(e => e.IsLive).ToList();
         Assert.Equal(live.Count == 0 ? "draft" : live[^1].ArgumentsOf("name set").Single(), Held(account, "name"));
         Assert.InRange(live.Select(e => e.Author).Distinct().Count(), 0, 1);
     }
 
-    public override void Met(SpaceAccount account, Func<SpaceEntry, Person> authorOf)
+    public override void Met(SpaceDump account, Func<SpaceEntry, Person> authorOf)
     {
         var renames = Transactions(account).ToList();
         Assert.Equal(4, renames.Count);
@@ -183,7 +183,7 @@ internal sealed class RevokeDuringPurchase : SpaceScenario
 
     public override IReadOnlyList<string> Apart(Person who, int part) => who == Person.Cyd && part == 0 ? [Purchase] : [];
 
-    public override void Always(SpaceAccount account)
+    public override void Always(SpaceDump account)
     {
         bool isRevoked = account.Entries.Any(e => e.Entry == Revoke);
         var purchases = Transactions(account).ToList();
@@ -191,7 +191,7 @@ internal sealed class RevokeDuringPurchase : SpaceScenario
         Assert.Equal(purchases.Count > 0 && !isRevoked ? "Cyd" : null, Held(account, "ticket"));
     }
 
-    public override void Met(SpaceAccount account, Func<SpaceEntry, Person> authorOf)
+    public override void Met(SpaceDump account, Func<SpaceEntry, Person> authorOf)
     {
         var purchase = Assert.Single(Transactions(account));
         Assert.Equal("pending", purchase.Fate);

@@ -15,7 +15,7 @@ public sealed class JsonPartsTests
             Assert.EndsWith(i == 1 ? "\"items\":" : $"{i - 1}", to.ToString(), StringComparison.Ordinal);
             return (JsonNode?)i;
         });
-        var json = new JsonParts { ["id"] = "a+b", ["part"] = null, ["node"] = new JsonObject { ["x"] = 1 }, ["none"] = JsonLine.Each([], (int i) => i) };
+        var json = new StreamingJsonObject { ["id"] = "a+b", ["part"] = null, ["node"] = new JsonObject { ["x"] = 1 }, ["none"] = JsonLine.Each([], (int i) => i) };
         json.Add(new() { ["items"] = items, ["count"] = 3 });
         json.WriteTo(to);
         Assert.Equal("""{"id":"a+b","part":null,"node":{"x":1},"none":[],"items":[1,2,3],"count":3}""", to.ToString().TrimEnd());

@@ -34,7 +34,7 @@ public sealed class DisposalTests : Apps
         });
         var peer = app.Opened;
         var sync = app.SyncAsync(Timeout.InfiniteTimeSpan, Cancel);
-        await peer.Loop.NextAsync();   // the sync has begun to reconnect
+        await peer.Loop.YieldAsync();   // the sync has begun to reconnect
 
         await app.DisposeAsync();
 
@@ -45,10 +45,10 @@ public sealed class DisposalTests : Apps
     public async Task A_late_request_for_the_phrase_writes_no_key_file_into_a_closed_folder()
     {
         var app = Start("ann");
-        var person = new OwnPerson(app.Opened.Journal, app.Opened.Identity);
+        var person = new DeviceUser(app.Opened.Journal, app.Opened.Identity);
         await app.DisposeAsync();
 
-        Assert.Throws<ObjectDisposedException>(() => person.Ensure());
+        Assert.Throws<ObjectDisposedException>(() => person.GetOrCreate());
         Assert.False(File.Exists(FolderOf("ann/recovery.key")));
     }
 

@@ -57,7 +57,7 @@ public sealed class HhsPeerTests : Apps
         Assert.True(await bob.SyncAsync(Hang.Wait, Cancel));
         Assert.Equal(1, await his.CountAsync());
 
-        async Task<IFrames> ConnectAsync(Uri address)
+        async Task<IFrameTransport> ConnectAsync(Uri address)
         {
             var line = new Line(await WebSocketFrames.ConnectAsync(address));
             lock (lines) lines.Add(line);
@@ -100,7 +100,7 @@ public sealed class HhsPeerTests : Apps
     }
 
     /// <summary>A connection that can go silent without ending.</summary>
-    private sealed class Line(IFrames frames) : IFrames
+    private sealed class Line(IFrameTransport frames) : IFrameTransport
     {
         public volatile bool IsDead;
 

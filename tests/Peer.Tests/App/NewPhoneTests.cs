@@ -35,11 +35,11 @@ public sealed class NewPhoneTests : Apps
         var (relay, words) = await OldPhoneAsync();
         var page = Start("page", relay).Opened;
         var named = Literal.Map.Of(("name", "todos"), ("type", "record"), ("private", true));
-        await CallTable.DoAsync(page, "peer.named", named);
+        await CallTable.InvokeAsync(page, "peer.named", named);
 
-        var restored = await CallTable.DoAsync(page, "person.addDevice", Literal.Map.Of(("words", words)));
+        var restored = await CallTable.InvokeAsync(page, "person.addDevice", Literal.Map.Of(("words", words)));
 
-        var opened = (Literal.Map)await CallTable.DoAsync(page, "peer.named", named);
+        var opened = (Literal.Map)await CallTable.InvokeAsync(page, "peer.named", named);
         Assert.Equal(new Literal.Array(opened["id"]!), restored);
     }
 
@@ -74,7 +74,7 @@ public sealed class NewPhoneTests : Apps
         if (use == "removed item") await todos.RemoveAsync((await todos.ToListAsync())[0].Key);
         if (use == "member") await (await todos.Items.RecordAsync()).Object.AddMemberAsync(await other.Devices.CardAsync(Cancel), MemberRight.Write, Cancel);
         if (use == "initial value")
-            await CallTable.DoAsync(phone.Opened, "peer.named", Literal.Map.Of(("name", "pin"), ("type", "register"), ("private", true), ("initial", "1234")));
+            await CallTable.InvokeAsync(phone.Opened, "peer.named", Literal.Map.Of(("name", "pin"), ("type", "register"), ("private", true), ("initial", "1234")));
         string words = (await other.Devices.WordsAsync(Cancel))!;
 
         var refusal = await Assert.ThrowsAsync<HhsException>(() => phone.Devices.AddAsync(words, Cancel));
@@ -102,7 +102,7 @@ public sealed class NewPhoneTests : Apps
         Assert.Equal(["old", "meanwhile"], await TextsAsync(todos));
         Assert.Equal(before, await IdOfAsync(phone.List("todos-old", TodoJson.Default.Todo, isPrivate: true)));
 
-        async Task<IFrames> ConnectAsync(Uri address)
+        async Task<IFrameTransport> ConnectAsync(Uri address)
         {
             await network.Task;
             return await WebSocketFrames.ConnectAsync(address);

@@ -33,7 +33,7 @@ public sealed class AllItemsTests
 
             await ann.RestartAsync();
             foreach (string key in Keys)
-                Assert.Equal(await ann.AskAsync("map.get", $"{{'key':{Json(key)},'at':{at}}}"), items.GetValueOrDefault(key, Told.Nothing));
+                Assert.Equal(await ann.AskAsync("map.get", $"{{'key':{Json(key)},'at':{at}}}"), items.GetValueOrDefault(key, CallResults.Null));
         }
     }
 
@@ -43,10 +43,10 @@ public sealed class AllItemsTests
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         byte[] text = JsonText.Write(Literal.Map.FromPairs([.. Enumerable.Range(0, 20).Select(i => KeyValuePair.Create($"p{i}", (Literal)i))]));
         StoredItem[] items = [.. Enumerable.Range(0, 1_000).Select(i => new StoredItem($"{i}", text))];
-        var page = new PageItems(new Call(tab, Literal.Map.Empty));
+        var page = new PageItems(new CallArguments(tab, Literal.Map.Empty));
 
         long before = GC.GetAllocatedBytesForCurrentThread();
-        int length = JsonText.Write(page.Tell(items)).Length;
+        int length = JsonText.Write(page.ToJson(items)).Length;
 
         // A buffer that doubles, the writer's buffer, and the result. Parsed items take over ten times their text.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, length, 7L * length);

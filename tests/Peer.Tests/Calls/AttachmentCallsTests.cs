@@ -23,7 +23,7 @@ public sealed class AttachmentCallsTests
         await using var tab = NewTab();
         bool isOtherRefused = false;
         tab.Replicas.Refused += _ => isOtherRefused = true;
-        _pieces.Room = 3 * Pieces.SealedBytes;   // all but the last commit fit
+        _pieces.Room = 3 * PieceCodec.EncryptedBytes;   // all but the last commit fit
         Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => AddAsync(tab, Photo))).Why.Code);
         Assert.Equal((false, 0, 0L), (isOtherRefused, tab.Journal.Objects.Count, _pieces.Length));
         Assert.Equal(Photo[..100], await ReadAsync(tab, await AddAsync(tab, Photo[..100])));
@@ -35,7 +35,7 @@ public sealed class AttachmentCallsTests
         await using var tab = NewTab();
         var added = new List<Literal>();
         for (int i = 1; i <= 20; i++) added.Add(await AddAsync(tab, Photo[..i]));
-        await Eventually.Holds(() => tab.InOneGoAsync(() => Task.FromResult(tab.Replicas.Open.Count <= 16)), "most are closed");
+        await Eventually.Holds(() => tab.RunAndCommitAsync(() => Task.FromResult(tab.Replicas.Open.Count <= 16)), "most are closed");
         Assert.Equal(Photo[..1], await ReadAsync(tab, added[0]));
     }
 
@@ -50,7 +50,7 @@ public sealed class AttachmentCallsTests
         tab.AddPeer(node.Address());
         await (await tab.FollowAsync(album.Id)).WhenHereAsync();
         Assert.Equal(Photo, await ReadAsync(tab, photo));
-        await tab.Loop.DoAsync(() => _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8));
+        await tab.Loop.InvokeAsync(() => _pieces.Write(PieceCodec.EncryptedBytes + 7, "wrong"u8));
         Assert.Equal(Photo, await ReadAsync(tab, photo));
         Assert.Single(tab.Journal.Quarantine);
     }
@@ -67,14 +67,14 @@ public sealed class AttachmentCallsTests
         }
         await using var tab = NewTab();
         var free = CallTable.All.Single(call => call.Name == "attachment.free");
-        var freed = (Literal.Map)await tab.InOneGoAsync(() => free.DoAsync(new(tab, Literal.Map.Empty)));
+        var freed = (Literal.Map)await tab.RunAndCommitAsync(() => free.InvokeAsync(new(tab, Literal.Map.Empty)));
         Assert.Equal(Literal.Map.Of(("count", 1), ("inDoubt", 0)), freed.Without("bytes"));
-        Assert.InRange(_pieces.Length, 1, Pieces.SealedBytes);
+        Assert.InRange(_pieces.Length, 1, PieceCodec.EncryptedBytes);
         Assert.Equal(Photo[..100], await ReadAsync(tab, held));
     }
 
     private LoopPeer NewTab() =>
-        new(new FileJournal(_records, _pieces), WebSocketFrames.ConnectAsync, environment: PeerEnvironment.OfSystem with { PieceWithin = Hang.Wait });
+        new(new FileJournal(_records, _pieces), WebSocketFrames.ConnectAsync, environment: PeerEnvironment.Default with { PieceTimeout = Hang.Wait });
 
     private static async Task<Literal> AddAsync(LoopPeer tab, byte[] bytes) =>
         ((Literal.Map)await AttachmentCalls.AddAsync(new(tab, Literal.Map.Of(("name", "fern.jpg"))), new MemoryStream(bytes), _ => { }, default))["attachment"]!;

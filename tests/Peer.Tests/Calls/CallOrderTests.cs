@@ -31,7 +31,7 @@ public sealed class CallOrderTests
         var record = await node.CreateRecordAsync();
         Assert.True(PartSelection.TryParse("items a..z", out var items, out _));
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
-        await tab.TakePartAsync(record.Id, new([items], [node.KeyId]));
+        await tab.FollowPartialCopyAsync(record.Id, new([items], [node.KeyId]));
 
         // Each compares what is there with what it is to be.
         string[] written = [.. Enumerable.Range(0, 20).Select(i => $$$"""{"key":"slider","item":{"at":{{{i % 3}}}}}""")];

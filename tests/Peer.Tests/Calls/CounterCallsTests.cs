@@ -60,7 +60,7 @@ public sealed class CounterCallsTests
         await ann.MeetAsync(bob);
         var conflict = (Literal.Map)Assert.Single(((Literal.Array)await ann.AskAsync("object.conflicts")).Items.ToArray());
         Assert.Contains("counter", conflict.Text("hint"), StringComparison.Ordinal);
-        var entries = Told.List(((Literal.Array)conflict["candidates"]!).Items.ToArray().Select(each => ((Literal.Map)each)["entry"]!));
+        var entries = CallResults.List(((Literal.Array)conflict["candidates"]!).Items.ToArray().Select(each => ((Literal.Map)each)["entry"]!));
         await ann.DoAsync("object.resolve", $"{{'subject':'pen/stock','entries':{PageMap.Text(entries)},'choice':0}}");
         Assert.Equal("[]", await ann.DoAsync("object.conflicts"));
     }

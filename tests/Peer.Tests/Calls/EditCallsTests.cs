@@ -125,8 +125,8 @@ public sealed class EditCallsTests : IAsyncLifetime
         await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 0, "x")], "short"));
         await Assert.ThrowsAsync<HhsException>(() => EditAsync(Position.Empty, [new(0, 0, "x")]));
         await Assert.ThrowsAsync<HhsException>(() => EditAsync([default], []));
-        await Assert.ThrowsAsync<HhsException>(() => DoAsync("text.edit", ("at", Told.Version(shown)), ("stamp", "AAAAAAAB"), ("splices", Told.List([1]))));
-        _id = ((Literal.Map)await CallTable.DoAsync(_tab, "peer.create", Literal.Map.Of(("type", "list"))))["id"]!;
+        await Assert.ThrowsAsync<HhsException>(() => DoAsync("text.edit", ("at", CallResults.Version(shown)), ("stamp", "AAAAAAAB"), ("splices", CallResults.List([1]))));
+        _id = ((Literal.Map)await CallTable.InvokeAsync(_tab, "peer.create", Literal.Map.Of(("type", "list"))))["id"]!;
         await Assert.ThrowsAsync<HhsException>(() => EditAsync(Position.Empty, []));
     }
 
@@ -148,7 +148,7 @@ public sealed class EditCallsTests : IAsyncLifetime
         var notes = await owner.CreateTextAsync(team.Require(("insert", "write")));
         await notes.Object.AdvanceReferenceAsync();
         _tab.AddPeer(owner.Address());
-        _id = Told.Of(notes.Id);
+        _id = CallResults.Of(notes.Id);
         await ComeUpAsync();
         var shown = (await EditAsync(Position.Empty, [])).Version;
         var refused = await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 0, "early")]));
@@ -173,7 +173,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     {
         await using var other = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         await MakeAsync("secret", isPrivate: true);
-        await DoAsync("members.add", ("card", await CallTable.DoAsync(other, "person.card", Literal.Map.Empty)));
+        await DoAsync("members.add", ("card", await CallTable.InvokeAsync(other, "person.card", Literal.Map.Empty)));
         var shown = (await EditAsync(Position.Empty, [])).Version;
         var writer = Items(await DoAsync("members.all")).Cast<Literal.Map>().Single(one => one.Text("right") == "write");
         await DoAsync("members.remove", ("key", writer["person"]!));
@@ -194,29 +194,29 @@ public sealed class EditCallsTests : IAsyncLifetime
         var before = await MakeAsync("one", isPrivate, isNested);
         var shown = (await EditAsync(before, [new(3, 0, " two")])).Version;
         Literal[] cursors = [await CursorAsync(0, false), await CursorAsync(7, true), await CursorAsync(4, false), await CursorAsync(4, true)];
-        Assert.Equal([Told.List(["R"]), Told.List(["L"])], cursors[..2]);
+        Assert.Equal([CallResults.List(["R"]), CallResults.List(["L"])], cursors[..2]);
 
         var typed = await EditAsync(shown, [new(0, 0, "> "), new(4, 0, "and ")]);
-        Assert.Equal(Told.List([0, 13, 6, 10]), await IndicesAsync(null, cursors));
-        Assert.Equal(Told.List([0, 3, Told.Nothing, Told.Nothing]), await IndicesAsync(before, cursors));
+        Assert.Equal(CallResults.List([0, 13, 6, 10]), await IndicesAsync(null, cursors));
+        Assert.Equal(CallResults.List([0, 3, CallResults.Null, CallResults.Null]), await IndicesAsync(before, cursors));
         await EditAsync(typed.Version, [new(2, 11, "")]);
-        Assert.Equal(Told.List([0, 2, 2, 2]), await IndicesAsync(null, cursors));
+        Assert.Equal(CallResults.List([0, 2, 2, 2]), await IndicesAsync(null, cursors));
 
-        Task<Literal> CursorAsync(int index, bool next) => DoAsync("text.cursor", ("at", Told.Version(shown)), ("index", index), ("stickToNext", next));
+        Task<Literal> CursorAsync(int index, bool next) => DoAsync("text.cursor", ("at", CallResults.Version(shown)), ("index", index), ("stickToNext", next));
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_malformed_cursor_is_nowhere_and_none_is_inside_a_character()
     {
-        var entry = Told.Of((await MakeAsync("😀"))[0]);
+        var entry = CallResults.Of((await MakeAsync("😀"))[0]);
         Literal[] wrong =
         [
-            5, "R", Told.List([]), Told.List(["X"]), Told.List([entry, "R"]), Told.List([entry, -1, "R"]), Told.List([entry, 2, "R"]),
-            Told.List([entry, int.MaxValue - 1, "R"]), Told.List([entry, 0.5, "L"]), Told.List([_id, 0, "L"]), Told.List([entry, 0, 0, "L"]),
+            5, "R", CallResults.List([]), CallResults.List(["X"]), CallResults.List([entry, "R"]), CallResults.List([entry, -1, "R"]), CallResults.List([entry, 2, "R"]),
+            CallResults.List([entry, int.MaxValue - 1, "R"]), CallResults.List([entry, 0.5, "L"]), CallResults.List([_id, 0, "L"]), CallResults.List([entry, 0, 0, "L"]),
         ];
-        var later = Told.Of((await EditAsync([ContentHash.Parse(((Literal.String)entry).Value)], [new(2, 0, "!")])).Written[0]);
-        Assert.All(Items(await IndicesAsync(null, [.. wrong, Told.List([later, int.MaxValue - 1, "R"])])), index => Assert.Equal(Told.Nothing, index));
-        Assert.Equal(Told.List([0]), await IndicesAsync(null, [Told.List([entry, 0, "R"])]));
+        var later = CallResults.Of((await EditAsync([ContentHash.Parse(((Literal.String)entry).Value)], [new(2, 0, "!")])).Written[0]);
+        Assert.All(Items(await IndicesAsync(null, [.. wrong, CallResults.List([later, int.MaxValue - 1, "R"])])), index => Assert.Equal(CallResults.Null, index));
+        Assert.Equal(CallResults.List([0]), await IndicesAsync(null, [CallResults.List([entry, 0, "R"])]));
     }
 
     // Three editors, each at its own version. Some put others' changes off, as one does while an input method composes.
@@ -260,8 +260,8 @@ public sealed class EditCallsTests : IAsyncLifetime
     {
         var create = isNested ? RecordPayloads.Create(NewStamp()) : TextPayloads.Create(NewStamp());
         var made = await _tab.CreateAsync(create, isPrivate: isPrivate);
-        _id = Told.Of(made.Id);
-        _path = isNested ? [Told.Of((await new RecordHandle(made).AddNestedAsync("body", TextPayloads.Create("body"))).Id)] : [];
+        _id = CallResults.Of(made.Id);
+        _path = isNested ? [CallResults.Of((await new RecordHandle(made).AddNestedAsync("body", TextPayloads.Create("body"))).Id)] : [];
         return (await EditAsync((await EditAsync(Position.Empty, [])).Version, [new(0, 0, text)])).Version;
     }
 
@@ -269,21 +269,21 @@ public sealed class EditCallsTests : IAsyncLifetime
     {
         var splices = typed.Select(one => (Literal)Literal.Map.Of(("index", one.Index), ("removed", one.Removed), ("inserted", one.Inserted)));
         var answer = (Literal.Map)await DoAsync("text.edit",
-            ("at", Told.Version(at)), ("splices", Told.List(splices)), ("stamp", stamp ?? NewStamp()), ("length", length is { } given ? given : Told.Nothing));
-        var read = new Call(_tab, answer);
-        var told = read.List("splices").Select(splice => new Call(_tab, (Literal.Map)splice));
+            ("at", CallResults.Version(at)), ("splices", CallResults.List(splices)), ("stamp", stamp ?? NewStamp()), ("length", length is { } given ? given : CallResults.Null));
+        var read = new CallArguments(_tab, answer);
+        var told = read.List("splices").Select(splice => new CallArguments(_tab, (Literal.Map)splice));
         TextSplice[] changes = [.. told.Select(splice => new TextSplice(splice.Number("index"), splice.Number("removed"), splice.Text("inserted")))];
         return new(read.Version("written")!, read.Version("version")!, changes);
     }
 
     private async Task<string> TextAsync(Position? at = null) => ((Literal.Map)await DoAsync("text.all", At(at))).Text("value")!;
 
-    private Task<Literal> IndicesAsync(Position? at, Literal[] cursors) => DoAsync("text.indexOf", At(at), ("cursors", Told.List(cursors)));
+    private Task<Literal> IndicesAsync(Position? at, Literal[] cursors) => DoAsync("text.indexOf", At(at), ("cursors", CallResults.List(cursors)));
 
-    private static (string, Literal) At(Position? version) => ("at", version is null ? Told.Nothing : Told.Version(version));
+    private static (string, Literal) At(Position? version) => ("at", version is null ? CallResults.Null : CallResults.Version(version));
 
     private Task<Literal> DoAsync(string call, params (string, Literal)[] more) =>
-        CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", _id), ("path", Told.List(_path)), .. more]));
+        CallTable.InvokeAsync(_tab, call, Literal.Map.Of([("id", _id), ("path", CallResults.List(_path)), .. more]));
 
     private string NewStamp() => $"s{++_stamps:D7}";
 

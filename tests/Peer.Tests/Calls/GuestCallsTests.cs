@@ -61,7 +61,7 @@ public sealed class GuestCallsTests
         await Assert.ThrowsAsync<HhsException>(() => DoAsync("members.remove", ("key", link.KeyId.ToString())));
 
         Task<Literal> DoAsync(string call, params (string, Literal)[] arguments) =>
-            CallTable.DoAsync(tab, call, Literal.Map.Of([("id", diary.Id.ToString()), .. arguments]));
+            CallTable.InvokeAsync(tab, call, Literal.Map.Of([("id", diary.Id.ToString()), .. arguments]));
 
         async Task<IEnumerable<string>> NamesAsync(string call) =>
             ((Literal.Array)await DoAsync(call)).Items.ToArray().Select(one => ((Literal.Map)one).Text("name")).OfType<string>();
@@ -74,23 +74,23 @@ public sealed class GuestCallsTests
         await using var bob = await HhsNode.StartAsync(new HhsSettings());
         await using var tab = new LoopPeer(new Actors.Journal.MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(relay.Address());
-        var made = (Literal.Map)await CallTable.DoAsync(tab, "peer.create", Literal.Map.Of(("type", "text"), ("private", true)));
+        var made = (Literal.Map)await CallTable.InvokeAsync(tab, "peer.create", Literal.Map.Of(("type", "text"), ("private", true)));
         var about = Literal.Map.Of(("id", made["id"]!));
         var asked = about.With("right", "write").With("for", "Bob").With("expires", 86_400);
-        await CallTable.DoAsync(tab, "object.whenSynced", about);
+        await CallTable.InvokeAsync(tab, "object.whenSynced", about);
         foreach (var wrong in (Literal.Map[])[asked.With("uses", 2), asked.With("expires", 0), asked.With("for", ""), asked.Without("right")])
-            await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(tab, "members.invite", wrong));
-        var invitation = (Literal.String)await CallTable.DoAsync(tab, "members.invite", asked);
-        Assert.NotNull(Assert.Single(await tab.Owed.Notes.LinksAsync()).Ends);
+            await Assert.ThrowsAsync<HhsException>(() => CallTable.InvokeAsync(tab, "members.invite", wrong));
+        var invitation = (Literal.String)await CallTable.InvokeAsync(tab, "members.invite", asked);
+        Assert.NotNull(Assert.Single(await tab.KeyUpkeep.Notes.LinksAsync()).ExpiresAt);
 
         await bob.JoinAsync(invitation.Value, Cancel);
-        await Eventually.Holds(async () => (await CallTable.DoAsync(tab, "members.all", about)) is Literal.Array all
+        await Eventually.Holds(async () => (await CallTable.InvokeAsync(tab, "members.all", about)) is Literal.Array all
             && all.Items.ToArray().Any(one => ((Literal.Map)one).Text("name") == "Bob"), "the guest is Bob");
     }
 
     private static async Task<LoopPeer> PageOfAsync(OfflineDevice device)
     {
         await device.DisposeAsync();
-        return new(device.Store, _ => throw new IOException("nobody is there"), environment: PeerEnvironment.OfSystem with { Identity = device.Identity });
+        return new(device.Store, _ => throw new IOException("nobody is there"), environment: PeerEnvironment.Default with { Identity = device.Identity });
     }
 }

@@ -122,7 +122,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
         {
             foreach (string call in (string[])["object.whenHere", "object.whenSynced", "text.all", "text.insert"])
                 Assert.Contains("used up", await RefusalAsync(DoAsync(call, joined, ("index", 0), ("text", "a"))), StringComparison.Ordinal);
-            var changes = Changes.Of(_tab, Literal.Map.Of(("id", joined["id"]!)), Cancel);
+            var changes = PageChanges.WatchAsync(_tab, Literal.Map.Of(("id", joined["id"]!)), Cancel);
             Assert.Contains("used up", await RefusalAsync(changes.FirstAsync(Cancel).AsTask()), StringComparison.Ordinal);
         }
     }
@@ -140,13 +140,13 @@ public sealed class InvitationCallsTests : IAsyncLifetime
         _tab = new(_store, _ => throw new IOException("nobody is there"));
     }
 
-    private async Task<Literal.Map> JoinAsync(string link) => (Literal.Map)await CallTable.DoAsync(_tab, "peer.join", Literal.Map.Of(("invitation", link)));
+    private async Task<Literal.Map> JoinAsync(string link) => (Literal.Map)await CallTable.InvokeAsync(_tab, "peer.join", Literal.Map.Of(("invitation", link)));
 
     private async Task<Literal.Map> NamedAsync(string type, string link, params (string, Literal)[] more) =>
-        (Literal.Map)await CallTable.DoAsync(_tab, "peer.named", Literal.Map.Of([("type", type), ("name", "todos"), ("invitation", link), .. more]));
+        (Literal.Map)await CallTable.InvokeAsync(_tab, "peer.named", Literal.Map.Of([("type", type), ("name", "todos"), ("invitation", link), .. more]));
 
     private Task<Literal> DoAsync(string call, Literal.Map of, params (string, Literal)[] more) =>
-        CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", of["id"]!), .. more]));
+        CallTable.InvokeAsync(_tab, call, Literal.Map.Of([("id", of["id"]!), .. more]));
 
     private async Task<int> CountAsync(Literal.Map of) => ((Literal.Array)await DoAsync("map.all", of)).Items.Length;
 

@@ -19,8 +19,8 @@ public sealed class ItemListCallsTests
         string invitation = await steps.InviteAsync(Cancel);
         await using var page = await PageMap.JoinAsync(invitation);
         var named = Literal.Map.Of(("name", "steps"), ("type", "list"), ("invitation", invitation));
-        Assert.Equal("record", ((Literal.Map)await CallTable.DoAsync(page.Tab, "peer.named", named)).Text("type"));
-        await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(page.Tab, "peer.named", named.With("withItems", true)));
+        Assert.Equal("record", ((Literal.Map)await CallTable.InvokeAsync(page.Tab, "peer.named", named)).Text("type"));
+        await Assert.ThrowsAsync<HhsException>(() => CallTable.InvokeAsync(page.Tab, "peer.named", named.With("withItems", true)));
         await SpliceAsync(page, "'index':1,'count':0", "'knead','wait'");
         await SpliceAsync(page, "'index':4,'count':1");
         await SpliceAsync(page, "'index':0,'count':1,'before':2");

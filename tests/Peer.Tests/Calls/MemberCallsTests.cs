@@ -23,22 +23,22 @@ public sealed class MemberCallsTests
         var notes = await DoAsync(tab, "peer.named", ("name", "notes"), ("type", "record"), ("private", true));
         Assert.Equal("record", notes.Text("type"));
         (string, Literal)[] about = [("id", notes["id"]!), ("private", true)];
-        await CallTable.DoAsync(tab, "map.put", Literal.Map.Of([("key", "a"), ("item", "zebra"), .. about]));
+        await CallTable.InvokeAsync(tab, "map.put", Literal.Map.Of([("key", "a"), ("item", "zebra"), .. about]));
         Assert.Equal(notes["id"], (await DoAsync(tab, "peer.named", ("name", "notes"), ("type", "record"), ("private", true)))["id"]);
 
         var copy = await node.FollowRecordAsync(Model.Hashing.ContentHash.Parse(notes.Text("id")!));
         await copy.WhenHereAsync();
         await Assert.ThrowsAsync<HhsException>(() => copy.FieldsAsync());
-        await CallTable.DoAsync(tab, "members.add", Literal.Map.Of([("card", await node.CardAsync()), .. about]));
+        await CallTable.InvokeAsync(tab, "members.add", Literal.Map.Of([("card", await node.CardAsync()), .. about]));
         await foreach (var _ in copy.ChangesAsync()) break;
         await copy.SetAsync("b", "lion");
-        await Eventually.Holds(async () => ((Literal.Array)await CallTable.DoAsync(tab, "record.all", Literal.Map.Of(about))).Items.Length == 2, "the page has what the node wrote");
+        await Eventually.Holds(async () => ((Literal.Array)await CallTable.InvokeAsync(tab, "record.all", Literal.Map.Of(about))).Items.Length == 2, "the page has what the node wrote");
 
-        var members = (Literal.Array)await CallTable.DoAsync(tab, "members.all", Literal.Map.Of(about));
+        var members = (Literal.Array)await CallTable.InvokeAsync(tab, "members.all", Literal.Map.Of(about));
         var other = members.Items.ToArray().Cast<Literal.Map>().Single(one => one.Text("right") == "write");
         Assert.Equal(new Literal.Array(node.KeyId.ToString()), other["devices"]);
-        await CallTable.DoAsync(tab, "members.remove", Literal.Map.Of([("key", other["person"]!), .. about]));
-        Assert.Single(((Literal.Array)await CallTable.DoAsync(tab, "members.all", Literal.Map.Of(about))).Items.ToArray());
+        await CallTable.InvokeAsync(tab, "members.remove", Literal.Map.Of([("key", other["person"]!), .. about]));
+        Assert.Single(((Literal.Array)await CallTable.InvokeAsync(tab, "members.all", Literal.Map.Of(about))).Items.ToArray());
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -50,9 +50,9 @@ public sealed class MemberCallsTests
         tab.AddPeer(node.Address());
         var hers = (await node.CreatePrivateSetAsync(cancel)).Object;
         (string, Literal) about = ("id", hers.Id.ToString());
-        await using var told = Changes.Of(tab, Literal.Map.Of(about, ("as", "access")), cancel).GetAsyncEnumerator(cancel);
+        await using var told = PageChanges.WatchAsync(tab, Literal.Map.Of(about, ("as", "access")), cancel).GetAsyncEnumerator(cancel);
         Assert.Equal("none", (await NextAsync()).Text("access"));
-        await hers.AddMemberAsync(((Literal.String)await CallTable.DoAsync(tab, "person.card", Literal.Map.Empty)).Value, MemberRight.Read, cancel);
+        await hers.AddMemberAsync(((Literal.String)await CallTable.InvokeAsync(tab, "person.card", Literal.Map.Empty)).Value, MemberRight.Read, cancel);
         Assert.Equal("read", (await NextAsync()).Text("access"));
 
         var members = await hers.MembersAsync(cancel);
@@ -69,11 +69,11 @@ public sealed class MemberCallsTests
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var diary = await DoAsync(tab, "peer.create", ("type", "text"), ("private", true));
-        var words = await CallTable.DoAsync(tab, "person.words", Literal.Map.Empty);
-        var card = Card.Make(new(OwnDevices.Read(((Literal.String)words).Value)), new(SecretKey.Generate(SystemRandom.Instance)));
-        await CallTable.DoAsync(tab, "members.add", Literal.Map.Of(("id", diary["id"]!), ("card", CardText.Write(card))));
+        var words = await CallTable.InvokeAsync(tab, "person.words", Literal.Map.Empty);
+        var card = Card.Create(new(OwnDevices.ParsePhrase(((Literal.String)words).Value)), new(SecretKey.Generate(SystemRandom.Instance)));
+        await CallTable.InvokeAsync(tab, "members.add", Literal.Map.Of(("id", diary["id"]!), ("card", CardText.Write(card))));
         string lost = card.Device.KeyId.ToString();
-        Assert.Equal(new Literal.Array(diary["id"]!), await CallTable.DoAsync(tab, "person.removeDevice", Literal.Map.Of(("words", words), ("key", lost))));
+        Assert.Equal(new Literal.Array(diary["id"]!), await CallTable.InvokeAsync(tab, "person.removeDevice", Literal.Map.Of(("words", words), ("key", lost))));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -82,10 +82,10 @@ public sealed class MemberCallsTests
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var diary = await DoAsync(tab, "peer.create", ("type", "text"), ("private", true));
         (string, Literal) about = ("id", diary["id"]!);
-        string card = CardText.Write(new OwnPerson(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)).Ensure().Card);
-        await CallTable.DoAsync(tab, "members.add", Literal.Map.Of(about, ("card", card), ("right", "read")));
+        string card = CardText.Write(new DeviceUser(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)).GetOrCreate().Card);
+        await CallTable.InvokeAsync(tab, "members.add", Literal.Map.Of(about, ("card", card), ("right", "read")));
 
-        var change = (Literal.Map)Assert.Single(((Literal.Array)await CallTable.DoAsync(tab, "members.changes", Literal.Map.Of(about))).Items.ToArray());
+        var change = (Literal.Map)Assert.Single(((Literal.Array)await CallTable.InvokeAsync(tab, "members.changes", Literal.Map.Of(about))).Items.ToArray());
         Assert.Equal(tab.Identity.KeyId.ToString(), change.Text("device"));
         var said = (Literal.Map)Assert.Single(((Literal.Array)change["changes"]!).Items.ToArray());
         Assert.Equal(("gives", "read"), (said.Text("what"), said.Text("right")));
@@ -93,7 +93,7 @@ public sealed class MemberCallsTests
         {
             var comes = await DoAsync(tab, "members.undo", about, ("key", change["person"]!), ("preview", isPreview));
             Assert.Equal((2, 1), (((Literal.Array)comes["before"]!).Items.Length, ((Literal.Array)comes["after"]!).Items.Length));
-            Assert.Equal(isPreview ? 2 : 1, ((Literal.Array)await CallTable.DoAsync(tab, "members.all", Literal.Map.Of(about))).Items.Length);
+            Assert.Equal(isPreview ? 2 : 1, ((Literal.Array)await CallTable.InvokeAsync(tab, "members.all", Literal.Map.Of(about))).Items.Length);
         }
     }
 
@@ -104,20 +104,20 @@ public sealed class MemberCallsTests
         await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync), phone = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         foreach (var tab in (LoopPeer[])[laptop, phone]) tab.AddPeer(node.Address());
         var diary = await DoAsync(laptop, "peer.create", ("type", "text"), ("private", true));
-        await CallTable.DoAsync(laptop, "text.insert", Literal.Map.Of(("id", diary["id"]!), ("index", 0), ("text", "zebra")));
-        var words = await CallTable.DoAsync(laptop, "person.words", Literal.Map.Empty);
+        await CallTable.InvokeAsync(laptop, "text.insert", Literal.Map.Of(("id", diary["id"]!), ("index", 0), ("text", "zebra")));
+        var words = await CallTable.InvokeAsync(laptop, "person.words", Literal.Map.Empty);
         Assert.Equal(24, ((Literal.String)words).Value.Split(' ').Length);
-        await CallTable.DoAsync(laptop, "person.forget", Literal.Map.Empty);
-        Assert.Equal(Told.Nothing, await CallTable.DoAsync(laptop, "person.words", Literal.Map.Empty));
+        await CallTable.InvokeAsync(laptop, "person.forget", Literal.Map.Empty);
+        Assert.Equal(CallResults.Null, await CallTable.InvokeAsync(laptop, "person.words", Literal.Map.Empty));
 
         var there = await DoAsync(phone, "object.whenHere", ("id", diary["id"]!));
         Assert.Equal("", there.Text("type"));
-        await CallTable.DoAsync(phone, "object.whenSynced", Literal.Map.Of(("id", diary["id"]!)));
-        Assert.Equal(new Literal.Array(diary["id"]!), await CallTable.DoAsync(phone, "person.addDevice", Literal.Map.Of(("words", words))));
+        await CallTable.InvokeAsync(phone, "object.whenSynced", Literal.Map.Of(("id", diary["id"]!)));
+        Assert.Equal(new Literal.Array(diary["id"]!), await CallTable.InvokeAsync(phone, "person.addDevice", Literal.Map.Of(("words", words))));
         Assert.Equal("zebra", (await DoAsync(phone, "text.all", ("id", diary["id"]!))).Text("value"));
         Assert.Equal("text", (await DoAsync(phone, "object.status", ("id", diary["id"]!))).Text("type"));
         var device = phone.Identity.KeyId.ToString();
-        Assert.Equal(new Literal.Array(diary["id"]!), await CallTable.DoAsync(phone, "person.removeDevice", Literal.Map.Of(("words", words), ("key", device))));
+        Assert.Equal(new Literal.Array(diary["id"]!), await CallTable.InvokeAsync(phone, "person.removeDevice", Literal.Map.Of(("words", words), ("key", device))));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -128,28 +128,28 @@ public sealed class MemberCallsTests
         var kept = new MemoryJournal();
         laptop.AddPeer(node.Address());
         var notes = await DoAsync(laptop, "peer.named", ("name", "notes"), ("type", "record"), ("private", true));
-        await CallTable.DoAsync(laptop, "map.put", Literal.Map.Of(("id", notes["id"]!), ("key", "a"), ("item", "zebra")));
-        await CallTable.DoAsync(laptop, "object.whenSynced", Literal.Map.Of(("id", notes["id"]!)));
-        var invitation = await CallTable.DoAsync(laptop, "members.invite", Literal.Map.Of(("id", notes["id"]!), ("right", "write")));
-        var link = (Literal.Map)Assert.Single(((Literal.Array)await CallTable.DoAsync(laptop, "members.links", Literal.Map.Of(("id", notes["id"]!)))).Items.ToArray());
+        await CallTable.InvokeAsync(laptop, "map.put", Literal.Map.Of(("id", notes["id"]!), ("key", "a"), ("item", "zebra")));
+        await CallTable.InvokeAsync(laptop, "object.whenSynced", Literal.Map.Of(("id", notes["id"]!)));
+        var invitation = await CallTable.InvokeAsync(laptop, "members.invite", Literal.Map.Of(("id", notes["id"]!), ("right", "write")));
+        var link = (Literal.Map)Assert.Single(((Literal.Array)await CallTable.InvokeAsync(laptop, "members.links", Literal.Map.Of(("id", notes["id"]!)))).Items.ToArray());
 
         await using (var offline = new LoopPeer(kept, _ => throw new IOException("nobody is there")))
             await DoAsync(offline, "peer.join", ("invitation", invitation), ("name", "notes"));
         await using var phone = new LoopPeer(kept, WebSocketFrames.ConnectAsync);   // it was closed, and is opened again
         (string, Literal)[] about = [("id", notes["id"]!), ("private", true)];
         await Eventually.Holds(async () => await ReadAsync(phone) == 1, "the other page reads");
-        await CallTable.DoAsync(phone, "map.put", Literal.Map.Of([("key", "b"), ("item", "lion"), .. about]));
+        await CallTable.InvokeAsync(phone, "map.put", Literal.Map.Of([("key", "b"), ("item", "lion"), .. about]));
         await Eventually.Holds(async () => await ReadAsync(laptop) == 2, "and writes");
-        await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(phone, "members.close", Literal.Map.Of([("key", link["link"]!), .. about])));
-        await CallTable.DoAsync(laptop, "members.close", Literal.Map.Of([("key", link["link"]!), .. about]));
+        await Assert.ThrowsAsync<HhsException>(() => CallTable.InvokeAsync(phone, "members.close", Literal.Map.Of([("key", link["link"]!), .. about])));
+        await CallTable.InvokeAsync(laptop, "members.close", Literal.Map.Of([("key", link["link"]!), .. about]));
         foreach (var wrong in (Literal[])["manage", "all"])
-            await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(laptop, "members.invite", Literal.Map.Of([("right", wrong), .. about])));
+            await Assert.ThrowsAsync<HhsException>(() => CallTable.InvokeAsync(laptop, "members.invite", Literal.Map.Of([("right", wrong), .. about])));
 
         async Task<int> ReadAsync(LoopPeer page)
         {
             try
             {
-                return ((Literal.Array)await CallTable.DoAsync(page, "record.all", Literal.Map.Of(about))).Items.Length;
+                return ((Literal.Array)await CallTable.InvokeAsync(page, "record.all", Literal.Map.Of(about))).Items.Length;
             }
             catch (HhsException)   // not here yet, or not in
             {
@@ -174,5 +174,5 @@ public sealed class MemberCallsTests
     }
 
     private static async Task<Literal.Map> DoAsync(LoopPeer tab, string call, params (string, Literal)[] arguments) =>
-        (Literal.Map)await CallTable.DoAsync(tab, call, Literal.Map.Of(arguments));
+        (Literal.Map)await CallTable.InvokeAsync(tab, call, Literal.Map.Of(arguments));
 }

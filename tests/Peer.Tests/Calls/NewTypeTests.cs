@@ -13,13 +13,13 @@ public sealed class NewTypeTests
     public async Task A_page_uses_a_new_type_by_its_description_alone()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"), types: TypeRegistry.BuiltIn.With(new ScoresType()));
-        var made = (Literal.Map)await CallTable.DoAsync(tab, "peer.named", Literal.Map.Of(("type", "scores"), ("name", "chess")));
+        var made = (Literal.Map)await CallTable.InvokeAsync(tab, "peer.named", Literal.Map.Of(("type", "scores"), ("name", "chess")));
         Assert.Equal("scores", made.Text("type"));
         foreach (int score in (int[])[1200, 1450]) await RandomCalls.DoAsync(tab, made["id"]!, "object.do", $$"""{"what":"report","with":[{{score}}]}""");
         Assert.Equal("[1450,1200]", await RandomCalls.DoAsync(tab, made["id"]!, "object.value", "{}"));
         Assert.Equal("InvalidOperation", await RandomCalls.DoAsync(tab, made["id"]!, "object.do", """{"what":"report","with":["many"]}"""));
 
-        var space = ((Literal.Map)await CallTable.DoAsync(tab, "peer.named", Literal.Map.Of(("type", "space"), ("name", "club"))))["id"]!;
+        var space = ((Literal.Map)await CallTable.InvokeAsync(tab, "peer.named", Literal.Map.Of(("type", "space"), ("name", "club"))))["id"]!;
         await RandomCalls.DoAsync(tab, space, "space.add", """{"name":"chess","type":"scores"}""");
         await RandomCalls.DoAsync(tab, space, "space.transact", """{"do":[["chess","report",1200]]}""");
         Assert.Contains("""
@@ -33,6 +33,6 @@ public sealed class NewTypeTests
     public async Task Both_names_of_a_type_are_understood(string name)
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
-        Assert.Equal("capabilities", ((Literal.Map)await CallTable.DoAsync(tab, "peer.create", Literal.Map.Of(("type", name)))).Text("type"));
+        Assert.Equal("capabilities", ((Literal.Map)await CallTable.InvokeAsync(tab, "peer.create", Literal.Map.Of(("type", name)))).Text("type"));
     }
 }

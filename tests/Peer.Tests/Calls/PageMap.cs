@@ -22,8 +22,8 @@ internal sealed class PageMap : IAsyncDisposable
     public static async Task<PageMap> MakeAsync(bool isPrivate = false, string? versionIn = null)
     {
         var page = new PageMap();
-        var made = (Literal.Map)await CallTable.DoAsync(page.Tab, "peer.create", Literal.Map.Of(("type", "record"), ("private", isPrivate)));
-        page._about = Literal.Map.Of(("id", made["id"]!), ("private", isPrivate), ("versionIn", Told.OrNothing(versionIn)));
+        var made = (Literal.Map)await CallTable.InvokeAsync(page.Tab, "peer.create", Literal.Map.Of(("type", "record"), ("private", isPrivate)));
+        page._about = Literal.Map.Of(("id", made["id"]!), ("private", isPrivate), ("versionIn", CallResults.OrNull(versionIn)));
         return page;
     }
 
@@ -31,8 +31,8 @@ internal sealed class PageMap : IAsyncDisposable
     public static async Task<PageMap> JoinAsync(string invitation, string? versionIn = null)
     {
         var page = new PageMap();
-        var joined = (Literal.Map)await CallTable.DoAsync(page.Tab, "peer.join", Literal.Map.Of(("invitation", invitation)));
-        page._about = Literal.Map.Of(("id", joined["id"]!), ("versionIn", Told.OrNothing(versionIn)));
+        var joined = (Literal.Map)await CallTable.InvokeAsync(page.Tab, "peer.join", Literal.Map.Of(("invitation", invitation)));
+        page._about = Literal.Map.Of(("id", joined["id"]!), ("versionIn", CallResults.OrNull(versionIn)));
         await page.DoAsync("object.whenSynced");
         return page;
     }
@@ -42,7 +42,7 @@ internal sealed class PageMap : IAsyncDisposable
     {
         var guest = new PageMap { _about = _about };
         if (_about["private"] is Literal.Boolean { Value: true })
-            await DoAsync("members.add", $"{{'card':{Text(await CallTable.DoAsync(guest.Tab, "person.card", Literal.Map.Empty))}}}");
+            await DoAsync("members.add", $"{{'card':{Text(await CallTable.InvokeAsync(guest.Tab, "person.card", Literal.Map.Empty))}}}");
         await MeetAsync(guest);
         return guest;
     }
@@ -51,8 +51,8 @@ internal sealed class PageMap : IAsyncDisposable
     public async Task MeetAsync(PageMap other)
     {
         var (here, there) = MemoryFrames.Pair();
-        Tab.Take(here, other.Tab.Identity.KeyId);
-        other.Tab.Take(there, null);
+        Tab.Accept(here, other.Tab.Identity.KeyId);
+        other.Tab.Accept(there, null);
         await Task.WhenAll(DoAsync("object.whenHere"), other.DoAsync("object.whenHere"));
         await Eventually.Holds(async () => (await FrontierAsync()).Equals(await other.FrontierAsync()), "both have the same entries");
         here.Close("they part");
@@ -66,14 +66,14 @@ internal sealed class PageMap : IAsyncDisposable
         Tab = new(_store, WebSocketFrames.ConnectAsync);
     }
 
-    public Task<Literal> AskAsync(string call, string arguments = "{}") => CallTable.DoAsync(Tab, call, With(arguments));
+    public Task<Literal> AskAsync(string call, string arguments = "{}") => CallTable.InvokeAsync(Tab, call, With(arguments));
 
     public async Task<string> DoAsync(string call, string arguments = "{}") => Text(await AskAsync(call, arguments));
 
     public async Task<string> RefusalAsync(string call, string arguments) => (await Assert.ThrowsAsync<HhsException>(() => AskAsync(call, arguments))).Message;
 
     public IAsyncEnumerator<Literal> Listen(string arguments) =>
-        Changes.Of(Tab, With(arguments), TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
+        PageChanges.WatchAsync(Tab, With(arguments), TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
 
     public ValueTask DisposeAsync() => Tab.DisposeAsync();
 
@@ -81,7 +81,7 @@ internal sealed class PageMap : IAsyncDisposable
 
     private async Task<Literal> FrontierAsync() => ((Literal.Map)await AskAsync("object.status"))["frontier"]!;
 
-    private Task<bool> IsAloneAsync() => Tab.InOneGoAsync(() => Task.FromResult(Tab.Sessions.Count == 0));
+    private Task<bool> IsAloneAsync() => Tab.RunAndCommitAsync(() => Task.FromResult(Tab.Sessions.Count == 0));
 
     private Literal.Map With(string arguments)
     {

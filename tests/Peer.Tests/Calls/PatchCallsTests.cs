@@ -56,7 +56,7 @@ public sealed class PatchCallsTests : IAsyncLifetime
     }
 
     private async Task MakeAsync(string type, bool isPrivate) =>
-        _id = ((Literal.Map)await CallTable.DoAsync(_tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate))))["id"]!;
+        _id = ((Literal.Map)await CallTable.InvokeAsync(_tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate))))["id"]!;
 
     private async Task<Literal> PutAsync(string key, int count)
     {
@@ -69,5 +69,5 @@ public sealed class PatchCallsTests : IAsyncLifetime
 
     private async Task<Literal> FrontierAsync() => ((Literal.Map)await DoAsync("object.status"))["frontier"]!;
 
-    private Task<Literal> DoAsync(string call, params (string, Literal)[] more) => CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", _id), .. more]));
+    private Task<Literal> DoAsync(string call, params (string, Literal)[] more) => CallTable.InvokeAsync(_tab, call, Literal.Map.Of([("id", _id), .. more]));
 }

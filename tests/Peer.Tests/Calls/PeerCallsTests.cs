@@ -19,10 +19,10 @@ public sealed class PeerCallsTests
         Assert.True(PeerAddress.TryParse(Address, out var address, out _));
         var journal = new MemoryJournal();
         await using var tab = new LoopPeer(journal, _ => throw new IOException("nobody is there"));
-        tab.Names.Keep(address);
+        tab.Names.AddStoredPeer(address);
         Assert.NotEmpty(journal.Settings("peer/"));
 
-        await CallTable.DoAsync(tab, "peer.disconnect", Literal.Map.Of(("address", Address)));
+        await CallTable.InvokeAsync(tab, "peer.disconnect", Literal.Map.Of(("address", Address)));
         Assert.Empty(journal.Settings("peer/"));   // what is dialled when the page is opened again
     }
 
@@ -46,13 +46,13 @@ public sealed class PeerCallsTests
     public async Task A_name_is_not_taken_from_an_object_that_was_written()
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
-        Task<Literal> CreateAsync(string type, string call = "peer.create") => CallTable.DoAsync(tab, call, Literal.Map.Of(("type", type), ("name", "notes")));
+        Task<Literal> CreateAsync(string type, string call = "peer.create") => CallTable.InvokeAsync(tab, call, Literal.Map.Of(("type", type), ("name", "notes")));
         var empty = (Literal.Map)await CreateAsync("log");
         var written = (Literal.Map)await CreateAsync("log");   // nothing is lost with the first
         Assert.NotEqual(empty["id"], written["id"]);
-        await CallTable.DoAsync(tab, "log.append", Literal.Map.Of(("id", written["id"]!), ("value", "a note")));
+        await CallTable.InvokeAsync(tab, "log.append", Literal.Map.Of(("id", written["id"]!), ("value", "a note")));
         Assert.True(ObjectInvitations.TryWrite(ContentHash.Parse(empty.Text("id")!), "", tab.Identity.KeyId.Hash, [], [], out byte[] invitation, out string why), why);
-        foreach (var taking in (Func<Task>[])[() => CreateAsync("log"), () => CallTable.DoAsync(tab, "peer.join", Literal.Map.Of(("invitation", InvitationUri.Write(invitation)), ("name", "notes")))])
+        foreach (var taking in (Func<Task>[])[() => CreateAsync("log"), () => CallTable.InvokeAsync(tab, "peer.join", Literal.Map.Of(("invitation", InvitationUri.Write(invitation)), ("name", "notes")))])
             Assert.Contains("'notes' is already the name of another object that has data",
                 (await Assert.ThrowsAsync<HhsException>(taking)).Message, StringComparison.Ordinal);
         Assert.Equal(written["id"], ((Literal.Map)await CreateAsync("log", "peer.named"))["id"]);
@@ -69,8 +69,8 @@ public sealed class PeerCallsTests
         tab.AddPeer(node.Address());
         var copy = new SetHandle(await tab.FollowAsync(shared.Id));
         await copy.Object.WhenSyncedAsync();
-        new LocalNames(journal).Give("shopping", shared.Id);
-        Task<Literal> DropAsync(params (string, Literal)[] more) => CallTable.DoAsync(tab, "object.drop", Literal.Map.Of([("id", shared.Id.ToString()), .. more]));
+        new LocalNames(journal).Assign("shopping", shared.Id);
+        Task<Literal> DropAsync(params (string, Literal)[] more) => CallTable.InvokeAsync(tab, "object.drop", Literal.Map.Of([("id", shared.Id.ToString()), .. more]));
         await Assert.ThrowsAsync<HhsException>(() => DropAsync(("path", new Literal.Array(shared.Id.ToString()))));
 
         await DropAsync();
@@ -96,10 +96,10 @@ public sealed class PeerCallsTests
         tab.PeersChanged += () => { if (tab.Peers.Any(peer => peer.IsConnected)) connected.TrySetResult(); };
         tab.AddPeer(node.Address());
         await connected.Task.WaitAsync(Hang.Wait);
-        var made = await CallTable.DoAsync(tab, "peer.create", Literal.Map.Of(("type", "set")));
+        var made = await CallTable.InvokeAsync(tab, "peer.create", Literal.Map.Of(("type", "set")));
         var about = Literal.Map.Of(("id", ((Literal.Map)made).Text("id")!));
-        if (isRelay) Assert.StartsWith("hhs:", ((Literal.String)await CallTable.DoAsync(tab, "peer.invite", about)).Value, StringComparison.Ordinal);
-        else Assert.Contains("no connected peer has the object", (await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(tab, "peer.invite", about))).Message, StringComparison.Ordinal);
+        if (isRelay) Assert.StartsWith("hhs:", ((Literal.String)await CallTable.InvokeAsync(tab, "peer.invite", about)).Value, StringComparison.Ordinal);
+        else Assert.Contains("no connected peer has the object", (await Assert.ThrowsAsync<HhsException>(() => CallTable.InvokeAsync(tab, "peer.invite", about))).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class PeerCallsTests
         await using (var tab = new LoopPeer(journal, _ => throw new IOException("nobody is there")))
         {
             async Task<Literal> MakeAsync(string name, params (string, Literal)[] more) =>
-                ids[name] = ((Literal.Map)await CallTable.DoAsync(tab, "peer.named", Literal.Map.Of([("type", "set"), ("name", name), .. more])))["id"]!;
+                ids[name] = ((Literal.Map)await CallTable.InvokeAsync(tab, "peer.named", Literal.Map.Of([("type", "set"), ("name", name), .. more])))["id"]!;
             await MakeAsync("old", ("original", "d3c0937"));
             await MakeAsync("new", ("original", "newest"));
             await MakeAsync("open", ("forOriginals", true));
@@ -119,7 +119,7 @@ public sealed class PeerCallsTests
             Assert.Equal(("d3c0937", false), await OriginalAsync(tab, "old"));
             Assert.Equal(("662b96b", false), await OriginalAsync(tab, "new"));
             Assert.Equal((null, false), await OriginalAsync(tab, "ours"));
-            await CallTable.DoAsync(tab, "set.add", Literal.Map.Of(("id", ids["open"]), ("element", "bread")));
+            await CallTable.InvokeAsync(tab, "set.add", Literal.Map.Of(("id", ids["open"]), ("element", "bread")));
             foreach (string version in OriginalVersion.Known.Reverse()) Assert.Equal((version, true), await OriginalAsync(tab, "open", ("version", version)));
             Assert.Contains("make a new one", (await Assert.ThrowsAsync<HhsException>(() => OriginalAsync(tab, "old", ("version", "newest")))).Message, StringComparison.Ordinal);
         }
@@ -129,7 +129,7 @@ public sealed class PeerCallsTests
 
         async Task<(string?, bool)> OriginalAsync(LoopPeer tab, string name, params (string, Literal)[] more)
         {
-            var told = (Literal.Map)await CallTable.DoAsync(tab, "object.original", Literal.Map.Of([("id", ids[name]), .. more]));
+            var told = (Literal.Map)await CallTable.InvokeAsync(tab, "object.original", Literal.Map.Of([("id", ids[name]), .. more]));
             return (told.Text("version"), told["isAssumed"] is Literal.Boolean { Value: true });
         }
     }

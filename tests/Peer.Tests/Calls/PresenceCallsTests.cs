@@ -20,14 +20,14 @@ public sealed class PresenceCallsTests
         await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(node.Address());
         var about = Literal.Map.Of(("id", anns.Id.ToString()), ("session", Session), ("as", "presence"));
-        await Assert.ThrowsAsync<HhsException>(async () => await Changes.Of(tab, about.With("session", "0x"), cancel).FirstAsync(cancel));
-        await Assert.ThrowsAsync<HhsException>(async () => await Changes.Of(tab, about.With("private", true), cancel).FirstAsync(cancel));
+        await Assert.ThrowsAsync<HhsException>(async () => await PageChanges.WatchAsync(tab, about.With("session", "0x"), cancel).FirstAsync(cancel));
+        await Assert.ThrowsAsync<HhsException>(async () => await PageChanges.WatchAsync(tab, about.With("private", true), cancel).FirstAsync(cancel));
 
-        await using (var news = Changes.Of(tab, about, cancel).GetAsyncEnumerator(cancel))
+        await using (var news = PageChanges.WatchAsync(tab, about, cancel).GetAsyncEnumerator(cancel))
         {
             Assert.Contains("\"isWhole\":true", await NextAsync(), StringComparison.Ordinal);
             while (!news.Current.ToString().Contains("Ann", StringComparison.Ordinal)) await NextAsync();
-            await CallTable.DoAsync(tab, "presence.set", about.With("value", Literal.Map.Of(("name", "Bob"))));
+            await CallTable.InvokeAsync(tab, "presence.set", about.With("value", Literal.Map.Of(("name", "Bob"))));
             Assert.Equal($$$"""{"changed":[{"isMe":true,"session":"{{{Session}}}","value":{"name":"Bob"}}],"gone":[],"isWhole":false}""", await NextAsync());
             var people = await anns.Presence.ChangesAsync(cancel).FirstAsync(now => now.Count == 2, cancel);
             await anns.Presence.SetAsync(null, cancel);
@@ -36,6 +36,6 @@ public sealed class PresenceCallsTests
             async Task<string> NextAsync() => await news.MoveNextAsync() ? news.Current.ToString() : throw new InvalidOperationException("the news has ended");
         }
         await anns.Presence.ChangesAsync(cancel).FirstAsync(now => now.Count == 0, cancel);
-        Assert.Empty(tab.PresenceOfPages);
+        Assert.Empty(tab.PresenceByPage);
     }
 }

@@ -33,7 +33,7 @@ internal static partial class RandomCalls
     public static async Task<IReadOnlyDictionary<string, Literal>> OpenAsync(LoopPeer peer)
     {
         var ids = new Dictionary<string, Literal>(StringComparer.Ordinal);
-        foreach (string type in Types) ids[type] = ((Literal.Map)await CallTable.DoAsync(peer, "peer.named", Literal.Map.Of(("name", type), ("type", type == "map" ? "record" : type))))["id"]!;
+        foreach (string type in Types) ids[type] = ((Literal.Map)await CallTable.InvokeAsync(peer, "peer.named", Literal.Map.Of(("name", type), ("type", type == "map" ? "record" : type))))["id"]!;
         return ids;
     }
 
@@ -43,7 +43,7 @@ internal static partial class RandomCalls
         try
         {
             Assert.True(LiteralReader.TryRead(Encoding.UTF8.GetBytes(arguments), out var read, out var why), why.Detail);
-            var answer = await CallTable.DoAsync(peer, call, Literal.Map.FromPairs([new("id", id), .. ((Literal.Map)read).Entries.ToArray()]));
+            var answer = await CallTable.InvokeAsync(peer, call, Literal.Map.FromPairs([new("id", id), .. ((Literal.Map)read).Entries.ToArray()]));
             return WithoutNames(Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(answer))));
         }
         catch (HhsException refused)

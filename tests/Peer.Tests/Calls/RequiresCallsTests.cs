@@ -23,7 +23,7 @@ public sealed class RequiresCallsTests
         await RefusedAsync("needs 'governedBy'", ("type", "text"), ("requires", Literal.Map.Of(("all", "write"))));
 
         async Task<string> CreateAsync(params (string, Literal)[] options) =>
-            ((Literal.Map)await CallTable.DoAsync(tab, "peer.create", Literal.Map.Of(options))).Text("id")!;
+            ((Literal.Map)await CallTable.InvokeAsync(tab, "peer.create", Literal.Map.Of(options))).Text("id")!;
 
         async Task RefusedAsync(string says, params (string, Literal)[] options) =>
             Assert.Contains(says, (await Assert.ThrowsAsync<HhsException>(() => CreateAsync(options))).Message, StringComparison.Ordinal);

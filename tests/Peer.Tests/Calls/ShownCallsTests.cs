@@ -70,14 +70,14 @@ public sealed class ShownCallsTests : IAsyncLifetime
     }
 
     private async Task MakeAsync(string type, bool isPrivate = false) =>
-        _id = ((Literal.Map)await CallTable.DoAsync(_tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate))))["id"]!;
+        _id = ((Literal.Map)await CallTable.InvokeAsync(_tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate))))["id"]!;
 
-    private Task<Literal> DoAsync(string call, params (string, Literal)[] more) => CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", _id), .. more]));
+    private Task<Literal> DoAsync(string call, params (string, Literal)[] more) => CallTable.InvokeAsync(_tab, call, Literal.Map.Of([("id", _id), .. more]));
 
     private async Task<Literal> FrontierAsync() => ((Literal.Map)await DoAsync("object.status"))["frontier"]!;
 
     private ValueTask<Literal> FirstChangeAsync(string name, Literal from) =>
-        Changes.Of(_tab, Literal.Map.Of(("id", _id), ("as", "map"), (name, from)), Cancel).FirstAsync(Cancel);
+        PageChanges.WatchAsync(_tab, Literal.Map.Of(("id", _id), ("as", "map"), (name, from)), Cancel).FirstAsync(Cancel);
 
     private static IEnumerable<string?> KeysOf(Literal items) => ((Literal.Array)items).Items.ToArray().Select(item => ((Literal.Map)item).Text("key"));
 }

@@ -66,9 +66,9 @@ public sealed class StepCallsTests : IAsyncLifetime
     }
 
     private async Task MakeAsync(string type, bool isPrivate) =>
-        _id = ((Literal.Map)await CallTable.DoAsync(_tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate))))["id"]!;
+        _id = ((Literal.Map)await CallTable.InvokeAsync(_tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate))))["id"]!;
 
-    private Task<Literal> DoAsync(string call, params (string, Literal)[] arguments) => CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", _id), .. arguments]));
+    private Task<Literal> DoAsync(string call, params (string, Literal)[] arguments) => CallTable.InvokeAsync(_tab, call, Literal.Map.Of([("id", _id), .. arguments]));
 
     private async Task<Literal.Array> WroteAsync(string call, params (string, Literal)[] arguments) =>
         (Literal.Array)((Literal.Map)await DoAsync(call, [("step", true), .. arguments]))["wrote"]!;

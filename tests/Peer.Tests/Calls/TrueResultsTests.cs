@@ -14,11 +14,11 @@ public sealed class TrueResultsTests
     {
         await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var making = Literal.Map.Of(("type", "capabilities"), ("capabilities", new Literal.Array("write")));
-        var team = (Literal.Map)await CallTable.DoAsync(tab, "peer.create", making);
+        var team = (Literal.Map)await CallTable.InvokeAsync(tab, "peer.create", making);
         foreach (var (key, why) in ((string, string)[])[(tab.Identity.KeyId.ToString(), "is a creator"), ($"{new string('A', 43)}=", "is not enrolled")])
         {
             var revoking = Literal.Map.Of(("id", team["id"]!), ("key", key), ("capability", "write"));
-            var refused = await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(tab, "capabilities.revoke", revoking));
+            var refused = await Assert.ThrowsAsync<HhsException>(() => CallTable.InvokeAsync(tab, "capabilities.revoke", revoking));
             Assert.Contains(why, refused.Message, StringComparison.Ordinal);
         }
     }

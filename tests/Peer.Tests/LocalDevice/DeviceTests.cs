@@ -33,7 +33,7 @@ public sealed class LoopDeviceTests : DeviceContract
     private protected override Task<Running> StartAsync(KeyId? cutOffFrom)
     {
         var peer = new LoopPeer(_store, address => cutOffFrom is null ? WebSocketFrames.ConnectAsync(address) : throw new IOException("nobody is there"));
-        return Task.FromResult(new Running(peer.Device, _store, peer, (id, to) => peer.OfferAsync(id, [to])));
+        return Task.FromResult(new Running(peer.Device, _store, peer, (id, to) => peer.SetAllowListAsync(id, [to])));
     }
 }
 
@@ -50,6 +50,6 @@ public sealed class AppDeviceTests : DeviceContract
     private protected override Task<Running> StartAsync(KeyId? cutOffFrom)
     {
         var app = new HhsPeer { Folder = _folder, Connect = cutOffFrom is null ? WebSocketFrames.ConnectAsync : _ => throw new IOException("nobody is there") };
-        return Task.FromResult(new Running(app.Opened.Device, app.Opened.Journal, app, (id, to) => app.Opened.OfferAsync(id, [to])));
+        return Task.FromResult(new Running(app.Opened.Device, app.Opened.Journal, app, (id, to) => app.Opened.SetAllowListAsync(id, [to])));
     }
 }

@@ -61,7 +61,7 @@ public sealed class PermissionsTests : IAsyncLifetime
     public async Task A_part_comes_with_the_object_that_says_who_may_write_it()
     {
         _tab.AddPeer(_node.Address());
-        var part = new SetHandle(await _tab.TakePartAsync(_set.Id, new([PartSelection.All], [_node.KeyId])));
+        var part = new SetHandle(await _tab.FollowPartialCopyAsync(_set.Id, new([PartSelection.All], [_node.KeyId])));
         await part.WhenHereAsync().WaitAsync(Hang.Wait);
         Assert.True(await part.ContainsAsync("by the node").WaitAsync(Hang.Wait));
     }

@@ -30,7 +30,7 @@ public sealed class SyncWaitTests
     [Fact]
     public void The_event_that_meets_the_goal_ends_the_wait_before_its_next_look()
     {
-        var waiting = new SyncWait(SyncGoal.PeerHasOurs).ForAsync(_anns);
+        var waiting = new SyncWait(SyncGoal.PeerHasOurs).WaitAsync(_anns);
         Pass(30);
         Assert.False(waiting.IsCompleted);
         Connect();
@@ -43,7 +43,7 @@ public sealed class SyncWaitTests
     [Fact]
     public void A_sync_counts_once_it_has_lasted_for_the_settling_time()
     {
-        var waiting = new SyncWait(SyncGoal.WeHaveTheirs) { Settle = TimeSpan.FromSeconds(2) }.ForAsync(_anns);
+        var waiting = new SyncWait(SyncGoal.WeHaveTheirs) { ConfirmDelay = TimeSpan.FromSeconds(2) }.WaitAsync(_anns);
         Connect();
         Until(() => Progress.IsSynced);
         Pass(1900);
@@ -59,8 +59,8 @@ public sealed class SyncWaitTests
         var host = DispatchProxy.Create<IObjectHost, UnreliableHost>();
         (((UnreliableHost)host).Real, ((UnreliableHost)host).Shown) = (_anns, new SyncProgress(hasPeer ? 1 : 0, 0, 0, 1, false));
         long began = _clock.GetTimestamp();
-        var wait = new SyncWait(SyncGoal.WeHaveTheirs) { Patience = TimeSpan.FromSeconds(20), PatienceAlone = TimeSpan.FromSeconds(2) };
-        Assert.False(Run(wait.ForAsync(new(host, _anns.Id))));
+        var wait = new SyncWait(SyncGoal.WeHaveTheirs) { Timeout = TimeSpan.FromSeconds(20), TimeoutWithoutPeers = TimeSpan.FromSeconds(2) };
+        Assert.False(Run(wait.WaitAsync(new(host, _anns.Id))));
         Assert.InRange(_clock.GetElapsedTime(began).TotalSeconds, seconds, seconds + 1.5);
     }
 
@@ -71,7 +71,7 @@ public sealed class SyncWaitTests
     {
         var host = DispatchProxy.Create<IObjectHost, UnreliableHost>();
         (((UnreliableHost)host).Real, ((UnreliableHost)host).Refuses) = (_anns, isRefused);
-        var waiting = new SyncWait(SyncGoal.Both).ForAsync(new(host, _anns.Id));
+        var waiting = new SyncWait(SyncGoal.Both).WaitAsync(new(host, _anns.Id));
         Pass(3000);
         Assert.False(waiting.IsCompleted);
         Connect();
@@ -81,7 +81,7 @@ public sealed class SyncWaitTests
     [Fact]
     public void The_wait_for_an_object_that_is_dropped_fails()
     {
-        var waiting = new SyncWait(SyncGoal.Both).ForAsync(_anns);
+        var waiting = new SyncWait(SyncGoal.Both).WaitAsync(_anns);
         Pass(30);
         var dropping = _ann.DropAsync(_anns.Id);
         Until(() => dropping.IsCompleted);
@@ -102,34 +102,34 @@ public sealed class SyncWaitTests
         var ours = new SetHandle(await (page?.FollowAsync(theirs.Id) ?? node!.FollowAsync(theirs.Id)));
         await ours.WhenHereAsync();
 
-        Assert.True(await new SyncWait(SyncGoal.WeHaveTheirs).ForAsync(ours.Object));
+        Assert.True(await new SyncWait(SyncGoal.WeHaveTheirs).WaitAsync(ours.Object));
         Assert.True(await ours.ContainsAsync("theirs"));
         await ours.AddAsync("ours");
-        Assert.True(await new SyncWait(SyncGoal.PeerHasOurs) { Keys = [hub.KeyId.Hash] }.ForAsync(ours.Object));
+        Assert.True(await new SyncWait(SyncGoal.PeerHasOurs) { Keys = [hub.KeyId.Hash] }.WaitAsync(ours.Object));
         Assert.True(await theirs.ContainsAsync("ours"));
-        Assert.True(await new SyncWait(SyncGoal.Both).ForAsync(ours.Object));
+        Assert.True(await new SyncWait(SyncGoal.Both).WaitAsync(ours.Object));
 
         ContentHash[] stranger = [ContentHash.Of("stranger"u8)];
-        Assert.False(await new SyncWait(SyncGoal.PeerHasOurs) { Keys = stranger, Patience = TimeSpan.Zero }.ForAsync(ours.Object));
+        Assert.False(await new SyncWait(SyncGoal.PeerHasOurs) { Keys = stranger, Timeout = TimeSpan.Zero }.WaitAsync(ours.Object));
         // The object itself answers a long poll whose goal is never met.
         Assert.Equal(0, (await ours.Object.Host.AskAsync<SyncProgress>(ours.Id, new ObjectProtocol.AwaitProgress(SyncGoal.Both, stranger))).Peers);
         using var enough = new CancellationTokenSource();
-        var endless = new SyncWait(SyncGoal.Both) { Keys = stranger }.ForAsync(ours.Object, enough.Token);
+        var endless = new SyncWait(SyncGoal.Both) { Keys = stranger }.WaitAsync(ours.Object, enough.Token);
         await enough.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => endless);
     }
 
-    private SyncProgress Progress => ((Peer.Objects.LoopObject)_ann.Replicas.Get(_anns.Id)).Sync!.ProgressAt(_ann.Loop.Now);
+    private SyncProgress Progress => ((Peer.Objects.FullCopyDriver)_ann.Replicas.GetOrOpen(_anns.Id)).Sync!.ProgressAt(_ann.Loop.Now);
 
     private void Connect()
     {
         Channel<byte[]> there = Pipe.New(), back = Pipe.New();
-        _ann.Take(new Pipe(there, back), null);
-        _bob.Take(new Pipe(back, there), _ann.Identity.KeyId);
+        _ann.Accept(new Pipe(there, back), null);
+        _bob.Accept(new Pipe(back, there), _ann.Identity.KeyId);
     }
 
     private LoopPeer NewPeer() => new(new MemoryJournal(), _ => throw new NotSupportedException(),
-        environment: new(_clock, SystemRandom.Instance, IsStepped: true) { AnswerAfter = TimeSpan.FromMilliseconds(1) });
+        environment: new(_clock, SystemRandom.Instance, IsStepped: true) { ResultDelay = TimeSpan.FromMilliseconds(1) });
 
     private void Pass(int milliseconds)
     {

@@ -22,7 +22,7 @@ public sealed class OriginalTests : IAsyncDisposable
     public OriginalTests() => _tab = new(new MemoryJournal(), _ =>
     {
         _dialled.Release();
-        return Task.FromResult<IFrames>(new RecordedOriginal(_key, _taken.Writer));
+        return Task.FromResult<IFrameTransport>(new RecordedOriginal(_key, _taken.Writer));
     });
 
     private PeerAddress Address => new(_key.KeyId.Hash, new("ws://127.0.0.1:1"));

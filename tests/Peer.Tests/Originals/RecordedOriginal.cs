@@ -16,7 +16,7 @@ namespace Hhs.Peer.Tests.Originals;
 /// <param name="own">Who it is.</param>
 /// <param name="taken">Told of each entry that it is sent.</param>
 /// <remarks>Only the ids of our requests are put in. Source: tests/Vectors/README.md, captured_ours_pulls.json.</remarks>
-internal sealed class RecordedOriginal(SecretKey own, ChannelWriter<ContentHash> taken) : IFrames
+internal sealed class RecordedOriginal(SecretKey own, ChannelWriter<ContentHash> taken) : IFrameTransport
 {
     private static readonly (bool IsOurs, byte[] Bytes)[] Recorded = Read();
     private readonly Channel<byte[]> _sent = Channel.CreateUnbounded<byte[]>();

@@ -23,7 +23,7 @@ public sealed class DoorsTests
         var relay = await StartRelayAsync(key, new("ws://127.0.0.1:0"));
         var at = relay.Listening[0];
         await using var ann = NewTab();
-        ann.StandBy(relay.Address());
+        ann.AddBlindRelay(relay.Address());
         await using var bob = NewTab();
         var (list, copy) = await ShareAsync(ann, bob);
         await copy.AddAsync("milk");
@@ -31,13 +31,13 @@ public sealed class DoorsTests
         Assert.Empty(await relay.ObjectsAsync());
         Assert.Empty(await relay.PeersAsync());
 
-        var door = Assert.Single(await ann.DoorsAsync());
+        var door = Assert.Single(await ann.GetBlindRelaysAsync());
         await relay.DisposeAsync();
         await Eventually.Holds(() => bob.Peers is [{ IsConnected: false }], "Bob is cut off");
         await copy.AddAsync("salt");
         await using var again = await StartRelayAsync(key, at);
         await Eventually.Holds(() => list.ContainsAsync("salt"), "Ann has what Bob has written meanwhile");
-        Assert.Equal(door, Assert.Single(await ann.DoorsAsync()));
+        Assert.Equal(door, Assert.Single(await ann.GetBlindRelaysAsync()));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -45,18 +45,18 @@ public sealed class DoorsTests
     {
         await using var relay = await StartRelayAsync(SecretKey.Generate(SystemRandom.Instance), new("ws://127.0.0.1:0"));
         await using var ann = NewTab();
-        ann.StandBy(relay.Address());
+        ann.AddBlindRelay(relay.Address());
         await using var bob = NewTab();
         var (list, copy) = await ShareAsync(ann, bob);
 
         ann.SetOnline(false);
-        Assert.False(Assert.Single(await ann.DoorsAsync()).IsOpen);
+        Assert.False(Assert.Single(await ann.GetBlindRelaysAsync()).IsOpen);
         Assert.Contains("this page is offline", (await Assert.ThrowsAsync<HhsException>(() => list.Object.InviteAsync())).Message, StringComparison.Ordinal);
         await Eventually.Holds(() => bob.Peers is [{ Trouble: { } why }] && why.Contains("behind this relay is offline", StringComparison.Ordinal), "Bob is told why he does not get through");
         await list.AddAsync("of Ann, offline");
         ann.SetOnline(true);
         await Eventually.Holds(() => copy.ContainsAsync("of Ann, offline"), "Bob has what Ann has written offline");
-        Assert.True(Assert.Single(await ann.DoorsAsync()).IsOpen);
+        Assert.True(Assert.Single(await ann.GetBlindRelaysAsync()).IsOpen);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -69,8 +69,8 @@ public sealed class DoorsTests
             dialled += address.AbsolutePath == "/stand" ? 1 : 0;
             return WebSocketFrames.ConnectAsync(address);
         });
-        ann.StandBy(relay.Address());
-        Assert.True(Assert.Single(await ann.DoorsAsync()).IsOpen);
+        ann.AddBlindRelay(relay.Address());
+        Assert.True(Assert.Single(await ann.GetBlindRelaysAsync()).IsOpen);
         ann.DialNow();
         await using var bob = NewTab();
         await ShareAsync(ann, bob);   // the relay tells of his call after its answer
@@ -83,10 +83,10 @@ public sealed class DoorsTests
         await using var relay = await StartRelayAsync(SecretKey.Generate(SystemRandom.Instance), new("ws://127.0.0.1:0"));
         using var turn = new SemaphoreSlim(1);
         await using LoopPeer ann = new(new MemoryJournal(), ConnectAsync), bob = new(new MemoryJournal(), ConnectAsync);
-        ann.StandBy(relay.Address());
+        ann.AddBlindRelay(relay.Address());
         await ShareAsync(ann, bob);
 
-        async Task<IFrames> ConnectAsync(Uri address)
+        async Task<IFrameTransport> ConnectAsync(Uri address)
         {
             await turn.WaitAsync();
             try
@@ -111,8 +111,8 @@ public sealed class DoorsTests
             if (address.AbsolutePath.StartsWith("/at/", StringComparison.Ordinal)) await gone.CancelAsync();
             return await WebSocketFrames.ConnectAsync(address);
         });
-        ann.StandBy(relay.Address());
-        await Assert.ThrowsAnyAsync<Exception>(async () => await impatient.ConnectAsync((await ann.DoorsAsync())[0].Address.Endpoint, gone.Token));
+        ann.AddBlindRelay(relay.Address());
+        await Assert.ThrowsAnyAsync<Exception>(async () => await impatient.ConnectAsync((await ann.GetBlindRelaysAsync())[0].Address.Endpoint, gone.Token));
         await using var bob = NewTab();
         await ShareAsync(ann, bob);
     }
@@ -122,21 +122,21 @@ public sealed class DoorsTests
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         await using var tab = NewTab();
-        tab.StandBy(node.Address());
-        var door = Assert.Single(await tab.DoorsAsync());
+        tab.AddBlindRelay(node.Address());
+        var door = Assert.Single(await tab.GetBlindRelaysAsync());
         Assert.False(door.IsOpen);
-        Assert.Contains("relays no connections", door.Trouble, StringComparison.Ordinal);
+        Assert.Contains("relays no connections", door.Error, StringComparison.Ordinal);
     }
 
     // As two pages do it.
     private static async Task<(SetHandle List, SetHandle Copy)> ShareAsync(LoopPeer ann, LoopPeer bob)
     {
-        var made = (Literal.Map)await CallTable.DoAsync(ann, "peer.named", Literal.Map.Of(("type", "set"), ("name", "todos")));
+        var made = (Literal.Map)await CallTable.InvokeAsync(ann, "peer.named", Literal.Map.Of(("type", "set"), ("name", "todos")));
         var list = new SetHandle(await ann.FollowAsync(ContentHash.Parse(made.Text("id")!)));
         await list.AddAsync("bread");
-        string invitation = ((Literal.String)await CallTable.DoAsync(ann, "peer.invite", Literal.Map.Of(("id", made["id"]!)))).Value;
+        string invitation = ((Literal.String)await CallTable.InvokeAsync(ann, "peer.invite", Literal.Map.Of(("id", made["id"]!)))).Value;
         foreach (var tab in (LoopPeer[])[ann, bob])   // Ann's page has it in its address, too
-            await CallTable.DoAsync(tab, "peer.join", Literal.Map.Of(("invitation", "https://site.example/#" + invitation), ("name", "todos")));
+            await CallTable.InvokeAsync(tab, "peer.join", Literal.Map.Of(("invitation", "https://site.example/#" + invitation), ("name", "todos")));
         Assert.Empty(ann.Peers);
         var copy = new SetHandle(await bob.FollowAsync(list.Id));
         await copy.WhenHereAsync().WaitAsync(Hang.Wait);

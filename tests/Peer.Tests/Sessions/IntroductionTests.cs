@@ -35,12 +35,12 @@ public sealed class IntroductionTests : IAsyncLifetime
             {
                 var list = new SetHandle(await ann.CreateAsync(SetPayloads.Create(new() { Seed = "shopping" }, forOriginals: false)));
                 await list.AddAsync("bread");
-                await ann.DoorsAsync();
+                await ann.GetBlindRelaysAsync();
                 string invitation = await list.Object.InviteAsync();
                 (his, others) = (await JoinAsync(bob, invitation), await JoinAsync(cid, invitation));
                 await Eventually.Holds(() => bob.Sessions.Count == 2 && cid.Sessions.Count == 2, "Bob and Cid are connected, too");
                 // Who calls is not told what else is here.
-                Assert.All(ann.Sessions, session => Assert.Empty(session.Way.Wanted!));
+                Assert.All(ann.Sessions, session => Assert.Empty(session.Origin.RequestedTopics!));
             }
             await his.AddAsync("milk");
             await Eventually.Holds(() => others.ContainsAsync("milk"), "Cid has what Bob has written without Ann");
@@ -62,7 +62,7 @@ public sealed class IntroductionTests : IAsyncLifetime
     {
         // The addresses of this machine are told to nobody, so the relay has a name.
         var tab = new LoopPeer(file, address => WebSocketFrames.ConnectAsync(new(_relay.Listening[0], address.AbsolutePath)));
-        tab.StandBy(_door);
+        tab.AddBlindRelay(_door);
         return tab;
     }
 }

@@ -7,20 +7,20 @@ public sealed class RoomToSendTests
 {
     private double _unsent;
     private string? _closed;
-    private readonly RoomToSend _room;
+    private readonly SendBackPressure _room;
 
     public RoomToSendTests() => _room = new(() => Volatile.Read(ref _unsent), why => (_closed, _unsent) = (why, 0));
 
     [Fact(Timeout = Hang.Test)]
     public async Task Frames_wait_while_the_peer_does_not_read_and_no_longer()
     {
-        Assert.True(_room.Sent().IsCompleted);
+        Assert.True(_room.WaitForCapacityAsync().IsCompleted);
         _unsent = 1 << 20;
-        Task[] waiting = [_room.Sent(), _room.Sent()];
+        Task[] waiting = [_room.WaitForCapacityAsync(), _room.WaitForCapacityAsync()];
         Assert.All(waiting, sent => Assert.False(sent.IsCompleted));
         Volatile.Write(ref _unsent, 0);
         await Task.WhenAll(waiting);
-        Assert.True(_room.Sent().IsCompleted);
+        Assert.True(_room.WaitForCapacityAsync().IsCompleted);
         Assert.Null(_closed);
     }
 
@@ -28,7 +28,7 @@ public sealed class RoomToSendTests
     public async Task However_many_wait_one_looks_for_all()
     {
         _unsent = 1 << 20;
-        Task[] waiting = [.. Enumerable.Range(0, 10_000).Select(_ => _room.Sent())];
+        Task[] waiting = [.. Enumerable.Range(0, 10_000).Select(_ => _room.WaitForCapacityAsync())];
         Assert.All(waiting, sent => Assert.Same(waiting[0], sent));
         Volatile.Write(ref _unsent, 0);
         await Task.WhenAll(waiting);
@@ -45,7 +45,7 @@ public sealed class RoomToSendTests
         for (; _closed is null; sent++)
         {
             _unsent += bytes;
-            last = _room.Sent();
+            last = _room.WaitForCapacityAsync();
         }
         Assert.InRange(sent, least, most + (256 << 10) / bytes);
         await last;

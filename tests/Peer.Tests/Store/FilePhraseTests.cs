@@ -46,16 +46,16 @@ public sealed class FilePhraseTests : PhraseContract
             using (var crashing = Open())
             {
                 _file!.Left = left;
-                hasEnded = Record.Exception(() => new PersonSetting(crashing).Tidy(null)) is not OperationCanceledException;
+                hasEnded = Record.Exception(() => new UserSetting(crashing).Recover(null)) is not OperationCanceledException;
             }
             using (var next = Open())
             {
-                new PersonSetting(next).Tidy(null);
+                new UserSetting(next).Recover(null);
                 Assert.Empty(traces.In(Files()));
             }
             using var last = Open();
-            var own = new OwnPerson(last, Identity);
-            Assert.Equal((PhrasePlace.OnPaper, false, 4), (own.Phrase, own.IsCleaningOwed, last.ReadIndex(ObjectId(1)).Count()));
+            var own = new DeviceUser(last, Identity);
+            Assert.Equal((PhraseLocation.OnPaper, false, 4), (own.Phrase, own.IsErasePending, last.ReadIndex(ObjectId(1)).Count()));
             Assert.Empty(last.Quarantine);
         }
     }

@@ -86,15 +86,15 @@ public sealed class MissingEntriesTests
         long endOfFirst;
         await using (var tab = new LoopPeer(new FileJournal(_file), WebSocketFrames.ConnectAsync))
         {
-            var made = (Literal.Map)await CallTable.DoAsync(tab, "peer.create", Literal.Map.Of(("type", "text")));
+            var made = (Literal.Map)await CallTable.InvokeAsync(tab, "peer.create", Literal.Map.Of(("type", "text")));
             about = Literal.Map.Of(("id", made["id"]!), ("index", 0), ("text", "word"));
-            await CallTable.DoAsync(tab, "text.insert", about);
+            await CallTable.InvokeAsync(tab, "text.insert", about);
             endOfFirst = _file.Length;
-            await CallTable.DoAsync(tab, "text.insert", about);
+            await CallTable.InvokeAsync(tab, "text.insert", about);
         }
         Flip(endOfFirst - 3);
         await using var damaged = new LoopPeer(new FileJournal(_file), WebSocketFrames.ConnectAsync);
-        Assert.Equal((Literal)2, ((Literal.Map)await CallTable.DoAsync(damaged, "object.status", about))["missingEntries"]);
+        Assert.Equal((Literal)2, ((Literal.Map)await CallTable.InvokeAsync(damaged, "object.status", about))["missingEntries"]);
     }
 
     // One record for each entry, and the two objects take turns.

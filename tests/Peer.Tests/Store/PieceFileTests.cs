@@ -16,7 +16,7 @@ public sealed class PieceFileTests
     [Fact]
     public void Pieces_come_back_as_they_were_stored_and_lie_in_the_second_file_alone()
     {
-        JournalEntry[] photo = Photo(1, Pieces.SealedBytes, Pieces.SealedBytes, 48, 49, 50), other = Photo(2, 100);
+        JournalEntry[] photo = Photo(1, PieceCodec.EncryptedBytes, PieceCodec.EncryptedBytes, 48, 49, 50), other = Photo(2, 100);
         var journal = Open();
         journal.Append([new(Id(photo), photo[..2]), new(Id(other), other), new(Id(photo), photo[1..3])]);
         journal.Append(Id(photo), photo);   // what is there already is skipped
@@ -47,7 +47,7 @@ public sealed class PieceFileTests
     public void Pieces_leave_room_to_other_objects()
     {
         JournalEntry[] photo = Photo(1, 100, 100, 100);
-        var journal = new FileJournal(_records, _pieces, spareBytes: 10_000);
+        var journal = new FileJournal(_records, _pieces, reservedBytes: 10_000);
         journal.Append(Id(photo), photo[..3]);
         _records.Room = _records.Length + 5_000;
         Assert.Equal(JournalFault.Full, Assert.Throws<JournalException>(() => journal.Append(Id(photo), photo[3])).Fault);
@@ -63,7 +63,7 @@ public sealed class PieceFileTests
         foreach (var photo in (JournalEntry[][])[first, second]) journal.Append(Id(photo), photo);
         journal.Drop(Id(first));
         (journal = Open()).Append(Id(third), third);
-        Assert.Equal((3 * Pieces.SealedBytes) + 100, _pieces.Length);
+        Assert.Equal((3 * PieceCodec.EncryptedBytes) + 100, _pieces.Length);
         Assert.Equal((0, 2, 4), (Count(journal, first), Count(journal, second), Count(journal, third)));
         foreach (var photo in (JournalEntry[][])[second, third]) journal.Drop(Id(photo));
         Assert.Equal(0, _pieces.Length);
@@ -113,8 +113,8 @@ public sealed class PieceFileTests
         var journal = Open();
         journal.Append(Id(photo), photo);
         var cut = new List<ContentHash>();
-        journal.CutOff += cut.Add;
-        _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8);
+        journal.AttachmentTruncated += cut.Add;
+        _pieces.Write(PieceCodec.EncryptedBytes + 7, "wrong"u8);
         Assert.Equal(JournalFault.DamagedRecord, Assert.Throws<JournalException>(() => journal.TryReadPayload(Id(photo), photo[2].Entry, out _)).Fault);
         Assert.Equal((Id(photo), Id(photo), 2), (Assert.Single(cut), Assert.Single(journal.Quarantine).ObjectId, Count(Open(), photo)));
         journal.Append(Id(photo), photo[2..]);
@@ -161,7 +161,7 @@ public sealed class PieceFileTests
         earlier.PutSetting("long", null);
         Assert.Equal((3, 0, 0, 0), (Count(journal = Open(), whole), Count(journal, begun), Count(journal, dropped), Count(journal, damaged)));
 
-        _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8);
+        _pieces.Write(PieceCodec.EncryptedBytes + 7, "wrong"u8);
         journal.VerifyAll();
         Assert.Equal(2, Count(Open(), whole));
     }

@@ -7,14 +7,14 @@ public sealed class PaceTests
     [Fact]
     public void So_many_pass_at_once_and_the_others_evenly_spaced()
     {
-        var pace = Pace.Allowing(atOnceMax: 3, Seconds(10));
+        var pace = TokenBucket.Allowing(burstCount: 3, Seconds(10));
         Assert.Equal([0, 0, 0, 10, 20], Turns(pace, from: 0, count: 5));
     }
 
     [Fact]
     public void A_long_pause_saves_up_no_more_than_the_burst()
     {
-        var pace = Pace.Allowing(atOnceMax: 3, Seconds(10));
+        var pace = TokenBucket.Allowing(burstCount: 3, Seconds(10));
         pace.Spend(Seconds(10), TimeSpan.Zero);
         Assert.Equal([1000, 1000, 1000, 1010], Turns(pace, from: 1000, count: 4));
     }
@@ -22,14 +22,14 @@ public sealed class PaceTests
     [Fact]
     public void A_cost_beyond_the_burst_is_owed_in_full()
     {
-        var pace = new Pace(burst: Seconds(2));
+        var pace = new TokenBucket(burst: Seconds(2));
         pace.Spend(Seconds(60), Seconds(100));
         Assert.True(pace.IsOverdrawn(Seconds(158) - TimeSpan.FromTicks(1)));
         Assert.False(pace.IsOverdrawn(Seconds(158)));
     }
 
     // The seconds at which deeds of ten seconds each are done, by a caller who waits no longer than it must.
-    private static List<int> Turns(Pace pace, int from, int count)
+    private static List<int> Turns(TokenBucket pace, int from, int count)
     {
         var turns = new List<int>();
         var now = Seconds(from);

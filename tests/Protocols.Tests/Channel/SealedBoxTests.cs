@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tests.Channel;
 /// <summary>The system's cipher, and what stands in for it on systems without one.</summary>
 public class SealedBoxTests
 {
-    private static SealedBox[] Both(byte[] key) => [new SealedBox.OfTheSystem(key), new SealedBox.OfBouncyCastle(key)];
+    private static SealedBox[] Both(byte[] key) => [new SealedBox.SystemCipher(key), new SealedBox.BouncyCastleCipher(key)];
 
     [Fact]
     public void Both_seal_and_open_the_vectors()

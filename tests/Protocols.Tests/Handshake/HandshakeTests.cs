@@ -63,7 +63,7 @@ public class HandshakeTests
         byte[] identity = [1, .. new byte[31]], signature = [.. identity, .. new byte[32]];
         var key = new PublicKey("ed25519", identity);
         Assert.True(key.TryVerify("one"u8, signature, out _) && key.TryVerify("two"u8, signature, out _));   // ZIP-215, as for stored entries
-        Assert.False(ProvenKey.Check(key, key.Serialized.Span, signature, "transcript"u8, strict: false, exact: true, out var why));
+        Assert.False(ProvenKey.Verify(key, key.Serialized.Span, signature, "transcript"u8, strict: false, isCanonical: true, out var why));
         Assert.Equal(RejectCode.BadSignature, why.Code);
     }
 

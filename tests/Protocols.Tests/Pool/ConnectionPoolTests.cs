@@ -42,7 +42,7 @@ public class ConnectionPoolTests
     {
         foreach (var (doorDialled, directDialled) in new[] { ("wss://door", null), (null, "ws://there"), ("wss://door", "ws://there") })
         {
-            PooledConnection door = new(new("door"), Key(1), Node(1), doorDialled, At(0)) { IsThroughDoor = true }, direct = new(new("direct"), Key(1), Node(1), directDialled, At(later));
+            PooledConnection door = new(new("door"), Key(1), Node(1), doorDialled, At(0)) { IsRelayed = true }, direct = new(new("direct"), Key(1), Node(1), directDialled, At(later));
             var pool = Pool();
             pool.Admit(door);
             Assert.Equal(new PoolVerdict.Kept(new PeerId("door")), pool.Admit(direct));

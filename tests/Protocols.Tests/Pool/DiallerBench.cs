@@ -65,7 +65,7 @@ internal sealed class DiallerBench(DialSettings? settings = null, int seed = 1)
     {
         var session = NextSession();
         Assert.NotNull(Dialler.Connected(where, session, Now));
-        Dialler.Identified(session, where.KeyId, node is { } number ? Node(number) : null, isThroughDoor: false, Now);
+        Dialler.Identified(session, where.KeyId, node is { } number ? Node(number) : null, isRelayed: false, Now);
         return session;
     }
 
@@ -74,13 +74,13 @@ internal sealed class DiallerBench(DialSettings? settings = null, int seed = 1)
     {
         var session = NextSession();
         Dialler.Accepted(session);
-        Dialler.Identified(session, Key(node), Node(node), isThroughDoor: false, Now);
+        Dialler.Identified(session, Key(node), Node(node), isRelayed: false, Now);
         return session;
     }
 
     public DiallerBench Keeping(Destination where)
     {
-        Dialler.Keep(where, Now);
+        Dialler.AddPersistent(where, Now);
         Assert.Equal(0, UntilDial());
         return this;
     }

@@ -105,9 +105,9 @@ public class DiallerTests
             bench.Dialler.Ended(bench.Connect(Ann, null), Declined(topic), bench.Now);
             Assert.Equal(0.05, bench.UntilDial());
         }
-        Assert.Equal(["one", "two"], bench.Dialler.Kept[0].Declined.Order());
+        Assert.Equal(["one", "two"], bench.Dialler.PersistentTargets[0].DeclinedTopics.Order());
         bench.Dialler.Ended(bench.Connect(Ann, null), Declined(null), bench.Now);
-        Assert.Empty(bench.Dialler.Kept[0].Declined);
+        Assert.Empty(bench.Dialler.PersistentTargets[0].DeclinedTopics);
         Assert.InRange(bench.UntilDial(), 0.75, 1);
 
         bench.Dialler.Ended(bench.Connect(Ann, null), Declined(null), bench.Now);
@@ -132,7 +132,7 @@ public class DiallerTests
     {
         var bench = new DiallerBench().Keeping(Ann);
         bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
-        Assert.Equal([new DialEffect.Trouble(Ann, null, "nobody is there", false)], bench.Take());
+        Assert.Equal([new DialEffect.ReportFailure(Ann, null, "nobody is there", false)], bench.Take());
         bench.Dialler.TopicsOpened(areFirst: false, bench.Now);
         Assert.Empty(bench.Take());
         bench.Dialler.TopicsOpened(areFirst: true, bench.Now);
@@ -148,7 +148,7 @@ public class DiallerTests
         bench.Dialler.Woken(bench.Now);
         bench.Take();
         bench.Dialler.TopicsOpened(areFirst: true, bench.Now);
-        Assert.Equal("this is the node itself", Assert.IsType<DialEffect.Trouble>(Assert.Single(bench.Take())).Detail);
+        Assert.Equal("this is the node itself", Assert.IsType<DialEffect.ReportFailure>(Assert.Single(bench.Take())).Detail);
         Assert.Equal(60, bench.UntilDial());
     }
 
@@ -165,7 +165,7 @@ public class DiallerTests
         Assert.Empty(bench.Take());
         Assert.Null(bench.TimerAt);
 
-        bench.Dialler.Forget(Ann);
+        bench.Dialler.RemovePersistent(Ann);
         Assert.Empty(bench.Take());   // the other address needs it
         bench.Dialler.Ended(first, Lasted, bench.Now);
         Assert.InRange(bench.UntilDial(), 0.75, 1);
@@ -189,10 +189,10 @@ public class DiallerTests
     public void Topics_that_are_wanted_share_one_dial_and_each_hears_of_its_failure()
     {
         var bench = new DiallerBench();
-        foreach (string topic in (string[])["one", "two"]) bench.Dialler.Want(Ann, topic, isFresh: false, isQuiet: true, bench.Now);
+        foreach (string topic in (string[])["one", "two"]) bench.Dialler.RequestTopic(Ann, topic, isFresh: false, isQuiet: true, bench.Now);
         Assert.Equal([new DialEffect.Dial(Ann)], bench.Take());
         bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
-        Assert.Equal([new DialEffect.Unreached(Ann, "one"), new DialEffect.Unreached(Ann, "two")], bench.Take());
+        Assert.Equal([new DialEffect.TopicUnreachable(Ann, "one"), new DialEffect.TopicUnreachable(Ann, "two")], bench.Take());
         Assert.Equal((0, null), (bench.Dialler.Count, bench.TimerAt));
     }
 
@@ -202,9 +202,9 @@ public class DiallerTests
         var bench = new DiallerBench();
         var session = bench.Accept(1);
         bench.Take();
-        bench.Dialler.Want(Ann, "one", isFresh: false, isQuiet: false, bench.Now);
+        bench.Dialler.RequestTopic(Ann, "one", isFresh: false, isQuiet: false, bench.Now);
         Assert.Equal(session, Assert.IsType<DialEffect.Offer>(Assert.Single(bench.Take())).Session);
-        bench.Dialler.Want(Ann, "one", isFresh: true, isQuiet: false, bench.Now);
+        bench.Dialler.RequestTopic(Ann, "one", isFresh: true, isQuiet: false, bench.Now);
         Assert.Equal([new DialEffect.Dial(Ann)], bench.Take());
     }
 
@@ -212,9 +212,9 @@ public class DiallerTests
     public void A_page_calls_sixteen_members_at_a_time_and_its_own_peers_besides()
     {
         var bench = new DiallerBench(Usual.ForPage());
-        for (int key = 2; key < 20; key++) bench.Dialler.Want(At(key), "one", isFresh: false, isQuiet: true, bench.Now);
+        for (int key = 2; key < 20; key++) bench.Dialler.RequestTopic(At(key), "one", isFresh: false, isQuiet: true, bench.Now);
         var effects = bench.Take();
-        Assert.Equal((16, 2), (effects.OfType<DialEffect.Dial>().Count(), effects.OfType<DialEffect.Unreached>().Count()));
+        Assert.Equal((16, 2), (effects.OfType<DialEffect.Dial>().Count(), effects.OfType<DialEffect.TopicUnreachable>().Count()));
         bench.Keeping(Ann);
     }
 
@@ -224,7 +224,7 @@ public class DiallerTests
         var bench = new DiallerBench().Keeping(Ann);
         var session = bench.Connect(Ann, 1);
         var why = new Reject(RejectCode.NotStored, "the disk is full");
-        bench.Dialler.Rest(why, bench.Now);
+        bench.Dialler.Suspend(why, bench.Now);
         Assert.Contains(new DialEffect.Close(session, why), bench.Take());
         bench.Dialler.Ended(session, Lasted, bench.Now);
         Assert.InRange(bench.UntilDial(), 5, 15);

@@ -62,17 +62,17 @@ public class RandomDialTests
             {
                 case 0 or 1:
                     _kept.Add(where);
-                    Dialler.Keep(where, Now);
+                    Dialler.AddPersistent(where, Now);
                     break;
                 case 2: Forget(where); break;
-                case 3 or 4: Dialler.Want(where, $"topic {_random.Next(3)}", Chance(), Chance(), Now); break;
+                case 3 or 4: Dialler.RequestTopic(where, $"topic {_random.Next(3)}", Chance(), Chance(), Now); break;
                 case 5: Dialler.TopicsOpened(Chance(), Now); break;
                 case 6: Dialler.Woken(Now); break;
                 case 7 when Chance(): Dialler.Block(where.KeyId); break;
                 case 7 or 8: Dialler.Unblock(where.KeyId, Now); break;
                 case 9 when Chance() && Chance(): Dialler.GoOffline("offline"); break;
                 case 9 or 10: Dialler.GoOnline(Now); break;
-                case 11 when Chance(): Dialler.Rest(new(RejectCode.NotStored, "the disk is full"), Now); break;
+                case 11 when Chance(): Dialler.Suspend(new(RejectCode.NotStored, "the disk is full"), Now); break;
                 case 12 or 13: Dialler.Accepted(Begin(_bench.NextSession(), where)); break;
                 case < 16 when _dialled.Count > 0: Fail(Any(_dialled)); break;
                 case < 20 when _dialled.Count > 0: Connect(Any(_dialled)); break;
@@ -88,8 +88,8 @@ public class RandomDialTests
             foreach (var effect in _bench.Take()) Check(effect);
             Assert.InRange(_dialled.Count, 0, settings.DialsMax);
             Assert.InRange(Dialler.Count, 0, All.Length + _sessions.Count);
-            Assert.True(_kept.SetEquals(Dialler.Kept.Select(target => target.Where)));
-            if (Dialler.IsOnline) Assert.All(Dialler.Kept, target => Assert.True(IsLookedAfter(target), $"{target.Where} is forgotten"));
+            Assert.True(_kept.SetEquals(Dialler.PersistentTargets.Select(target => target.Where)));
+            if (Dialler.IsOnline) Assert.All(Dialler.PersistentTargets, target => Assert.True(IsLookedAfter(target), $"{target.Where} is forgotten"));
         }
 
         private void Check(DialEffect effect)
@@ -119,7 +119,7 @@ public class RandomDialTests
         private void Forget(Destination where)
         {
             _kept.Remove(where);
-            Dialler.Forget(where);
+            Dialler.RemovePersistent(where);
         }
 
         private void Fail(Destination where)

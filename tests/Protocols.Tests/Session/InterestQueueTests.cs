@@ -9,15 +9,15 @@ public sealed class InterestQueueTests
     {
         var (sent, moot) = (new List<string>(), new HashSet<string> { "300" });
         var questions = new InterestQueue(sent.Add, moot.Contains);
-        for (int i = 0; i < 600; i++) questions.Ask($"{i}");
-        questions.Ask("599");   // waits already
+        for (int i = 0; i < 600; i++) questions.Request($"{i}");
+        questions.Request("599");   // waits already
         Assert.Equal(256, sent.Count);
-        Assert.True(questions.Answered("400"));   // the peer has named it itself
-        for (int i = 0; i < 200; i++) Assert.True(questions.Answered($"{i}"));
-        Assert.False(questions.Answered("0"));
+        Assert.True(questions.OnAnswered("400"));   // the peer has named it itself
+        for (int i = 0; i < 200; i++) Assert.True(questions.OnAnswered($"{i}"));
+        Assert.False(questions.OnAnswered("0"));
         Assert.Equal([.. Enumerable.Range(0, 458).Where(i => i is not (300 or 400)).Select(i => $"{i}")], sent);
         sent.Clear();
-        questions.AskAgain();   // those that have not been asked yet come first
+        questions.RequeueUnanswered();   // those that have not been asked yet come first
         Assert.Equal(Enumerable.Range(458, 142).Select(i => $"{i}"), sent.Take(142));
         Assert.Equal(256, sent.Distinct().Count());
         Assert.All(sent.Skip(142), topic => Assert.InRange(int.Parse(topic), 200, 457));

@@ -44,7 +44,7 @@ public sealed class PeerSessionTests
             ComeAndGo();
             pair.Pass(2);
         }
-        Assert.Equal(0, pair.Listener.Session.Charged);
+        Assert.Equal(0, pair.Listener.Session.PenaltyPoints);
         for (int i = 0; i < 120; i++) ComeAndGo();
         pair.Settle();
         Assert.Equal(RejectCode.UnexpectedMessage, pair.Listener.Ending?.Code);
@@ -101,12 +101,12 @@ public sealed class PeerSessionTests
             var pair = new SessionPair([A], [], kind);
             pair.Listener.Fetchable.Add(A);
             pair.Listener.Topics.Clear();
-            if (kind == PeerKind.Native) pair.Dialler.Session.TopicsChanged([A], pair.Now);
+            if (kind == PeerKind.Native) pair.Dialler.Session.OnTopicsChanged([A], pair.Now);
             pair.Pass(1);
             Assert.Equal([new SessionEffect.AskRelay(A)], pair.Listener.All<SessionEffect.AskRelay>());
             Assert.Empty(pair.Dialler.Joined);
             if (comes) pair.Listener.Topics.Add(A);
-            pair.Listener.Session.RelayDone(A, pair.Now);
+            pair.Listener.Session.OnRelayDone(A, pair.Now);
             pair.Pass(1);
             Assert.Equal(comes ? [A] : [], pair.Dialler.Joined);
             Assert.Equal(comes ? [A] : [], pair.Listener.Joined);
@@ -118,17 +118,17 @@ public sealed class PeerSessionTests
     {
         var pair = new SessionPair([A, B], [A, B]);
         pair.Listener.Topics.Remove(A);
-        pair.Listener.Session.TopicsChanged([A], pair.Now);
+        pair.Listener.Session.OnTopicsChanged([A], pair.Now);
         pair.Settle();
         Assert.Equal([B], pair.Dialler.Joined);
         Assert.Equal([B], pair.Listener.Joined);
         pair.Listener.Topics.Add(A);
-        pair.Listener.Session.TopicsChanged([A], pair.Now);   // the other end has named it, so it is no secret
+        pair.Listener.Session.OnTopicsChanged([A], pair.Now);   // the other end has named it, so it is no secret
         pair.Settle();
         Assert.Equal(2, pair.Dialler.Joined.Count);
 
-        pair.Listener.Session.Topics.Forgo(A);
-        pair.Dialler.Session.Topics.Forgo(B);   // wants all of them, whatever is said of one
+        pair.Listener.Session.Topics.StopSyncing(A);
+        pair.Dialler.Session.Topics.StopSyncing(B);   // wants all of them, whatever is said of one
         pair.Settle();
         Assert.Equal([B], pair.Listener.Joined);
     }
@@ -141,7 +141,7 @@ public sealed class PeerSessionTests
         pair.Pass(15 + 30 + 60 + 120 + 240 + 480 + 600 + 600 + 50);
         double[] asked = [.. pair.Dialler.TimesOf<SessionEffect.Declined>().Select(at => at.TotalSeconds)];
         Assert.Equal([0, 15, 45, 105, 225, 465, 945, 1545, 2145], asked);
-        pair.Dialler.Session.TopicsChanged([A], pair.Now);
+        pair.Dialler.Session.OnTopicsChanged([A], pair.Now);
         pair.Pass(60);
         Assert.Equal([2195, 2212.5, 2242.5], pair.Dialler.TimesOf<SessionEffect.Declined>().Skip(9).Select(at => at.TotalSeconds));
         Assert.Single(pair.Dialler.All<SessionEffect.Declined>(), d => d.IsAll);
@@ -153,7 +153,7 @@ public sealed class PeerSessionTests
         var pair = new SessionPair([A, B, C], [B]);
         for (int i = 0; i < 100; i++)
         {
-            pair.Dialler.Session.TopicsChanged([B, C], pair.Now);   // as when objects are loaded and unloaded
+            pair.Dialler.Session.OnTopicsChanged([B, C], pair.Now);   // as when objects are loaded and unloaded
             pair.Pass(10);
         }
         var asked = pair.Dialler.Done.Where(done => done.Effect is SessionEffect.Declined { Topic: var topic } && topic == A);
@@ -166,7 +166,7 @@ public sealed class PeerSessionTests
         var pair = new SessionPair([B], [B]);
         pair.Pass(1000);
         pair.Dialler.Topics.Add(A);
-        pair.Dialler.Session.TopicsChanged([A], pair.Now);
+        pair.Dialler.Session.OnTopicsChanged([A], pair.Now);
         pair.Settle();
         pair.Listener.Topics.Add(A);   // and says nothing, as one that has forgotten the question
         pair.Pass(23);
@@ -221,7 +221,7 @@ public sealed class PeerSessionTests
         Assert.Equal(SessionPhase.Admitting, pair.Listener.Session.Phase);   // no deadline: that is up to us
         var silent = new SessionEnd(new ResponderHandshake(HandshakeSettings.For(ProtocolVectors.Key("bob")), new TestRandom(2)), 2, [], new(), admits: true);
         silent.Session.Start();
-        silent.Session.Topics.Forgo(A);   // nobody takes part in anything yet
+        silent.Session.Topics.StopSyncing(A);   // nobody takes part in anything yet
         silent.Session.TimerFired(SessionTimer.Deadline, TimeSpan.FromSeconds(10));
         Assert.Equal([new SessionEffect.ArmTimer(SessionTimer.Deadline, TimeSpan.FromSeconds(10)), new SessionEffect.Close(new(RejectCode.TimedOut, "no message 1"), true)], Take(silent.Session));
     }
@@ -231,18 +231,18 @@ public sealed class PeerSessionTests
     {
         var pair = new SessionPair([A], [A]);
         var why = new Reject(RejectCode.Malformed, "no");
-        pair.Dialler.Session.Charge(why, 99, pair.Now);
+        pair.Dialler.Session.Penalize(why, 99, pair.Now);
         pair.Settle();
         Assert.Null(pair.Dialler.Ending);
-        pair.Dialler.Session.Charge(why, 1, pair.Now);
+        pair.Dialler.Session.Penalize(why, 1, pair.Now);
         pair.Settle();
         Assert.Equal(new SessionEffect.Close(why, IsFault: true), pair.Dialler.Done[^1].Effect);
-        pair.Dialler.Session.Charge(why, 1, pair.Now);
+        pair.Dialler.Session.Penalize(why, 1, pair.Now);
         pair.Dialler.Session.Probe(pair.Now);
-        pair.Dialler.Session.TopicsChanged([A], pair.Now);
+        pair.Dialler.Session.OnTopicsChanged([A], pair.Now);
         pair.Dialler.Session.TimerFired(SessionTimer.Check, pair.Now);
         Assert.False(pair.Dialler.Session.TrySend(A, "x"u8, null));
-        Assert.False(pair.Dialler.Session.FrameArrived(new byte[100], pair.Now));
+        Assert.False(pair.Dialler.Session.OnFrame(new byte[100], pair.Now));
         Assert.Empty(Take(pair.Dialler.Session));
     }
 
@@ -251,18 +251,18 @@ public sealed class PeerSessionTests
     {
         var late = new Reject(RejectCode.TimedOut, "a request went unanswered");
         var pair = new SessionPair([A], [A]);
-        for (int i = 0; i < 3; i++) pair.Dialler.Session.Charge(late, 2, pair.Now);
-        Assert.Equal(0, pair.Dialler.Session.Charged);
+        for (int i = 0; i < 3; i++) pair.Dialler.Session.Penalize(late, 2, pair.Now);
+        Assert.Equal(0, pair.Dialler.Session.PenaltyPoints);
         pair.Settle();
-        Assert.Equal(2, pair.Dialler.Session.Charged);   // once for all that timed out before the answer
-        pair.Dialler.Session.Charge(late, 2, pair.Now);
+        Assert.Equal(2, pair.Dialler.Session.PenaltyPoints);   // once for all that timed out before the answer
+        pair.Dialler.Session.Penalize(late, 2, pair.Now);
         pair.Settle();
-        Assert.Equal(4, pair.Dialler.Session.Charged);
+        Assert.Equal(4, pair.Dialler.Session.PenaltyPoints);
 
         pair = new([A], [A]) { IsConnected = false };
-        for (int i = 0; i < 100; i++) pair.Dialler.Session.Charge(late, 2, pair.Now);
+        for (int i = 0; i < 100; i++) pair.Dialler.Session.Penalize(late, 2, pair.Now);
         pair.Pass(60);
-        Assert.Equal(0, pair.Dialler.Session.Charged);
+        Assert.Equal(0, pair.Dialler.Session.PenaltyPoints);
         Assert.Contains(pair.Dialler.All<SessionEffect.Close>(), end => end is { IsFault: false, Why.Detail: "no answer to a ping" });
     }
 
@@ -274,9 +274,9 @@ public sealed class PeerSessionTests
         {
             var listener = new SessionEnd(new ResponderHandshake(HandshakeSettings.For(ProtocolVectors.Key("bob")), new TestRandom(2)), 2, [], new(), admits: true);
             listener.Session.Start();
-            listener.Session.FrameArrived(Mutation.Noise(random, 300), default);
+            listener.Session.OnFrame(Mutation.Noise(random, 300), default);
             var pair = new SessionPair([A], [A], round % 2 == 0 ? PeerKind.Native : PeerKind.Original);
-            pair.Dialler.Session.FrameArrived(Mutation.Noise(random, 300), default);
+            pair.Dialler.Session.OnFrame(Mutation.Noise(random, 300), default);
             pair.Settle();
             Assert.Equal(RejectCode.BadCiphertext, pair.Dialler.Ending?.Code);
         }
@@ -285,7 +285,7 @@ public sealed class PeerSessionTests
     private static List<SessionEffect> Take(PeerSession session)
     {
         var taken = new List<SessionEffect>();
-        while (session.TryTake(out var effect)) taken.Add(effect);
+        while (session.TryTakeEffect(out var effect)) taken.Add(effect);
         return taken;
     }
 }

@@ -80,7 +80,7 @@ public sealed class QuietTopicsTests
         pair.Listener.Topics.Remove(Photo);
         pair.Listener.Fetchable.Add(Photo);
         Assert.Equal(VisitAnswer.None, Visit(pair, Photo));
-        pair.Listener.Session.RelayDone(Photo, pair.Now, RelayLimit.Bytes);
+        pair.Listener.Session.OnRelayDone(Photo, pair.Now, RelayLimit.Bytes);
         Assert.Equal(VisitAnswer.NoRoom, Visit(pair, Photo));
         Assert.Empty(pair.Dialler.All<SessionEffect.NoRoom>());
     }
@@ -104,21 +104,21 @@ public sealed class QuietTopicsTests
     public void The_window_fills_the_line_and_little_more(int millisecondsEach, int piecesMin, int piecesMax)
     {
         var pair = Pair();
-        var sender = new QuietSender(pair.Dialler.Session);
+        var sender = new AttachmentSender(pair.Dialler.Session);
         var (roundTrip, each) = (TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(millisecondsEach));
-        sender.Measured(roundTrip);
+        sender.OnRoundTrip(roundTrip);
         byte[] frame = new byte[Piece];
         for (int i = 0; i < 400; i++) sender.Send(Film, frame, Piece, null, default);
         var (pongs, now, lineFreeAt, ping, most) = (new Queue<TimeSpan>(), TimeSpan.Zero, TimeSpan.Zero, 1UL << 63, 0);
         while (true)
         {
-            while (pair.Dialler.Session.TryTake(out var effect))
+            while (pair.Dialler.Session.TryTakeEffect(out var effect))
             {
                 if (effect is SessionEffect.Send { MessageBytes: > 0 }) pongs.Enqueue((lineFreeAt = (now > lineFreeAt ? now : lineFreeAt) + each) + roundTrip);
             }
             most = Math.Max(most, pongs.Count);
             if (!pongs.TryDequeue(out now)) break;
-            sender.TryAnswered(++ping, now);
+            sender.TryAcknowledge(++ping, now);
         }
         Assert.InRange(most, piecesMin, piecesMax);
     }

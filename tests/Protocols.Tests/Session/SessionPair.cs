@@ -116,13 +116,13 @@ internal sealed class SessionEnd : IOpenTopics
 
     public void Admit(TimeSpan now)
     {
-        Session.Admitted(this, now);
-        while (_early.TryDequeue(out byte[]? frame)) Session.FrameArrived(frame, now);
+        Session.OnAdmitted(this, now);
+        while (_early.TryDequeue(out byte[]? frame)) Session.OnFrame(frame, now);
     }
 
     public bool Step(SessionEnd other, TimeSpan now, bool isConnected)
     {
-        if (!Session.TryTake(out var effect)) return false;
+        if (!Session.TryTakeEffect(out var effect)) return false;
         Done.Add((now, effect));
         switch (effect)
         {
@@ -139,7 +139,7 @@ internal sealed class SessionEnd : IOpenTopics
     private void Take(byte[] frame, TimeSpan now)
     {
         if (Session.Phase == SessionPhase.Admitting) _early.Enqueue(frame);
-        else Session.FrameArrived(frame, now);
+        else Session.OnFrame(frame, now);
     }
 
     IEnumerable<string> IOpenTopics.All => Topics;

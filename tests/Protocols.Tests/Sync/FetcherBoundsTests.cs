@@ -74,7 +74,7 @@ public class FetcherBoundsTests
         Assert.Equal(1, pending.Count);
         Assert.InRange(pending.Weight, 200, 1_000);
         pending.Drop(pending.ShareOf(peer));
-        Assert.Equal((0, 0, 0), (pending.Count, pending.Weight, pending.Wanted.Count));
+        Assert.Equal((0, 0, 0), (pending.Count, pending.Weight, pending.MissingHeaders.Count));
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public class FetcherBoundsTests
     {
         var copy = MemoryReplica.Fresh();
         for (int i = 0; i < 200; i++) copy.Write($"{i} {new string('x', 1_000)}");
-        var room = new WaitingRoom(200_000);
+        var room = new WaitingEntriesBudget(200_000);
         Host[] hosts = [.. Enumerable.Range(0, 10).Select(_ => new Host(settings: SyncSettings.Default with { PendingPayloadBytesMax = 400_000 }, waitingRoom: room))];
         foreach (var host in hosts)
         {
@@ -156,7 +156,7 @@ public class FetcherBoundsTests
             Assert.Equal(copy.Count, host.Replica.Count);
             Assert.Equal(0, host.ChargeOf(honest));
         }
-        Assert.False(room.IsCrowded);
+        Assert.False(room.IsHeldOverLimit);
     }
 
     [Fact]

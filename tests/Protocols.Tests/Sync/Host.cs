@@ -17,7 +17,7 @@ internal sealed class Host
     private readonly Dictionary<PeerId, List<EntriesMessage>> _sentEntries = [];
     private readonly Dictionary<PeerId, int> _undrained = [];
 
-    public Host(MemoryReplica? replica = null, SyncSettings? settings = null, WaitingRoom? waitingRoom = null)
+    public Host(MemoryReplica? replica = null, SyncSettings? settings = null, WaitingEntriesBudget? waitingRoom = null)
     {
         Replica = replica ?? MemoryReplica.Fresh();
         _sync = new(Replica, new SeededRandom(1), settings ?? SyncSettings.Default, waitingRoom ?? new(long.MaxValue));
@@ -120,7 +120,7 @@ internal sealed class Host
                 Charges[peer] = ChargeOf(peer) + charge;
                 if (charge == 0) Notes.Add(why);
                 break;
-            case SyncEffect.PartAsked(_, var question): PartsAsked.Add(question); break;
+            case SyncEffect.PartRequested(_, var question): PartsAsked.Add(question); break;
             case SyncEffect.Send(var peer, var message):
                 if (PartMessage.TryRead(message, out var part, out _)) PartsSent.Add(part);
                 else if (EntriesMessage.TryOpen(message, out var run, out _))
@@ -225,7 +225,7 @@ internal static class PeerCopy
 
     private static void Answer(this Host host, PeerId peer, MemoryReplica copy, SyncMessage.HeaderRequest walk)
     {
-        int[] entries = Walks.Above(copy, walk.Start, walk.Limits, [], walk.MaxHeaders);
+        int[] entries = HistoryTraversal.Difference(copy, walk.Start, walk.Limits, [], walk.MaxHeaders);
         bool auto = walk.AutoPayload && entries.Length < walk.MaxHeaders;
         host.Hear(peer, new SyncMessage.HeaderResponseMeta(walk.RequestId, entries.Length, entries.Length < walk.MaxHeaders, auto ? entries.Length : 0));
         if (entries.Length == 0) return;

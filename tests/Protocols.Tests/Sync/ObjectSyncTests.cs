@@ -14,7 +14,7 @@ public class ObjectSyncTests
     [Fact]
     public void The_next_machine_hears_of_each_peer_and_then_its_last_frontier()
     {
-        _sync.Seek(within: null, default);
+        _sync.Seek(timeout: null, default);
         Join(A);
         Join(B);
         Say(A, Frontier(1));
@@ -33,7 +33,7 @@ public class ObjectSyncTests
     [Fact]
     public void Nothing_is_kept_of_a_peer_that_has_left_or_never_joined()
     {
-        _sync.Seek(within: null, default);
+        _sync.Seek(timeout: null, default);
         Join(A);
         Say(A, Frontier(1));
         Say(B, Frontier(2));
@@ -71,9 +71,9 @@ public class ObjectSyncTests
     [Fact]
     public void An_object_that_comes_by_another_way_ends_the_search()
     {
-        var armed = _sync.Seek(within: null, default).OfType<SyncEffect.ArmTimer>().Last();
+        var armed = _sync.Seek(timeout: null, default).OfType<SyncEffect.ArmTimer>().Last();
         Assert.Equal([new SyncEffect.CancelTimer(armed.Timer)], Start());
-        Assert.Empty(_sync.Seek(within: null, Later));
+        Assert.Empty(_sync.Seek(timeout: null, Later));
         Assert.Empty(Join(A));
         Assert.IsType<SyncInput.PeerJoined>(Assert.Single(_heard));
     }
@@ -92,7 +92,7 @@ public class ObjectSyncTests
     public void A_search_without_a_limit_still_asks_after_a_year()
     {
         Join(A);
-        _sync.Seek(within: null, Later);
+        _sync.Seek(timeout: null, Later);
         Assert.Single(Fire(TimeSpan.FromDays(365)).OfType<SyncEffect.Send>());
     }
 

@@ -128,7 +128,7 @@ public class PackedEntriesTests
         host.Hear(peer, EntriesMessageTests.News(copy.Frontier, EntriesMessageTests.TextsOf(copy, copy.Count - 1)));
         Assert.Equal(entry.Hash, Assert.Single(host.Offered).Hash);
         Assert.Empty(host.Sent(peer));
-        host.Pass(Gossip.ReceiptAfter);
+        host.Pass(Gossip.ReceiptDelay);
         Assert.Equal(copy.Frontier, Read(Assert.Single(host.SentEntries(peer))).Frontier);
         Assert.Equal(0, host.ChargeOf(peer));
     }

@@ -73,9 +73,9 @@ public class ProgressTests
         var (host, peer, copy) = PeerCopy.Told(1);
         host.Answer(peer, copy);
         host.Sent(peer);
-        host.Pass(Gossip.ReceiptAfter);
+        host.Pass(Gossip.ReceiptDelay);
         Assert.Equal(copy.Entries.Last(), Assert.Single(host.Sent<SyncMessage.NewFrontier>(peer).Frontier));
-        host.Pass(10 * Gossip.ReceiptAfter);
+        host.Pass(10 * Gossip.ReceiptDelay);
         Assert.Empty(host.Sent(peer));
     }
 
@@ -90,11 +90,11 @@ public class ProgressTests
         host.Replica.EarlierFrontier = host.Replica.Frontier;
         host.Replica.Add(entry.Header, entry.Payload);
         host.Sent(peer);
-        host.Pass(Gossip.ReceiptAfter);
+        host.Pass(Gossip.ReceiptDelay);
         Assert.Equal(host.Replica.EarlierFrontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);
         host.Replica.EarlierFrontier = null;
         host.Do(new SyncInput.EntriesAdmitted([entry.Hash], host.Now));
-        host.Pass(Gossip.ReceiptAfter);
+        host.Pass(Gossip.ReceiptDelay);
         Assert.Equal(copy.Frontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);
     }
 
@@ -108,7 +108,7 @@ public class ProgressTests
         var other = host.Join("other");
         host.Hear(other, copy.Frontier());
         host.Answer(peer, copy);
-        host.Pass(Gossip.ReceiptAfter);
+        host.Pass(Gossip.ReceiptDelay);
         Assert.Equal(receipts, host.Sent(other).OfType<SyncMessage.NewFrontier>().Count(told => told.Frontier.Equals(copy.Frontier)));
     }
 

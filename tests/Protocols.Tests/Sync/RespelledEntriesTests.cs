@@ -38,7 +38,7 @@ public sealed class RespelledEntriesTests
             copy.TryReadPayload(name, out var json);
             entries.Add(instead is null ? new(header, json) { IsRespelled = true } : new(header, JsonText.Write(instead)));
         }
-        EntriesWriter.News(copy.Frontier, entries, buffer);
+        EntriesWriter.WriteAnnouncement(copy.Frontier, entries, buffer);
         return buffer.Written.ToArray();
     }
 

@@ -86,16 +86,16 @@ public class VainWorkTests
     [Fact]
     public void Of_those_who_left_the_latest_are_remembered()
     {
-        var owed = new OwedWork(most: 2);
+        var owed = new SavedWorkBudgets(capacity: 2);
         KeyId[] keys = [.. Enumerable.Range(1, 3).Select(i => new KeyId(ContentHash.Of([(byte)i])))];
         foreach (var key in keys)
         {
-            var work = new VainWork();
+            var work = new WastedWorkBudget();
             work.Spend(TimeSpan.FromSeconds(1), TimeSpan.Zero);
-            owed.Keep(key, work);
+            owed.Save(key, work);
         }
-        Assert.Equal([false, true, true], keys.Select(key => owed.Of(key).IsOverdrawn(TimeSpan.FromSeconds(1))));
-        Assert.False(owed.Of(keys[2]).IsOverdrawn(TimeSpan.FromSeconds(1)));   // it has gone on with it
+        Assert.Equal([false, true, true], keys.Select(key => owed.Restore(key).IsOverdrawn(TimeSpan.FromSeconds(1))));
+        Assert.False(owed.Restore(keys[2]).IsOverdrawn(TimeSpan.FromSeconds(1)));   // it has gone on with it
     }
 
     [Theory]

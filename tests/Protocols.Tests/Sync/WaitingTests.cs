@@ -13,7 +13,7 @@ public class WaitingTests
     private const int EntryBytes = 1_000;
 
     private readonly MemoryReplica _copy = MemoryReplica.Fresh();
-    private readonly WaitingRoom _ofAll = new(50 * EntryBytes);
+    private readonly WaitingEntriesBudget _ofAll = new(50 * EntryBytes);
 
     [Fact]
     public void Whoever_has_brought_most_gives_way_and_only_names_stay()
@@ -85,7 +85,7 @@ public class WaitingTests
         for (int i = 0; i < 20; i++) Bring(other, b, Late());
         Assert.Equal(30, Kept(other));
         other.Sync.Release();
-        Assert.True(_ofAll.TryTake(50 * EntryBytes));
+        Assert.True(_ofAll.TryReserve(50 * EntryBytes));
     }
 
     [Fact]

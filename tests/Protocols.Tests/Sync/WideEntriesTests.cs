@@ -67,7 +67,7 @@ public sealed class WideEntriesTests
         var names = Position.Of([.. Enumerable.Range(0, Limits.PrevEntryHashesReadMax).Select(i => ContentHash.Of(BitConverter.GetBytes(i)))]);
         var entry = Entry.Make(Literal.Map.Of(("action", "add")), names);
         var buffer = new JsonBuffer();
-        EntriesWriter.News(Position.Of(entry.Hash), [new(entry.Header, JsonText.Write(entry.Payload))], buffer);
+        EntriesWriter.WriteAnnouncement(Position.Of(entry.Hash), [new(entry.Header, JsonText.Write(entry.Payload))], buffer);
         Assert.True(EntriesMessage.TryOpen(buffer.Written.ToArray(), out var packed, out var why), why.ToString());
         Assert.Equal(entry.Hash, Assert.Single(Read([packed]).Entries).Hash);
 

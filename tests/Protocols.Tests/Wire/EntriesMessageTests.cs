@@ -33,7 +33,7 @@ public class EntriesMessageTests
 
             var walked = sent.Reverse().Select(e => replica.HeaderAt(replica.TryIndex(e.Name, out int index) ? index : -1)).Select(h => new NamedHeader(h.Hash, h)).ToArray();
             var buffer = new JsonBuffer();
-            EntriesWriter.Headers("0123456789abcdef", 2, walked, buffer);
+            EntriesWriter.WriteHeaders("0123456789abcdef", 2, walked, buffer);
             Assert.True(EntriesMessage.TryOpen(buffer.Written.ToArray(), out var batch, out _));
             Assert.True(batch.TryReadHeaders(out var headers, out _));
             Assert.Equal(walked.Select(h => (h.Hash, h.Header.PayloadHash)), headers.Select(h => (h.Hash, h.Header.PayloadHash)));
@@ -100,14 +100,14 @@ public class EntriesMessageTests
     internal static byte[] News(Position frontier, EntryText[] entries)
     {
         var buffer = new JsonBuffer();
-        EntriesWriter.News(frontier, entries, buffer);
+        EntriesWriter.WriteAnnouncement(frontier, entries, buffer);
         return buffer.Written.ToArray();
     }
 
     internal static byte[] Answer(string requestId, int left, EntryText[] entries)
     {
         var buffer = new JsonBuffer();
-        EntriesWriter.Answer(requestId, left, entries, buffer);
+        EntriesWriter.WriteResponse(requestId, left, entries, buffer);
         return buffer.Written.ToArray();
     }
 }

@@ -125,13 +125,13 @@ internal sealed class DeceitfulNode(World world, string name, int seed, SyncSett
         bool asks = message.Span.StartsWith("{\"type\":\"header-request\""u8) || message.Span.StartsWith("{\"type\":\"payload-request\""u8);
         bool announces = Traffic.IsFrontier(message);
         if (Deceit == Deceit.none || asks || (announces && Deceit == Deceit.pretends)) base.Send(peer, message);
-        else if (Deceit == Deceit.pretends && EntriesMessage.IsNews(message.Span)) base.Send(peer, FrontierOf(message));
+        else if (Deceit == Deceit.pretends && EntriesMessage.IsAnnouncement(message.Span)) base.Send(peer, FrontierOf(message));
     }
 
     private static byte[] FrontierOf(ReadOnlyMemory<byte> news)
     {
         var buffer = new JsonBuffer();
-        EntriesWriter.News(Traffic.Packed(news)!.Value.Frontier, [], buffer);
+        EntriesWriter.WriteAnnouncement(Traffic.Packed(news)!.Value.Frontier, [], buffer);
         return buffer.Written.ToArray();
     }
 }

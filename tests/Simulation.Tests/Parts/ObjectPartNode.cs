@@ -45,8 +45,8 @@ internal sealed class ObjectPartNode(World world, string name, int seed, Entry c
         var random = new SeededRandom(seed + (1000 * ++_life));
         Part = new(create.Hash, terms, _journal, TypeRegistry.BuiltIn, foreign ?? NoForeignObjects.Instance, identity, random);
         Part.Open(_ => { });   // whatever it refers to is here
-        Assert.Null(Part.Found(create));
-        _sync = new(Part, random, SyncSettings.Default, moveAfter: 30);
+        Assert.Null(Part.AcceptCreateEntry(create));
+        _sync = new(Part, random, SyncSettings.Default, rebaseAfter: 30);
         if (Part.Object is not null) OnChanged?.Invoke(this);
     }
 
@@ -108,7 +108,7 @@ internal sealed class ObjectPartNode(World world, string name, int seed, Entry c
 
     private void Move(SyncEffect.BaseMoved moved)
     {
-        var heard = Part.Move(moved, DateTimeOffset.UnixEpoch, world.Now);
+        var heard = Part.SwitchBase(moved, DateTimeOffset.UnixEpoch, world.Now);
         if (heard is SyncInput.EntryRefused(_, var why, _)) throw new UnreachableException($"an honest state is refused: {why}");
         if (heard is SyncInput.EntriesAdmitted) world.Trace($"{name} moves to {moved.Claim.Head.Entries} entries");
         Do(heard);

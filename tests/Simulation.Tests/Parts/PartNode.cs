@@ -100,7 +100,7 @@ internal sealed class PartNode(World world, string name, int seed, NotesPart par
             case SyncEffect.Offer(_, var entries): Later(world.Between(0.2, 12), () => Judge(entries)); break;
             case SyncEffect.Send(var peer, var message):
                 world.Trace($"{name} -> {peer} {(PartMessage.TryRead(message, out var read, out _) ? read.ToString() : Traffic.Describe(message))}");
-                if (!EntriesMessage.IsOne(message.Span) && !PartMessage.IsOne(message.Span) && SyncMessage.TryDecode(message.Span, out var said, out _) && said is SyncMessage.NewFrontier) throw new UnreachableException("it passes for a whole replica");
+                if (!EntriesMessage.IsEntriesMessage(message.Span) && !PartMessage.IsPartMessage(message.Span) && SyncMessage.TryDecode(message.Span, out var said, out _) && said is SyncMessage.NewFrontier) throw new UnreachableException("it passes for a whole replica");
                 if (_peers.TryGetValue(peer, out var send)) send(message);
                 break;
             default: throw new UnreachableException(effect.GetType().Name);

@@ -31,7 +31,7 @@ internal class WholeNode(World world, string name, int seed, SyncSettings settin
     public override void Left(PeerId peer)
     {
         base.Left(peer);
-        _server.Left(peer);
+        _server.Unsubscribe(peer);
     }
 
     protected ModelCopy Copy => _copy;
@@ -41,13 +41,13 @@ internal class WholeNode(World world, string name, int seed, SyncSettings settin
     protected override void Admitted(IReadOnlyList<ContentHash> entries)
     {
         base.Admitted(entries);
-        _server.Grew(World.Now);
+        _server.OnChanged(World.Now);
         WakeServer();
     }
 
     protected override void Asked(PeerId peer, PartMessage message)
     {
-        Tell(_server.Asked(_copy.Object, _copy.Now, peer, message, World.Now));
+        Tell(_server.HandleRequest(_copy.Object, _copy.Now, peer, message, World.Now));
         WakeServer();
     }
 
@@ -58,14 +58,14 @@ internal class WholeNode(World world, string name, int seed, SyncSettings settin
         World.After(at > World.Now ? at - World.Now : TimeSpan.Zero, () =>
         {
             if (server != _server) return;
-            Tell(_server.TimePassed(_copy.Object, _copy.Now, World.Now));
+            Tell(_server.BuildIfDue(_copy.Object, _copy.Now, World.Now));
             WakeServer();   // a large state is made piece by piece
         });
     }
 
     private void Tell(IReadOnlyList<(PeerId To, PartMessage Message)> answers)
     {
-        foreach (var (to, message) in answers) Do(new SyncInput.PartTold(to, message, World.Now));
+        foreach (var (to, message) in answers) Do(new SyncInput.PartResponse(to, message, World.Now));
     }
 }
 

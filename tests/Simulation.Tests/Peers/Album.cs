@@ -36,19 +36,19 @@ internal sealed class Album
         (_world, _isRegister) = (world, random.Next(3) == 0);
         Members = [.. world.Honest.Where((_, i) => i < 2 || random.Next(2) == 0)];
         var people = Members.Select(_ => Household.NewSecret(random)).ToArray();
-        foreach (var (peer, person) in Members.Zip(people)) _cards.Add(peer, Card.Make(person, Household.KeysOf(peer)[0]));
+        foreach (var (peer, person) in Members.Zip(people)) _cards.Add(peer, Card.Create(person, Household.KeysOf(peer)[0]));
         _lastPerson = people[^1].Id;
         byte[] salt = new byte[32];
         random.NextBytes(salt);
         Open = Founder.Create(RecordPayloads.Create("album"));
         var inner = _isRegister ? RegisterPayloads.Create("album") : RecordPayloads.Create("album");
-        Private = Founder.Create(SealedWriter.Create(inner, Household.KeysOf(Founder)[0], [Owner.Make(people[0])], _cards[Founder], salt));
+        Private = Founder.Create(SealedWriter.Create(inner, Household.KeysOf(Founder)[0], [Owner.Create(people[0])], _cards[Founder], salt));
         foreach (var peer in Members.Skip(1)) LetIn(peer);
     }
 
     /// <summary>Rules of all peers; null for a plan without photos.</summary>
     public static AttachmentSettings? RulesOf(Plan plan) =>
-        plan.HasAlbum ? new() { FetchMax = plan.HasHub ? 4_000 : 3 * Pieces.Bytes, FreeMin = 4 * Pieces.Bytes } : null;
+        plan.HasAlbum ? new() { FetchMax = plan.HasHub ? 4_000 : 3 * PieceCodec.Bytes, FreeMin = 4 * PieceCodec.Bytes } : null;
 
     /// <summary>Larger files come only when they are opened.</summary>
     public long FetchMax => _world.Attachments!.FetchMax;

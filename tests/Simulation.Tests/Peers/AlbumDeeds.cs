@@ -34,7 +34,7 @@ internal sealed class AlbumDeeds(PeerWorld world, Team team, Random random)
             case "photo-read": if (Album.Photos.Count > 0) Album.Read(peer, Any(Album.Photos)); break;
             case "photo-removed": Album.Name(peer, id, key, null); break;
             case TightDisk:
-                peer.PieceDisk.Room = peer.PieceDisk.Length + random.Next(5 * Pieces.Bytes);
+                peer.PieceDisk.Room = peer.PieceDisk.Length + random.Next(5 * PieceCodec.Bytes);
                 Add(peer, photo => Album.Name(peer, id, key, photo));
                 break;
         }
@@ -45,14 +45,14 @@ internal sealed class AlbumDeeds(PeerWorld world, Team team, Random random)
     {
         int size = random.Next(10) switch
         {
-            < 4 when world.HasHub => (int)Album.FetchMax + random.Next(1, random.Next(4) == 0 ? 2 * Pieces.Bytes : 3_000),
+            < 4 when world.HasHub => (int)Album.FetchMax + random.Next(1, random.Next(4) == 0 ? 2 * PieceCodec.Bytes : 3_000),
             _ when world.HasHub => random.Next(1, 3_000),
-            0 => random.Next(1, 4) * Pieces.Bytes,
-            1 or 2 => (int)Album.FetchMax + random.Next(1, Pieces.Bytes),
-            3 or 4 or 5 => random.Next(Pieces.Bytes, 2 * Pieces.Bytes),
+            0 => random.Next(1, 4) * PieceCodec.Bytes,
+            1 or 2 => (int)Album.FetchMax + random.Next(1, PieceCodec.Bytes),
+            3 or 4 or 5 => random.Next(PieceCodec.Bytes, 2 * PieceCodec.Bytes),
             _ => random.Next(1, 3_000),
         };
-        if (size > Pieces.Bytes && random.Next(3) == 0)
+        if (size > PieceCodec.Bytes && random.Next(3) == 0)
             Album.Add(peer, random.Next(1, 3_000), random, null, preview => Album.Add(peer, size, random, preview, then));
         else Album.Add(peer, size, random, null, then);
     }

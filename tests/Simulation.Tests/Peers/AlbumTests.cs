@@ -41,7 +41,7 @@ public class AlbumTests
         var world = new PeerWorld(1) { Attachments = new() };
         var peer = world.AddHonest("p0");
         peer.Disk.Room = 0;
-        var files = peer.Tab.Kept.ListAsync(null);
+        var files = peer.Tab.Attachments.ListAsync(null);
         world.Pump();
         world.Pass(10);
         Assert.Empty(await files);

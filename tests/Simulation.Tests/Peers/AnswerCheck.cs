@@ -14,7 +14,7 @@ internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
     private readonly LoopPeer _tab = peer.Tab;
     private readonly PeerWait _wait = new();
     private readonly TimeSpan _asked = world.World.Now;
-    private readonly Dictionary<HonestPeer, Session?> _sessions = world.Honest.ToDictionary(other => other, other => SessionBetween(world, peer, other));
+    private readonly Dictionary<HonestPeer, SessionDriver?> _sessions = world.Honest.ToDictionary(other => other, other => SessionBetween(world, peer, other));
 
     /// <summary>Asks for the status of a file, as an app does.</summary>
     public void Status(Photo photo) => Ask(() => _tab.AttachmentReader.StatusAsync(photo.Reference, default), status =>
@@ -23,20 +23,20 @@ internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
     });
 
     /// <summary>Asks for the list of files, as <c>hhs attachments</c> does.</summary>
-    public void List() => Ask(() => _tab.Kept.ListAsync(null), files =>
+    public void List() => Ask(() => _tab.Attachments.ListAsync(null), files =>
     {
         foreach (var photo in _album.Photos.Where(photo => files.Any(file => file.IsElsewhere && file.Attachment.Id == photo.Id))) AtPeer(photo);
     });
 
     /// <summary>Waits for the files of the open album, as <c>hhs join --until-synced</c> does.</summary>
-    public void UntilSynced() => Ask(() => _tab.Kept.OwedAsync(_album.Open, _wait), owed =>
+    public void UntilSynced() => Ask(() => _tab.Attachments.PendingAsync(_album.Open, _wait), owed =>
     {
         if (owed.IsDone) Synced(owed);
         else if (world.World.Now - _asked < Patience) world.World.After(Often, UntilSynced);
     });
 
     /// <summary>Asks whether the open album may go, as <c>hhs drop --whole</c> does. The callback is left out if it may not.</summary>
-    public void MayDrop(Action drop) => Ask(() => _tab.Kept.OnlyHereAsync(_album.Open), files =>
+    public void MayDrop(Action drop) => Ask(() => _tab.Attachments.LocalOnlyAsync(_album.Open), files =>
     {
         if (files.Count > 0) return;
         var only = _album.NamedAt(peer, _album.Open).Where(photo => photo.IsWholeAt(peer) && !_copies.IsKeptBeside(peer, _album.Open, photo)).ToList();
@@ -55,13 +55,13 @@ internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
     }
 
     // The command warns of what is left. Without a warning, this peer has all small files, and another peer has each file that this one has.
-    private void Synced(AttachmentsOwed owed)
+    private void Synced(PendingAttachments owed)
     {
         world.World.Trace($"{peer.Name} is synced: {owed}");
         var named = _album.Photos.Where(WasNamed).ToList();
         if (owed.ToFetch == 0 && named.Find(photo => photo.Bytes.Length <= _album.FetchMax && !_copies.HasHeld(peer, photo, _asked)) is { } missing)
             world.Found(new("synced", $"{peer.Name} says \"synced\", and lacks {missing}"));
-        if (owed.Declined + owed.OnlyHere == 0 && named.Find(photo => photo.IsWholeAt(peer) && !IsAtOthers(photo)) is { } unsent)
+        if (owed.Declined + owed.LocalOnly == 0 && named.Find(photo => photo.IsWholeAt(peer) && !IsAtOthers(photo)) is { } unsent)
             world.Found(new("synced", $"{peer.Name} says \"synced\", and no peer has {unsent}"));
     }
 
@@ -74,7 +74,7 @@ internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
     private bool IsInReach(HonestPeer other) => _sessions[other] is { } session && session == SessionBetween(world, peer, other);
 
     // Null if the first does not stay connected to the second, or their connection does not work.
-    private static Session? SessionBetween(PeerWorld world, HonestPeer one, HonestPeer other)
+    private static SessionDriver? SessionBetween(PeerWorld world, HonestPeer one, HonestPeer other)
     {
         string[] names = [one.Name, other.Name];
         var wires = world.Wires.Where(wire => names.Contains(wire.One.Owner) && names.Contains(wire.Other.Owner)).ToList();

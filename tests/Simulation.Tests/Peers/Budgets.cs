@@ -15,9 +15,9 @@ internal static class Budgets
     {
         foreach (var open in peer.Tab.Replicas.Open)
         {
-            if (open is not LoopObject { Sync: { } machine }) continue;
+            if (open is not FullCopyDriver { Sync: { } machine }) continue;
             if (machine.PendingPayloadBytes > HonestPeer.Bounds.PendingPayloadBytesMax) return new("budget", $"{peer.Name} holds {machine.PendingPayloadBytes} bytes that it has not admitted");
-            if (machine.WantedNames > WantedNamesMax) return new("budget", $"{peer.Name} holds {machine.WantedNames} names of entries that nobody has shown");
+            if (machine.MissingHeaderCount > WantedNamesMax) return new("budget", $"{peer.Name} holds {machine.MissingHeaderCount} names of entries that nobody has shown");
         }
         if (peer.AllocatedAtOnce > AtOnceMax) return new("budget", $"{peer.Name} has allocated {peer.AllocatedAtOnce} bytes at once");
         if (peer.AllocatedOfLate > InSecondMax) return new("budget", $"{peer.Name} has allocated {peer.AllocatedOfLate} bytes within a second");

@@ -13,7 +13,7 @@ namespace Hhs.Simulation.Tests.Peers;
 /// <param name="Random">Chooses among those.</param>
 internal sealed record CheckedRestoring(Diary Diary, string? Person, Random Random) : IMemberCommand
 {
-    public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+    public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
     {
         why = default;
         var obj = members.Sealed;
@@ -50,7 +50,7 @@ internal sealed record CheckedRestoring(Diary Diary, string? Person, Random Rand
     {
         var log = obj.Scope.Log;
         var isAfter = All(obj).ToLookup(entry => log.Includes(log.VersionOf(entry), removal));
-        if (isAfter[true].Any(entry => entry != removal && RightsJudge.Takings.Any(key => obj.Scope.TagsOf(entry, key).Any()))) return [];
+        if (isAfter[true].Any(entry => entry != removal && RightsJudge.RevocationTags.Any(key => obj.Scope.TagsOf(entry, key).Any()))) return [];
         var without = log.MinimalVersionOf(isAfter[false]);
         var removed = obj.EntryAt(removal).Changes.OfType<Change.Takes>().Select(taking => taking.Person).ToHashSet();
         return TextsThatCount(obj, without)
@@ -68,7 +68,7 @@ internal sealed record CheckedRestoring(Diary Diary, string? Person, Random Rand
     {
         var at = obj.Scope.Log.FrontierVersion;
         var members = MemberList.Of(obj, at).Persons.Select(one => $"{one.Person} may {one.Right} by {string.Join(' ', one.Devices)}");
-        return [.. members, .. Reader.At(obj, at).Select(reader => $"{reader.Id} is given keys")];
+        return [.. members, .. KeyRecipient.At(obj, at).Select(reader => $"{reader.Id} is given keys")];
     }
 
     private static IEnumerable<int> All(SealedObject obj) => Enumerable.Range(0, obj.Scope.Log.Count);

@@ -36,11 +36,11 @@ internal static class Checks
         // A relay, which cannot judge, goes on offering what hostile peers have left there: that waits for ten minutes.
         // So does what is in other objects that somebody was invited to.
         ContentHash[] all = [.. team.All, .. team.Shared.Where(id => world.Honest.Any(peer => peer.Find(id)?.Replica.Object is not null))];
-        world.Until(660, () => world.Honest.All(peer => HasRoom(peer) && all.All(id => ((LoopObject)peer.Tab.Replicas.Get(id)).Sync?.IsIdle == true)));
+        world.Until(660, () => world.Honest.All(peer => HasRoom(peer) && all.All(id => ((FullCopyDriver)peer.Tab.Replicas.GetOrOpen(id)).Sync?.IsIdle == true)));
         var judged = new ForeignObjects();
         foreach (var id in all)
         {
-            LocalObjectOf[] copies = [.. world.Honest.Select(peer => new LocalObjectOf(peer, (LoopObject)peer.Tab.Replicas.Get(id)))];
+            LocalObjectOf[] copies = [.. world.Honest.Select(peer => new LocalObjectOf(peer, (FullCopyDriver)peer.Tab.Replicas.GetOrOpen(id)))];
             var first = copies[0].Replica;
             if (Array.Find(copies, copy => copy.Replica.Log.Count != first.Log.Count || !copy.Replica.Log.Frontier.Equals(first.Log.Frontier)) is { Peer: not null } other)
                 return new("entries", $"{other.Peer.Name} has {other.Replica.Log.Count} entries of {(first.Object ?? other.Replica.Object)?.TypeId}, {copies[0].Peer.Name} {first.Log.Count}");
@@ -57,8 +57,8 @@ internal static class Checks
 
     private static bool HasRoom(HonestPeer peer)
     {
-        var room = peer.Tab.Replicas.WaitingRoom;
-        if (!room.TryTake(HonestPeer.Bounds.WaitingBytesOfAllMax)) return false;
+        var room = peer.Tab.Replicas.WaitingEntriesBudget;
+        if (!room.TryReserve(HonestPeer.Bounds.WaitingBytesOfAllMax)) return false;
         room.Free(HonestPeer.Bounds.WaitingBytesOfAllMax);
         return true;
     }
@@ -78,14 +78,14 @@ internal static class Checks
         return null;
     }
 
-    private readonly record struct LocalObjectOf(HonestPeer Peer, LoopObject Object)
+    private readonly record struct LocalObjectOf(HonestPeer Peer, FullCopyDriver Object)
     {
         public Replica Replica => Object.Local.Replica;
     }
 
     private static Violation? JudgedAnew(Replica replica, ForeignObjects judged)
     {
-        var again = new MemoryReplica(replica.Id, null, judged) { Replica = { Chosen = replica.Rules } };
+        var again = new MemoryReplica(replica.Id, null, judged) { Replica = { ChosenRules = replica.Rules } };
         // Where a disk was damaged, an entry can stand before one that it needs, which has come again since: a replica has it wait.
         int[] left = [.. Enumerable.Range(0, replica.Log.Count)];
         while (left.Length > 0)
@@ -109,8 +109,8 @@ internal static class Checks
     /// <param name="before">An earlier state from which to go on; null to begin with nothing.</param>
     public static ObjectState StateOf(Replica replica, DagVersion at, ObjectState? before)
     {
-        var maker = new StateMaker(replica.Object!, at, before);
-        while (!maker.GoOn(1000))
+        var maker = new SnapshotBuilder(replica.Object!, at, before);
+        while (!maker.Advance(1000))
         {
         }
         return maker.State!;

@@ -81,12 +81,12 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
         if (world.IsCalm) return;
         peer.WasFull = true;
         world.World.Trace($"the disk of {peer.Name} is full");
-        peer.PieceDisk.Room = peer.PieceDisk.Length + random.Next(2 * Pieces.Bytes);
-        _album.Add(peer, random.Next(2) == 0 ? 1 : 2 * Pieces.Bytes, random, null, _ => { });
+        peer.PieceDisk.Room = peer.PieceDisk.Length + random.Next(2 * PieceCodec.Bytes);
+        _album.Add(peer, random.Next(2) == 0 ? 1 : 2 * PieceCodec.Bytes, random, null, _ => { });
         Within(8, () => peer.PieceDisk.Room = long.MaxValue);
     }
 
-    private void Free(HonestPeer peer) => _album.Call(peer, RejectCode.NotStored, () => peer.Tab.Kept.FreeAsync());
+    private void Free(HonestPeer peer) => _album.Call(peer, RejectCode.NotStored, () => peer.Tab.Attachments.FreeAsync());
 
     // The command's check of the entries is a node's, so the world does that part.
     private void Drop(HonestPeer peer)

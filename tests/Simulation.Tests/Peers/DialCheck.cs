@@ -40,7 +40,7 @@ internal sealed class DialCheck(PeerWorld world)
             int dials = _pairs.GetValueOrDefault((caller.Name, called.Name)).Dials?.Count(dial => dial.At >= since) ?? 0;
             if (dials > AtRestMax) return new(Name, $"{caller.Name} still dials {called.Name}, {dials} times a minute");
             // A page does not try a failed address again while its peer has dialled it.
-            bool isCalled = caller.Tab.Sessions.Any(one => one is { IsOpen: true, Way.Dialled: null } && one.Remote!.KeyId == called.Tab.Identity.KeyId);
+            bool isCalled = caller.Tab.Sessions.Any(one => one is { IsOpen: true, Origin.ExpectedKey: null } && one.Remote!.KeyId == called.Tab.Identity.KeyId);
             if (!state.IsConnected && !isCalled) return new(Name, $"{caller.Name} is not connected to {called.Name}: {state.Trouble}");
         }
         return null;

@@ -105,7 +105,7 @@ internal sealed class Diary
         var person = peer == Founder ? Owner : PersonOf(peer);
         bool isOut = peer == Founder ? At(peer) is not null && RightOf(peer) < Right.Own : IsStruck(peer, knownAt: peer);
         if (!isOut || Household.NewKey(peer, person) is not { } key) return;
-        peer.Write(Id, new MemberMessages.Decide(new Change.Brings(Card.Make(person, key))) { By = person });
+        peer.Write(Id, new MemberMessages.Decide(new Change.AddDevice(Card.Create(person, key))) { By = person });
     }
 
     /// <summary>Somebody writes, lets another one in or sends him away, if he may. Now and then he goes on with a page that shows what was there before.</summary>
@@ -151,7 +151,7 @@ internal sealed class Diary
 
     /// <summary>Somebody says by his words that a device is lost.</summary>
     public void Strike(HonestPeer at, MemberSecret person, string device) =>
-        at.Write(Id, new MemberMessages.Decide(new Change.Strikes(Model.Types.Sealed.DeviceRevocation.Make(person, device))) { By = person });
+        at.Write(Id, new MemberMessages.Decide(new Change.Strikes(Model.Types.Sealed.DeviceRevocation.Create(person, device))) { By = person });
 
     /// <summary>An owner has a look at who may do what, and puts that right: once is enough when all is known.</summary>
     public void Tend()
@@ -196,30 +196,30 @@ internal sealed class Diary
     /// <summary>Those who are to read it when all is put right; others may, too.</summary>
     public IReadOnlyList<HonestPeer> Members => _members;
 
-    public Change.Opens Opening(MemberSecret link, Right right, int uses = LinkUses) =>
-        new(link.Signing.PublicKey, link.Boxes, right, uses, Statement.Sign(Change.OpeningText(Id, right, uses), Change.OpeningProtocol, link.Signing));
+    public Change.OpenLink Opening(MemberSecret link, Right right, int uses = LinkUses) =>
+        new(link.Signing.PublicKey, link.Boxes, right, uses, SignedStatement.Sign(Change.OpeningStatement(Id, right, uses), Change.OpeningProtocol, link.Signing));
 
     public Change.Joins Joining(MemberSecret link, Right right, Card card, Position on) =>
-        new(link.Id, card, Statement.Sign(Change.JoinText(card.Device.KeyId.ToString(), Id, on), Change.JoinProtocol, link.Signing), right);
+        new(link.Id, card, SignedStatement.Sign(Change.JoinStatement(card.Device.KeyId.ToString(), Id, on), Change.JoinProtocol, link.Signing), right);
 
     public MemberSecret PersonOf(MemberSecret device) => Here(Household.PersonOf(device));
 
     /// <summary>The card of a peer's newest member key.</summary>
-    public Card CardOf(HonestPeer peer) => Card.Make(PersonOf(peer), Household.KeysOf(peer)[^1]);
+    public Card CardOf(HonestPeer peer) => Card.Create(PersonOf(peer), Household.KeysOf(peer)[^1]);
 
     private ContentHash Create(Literal.Map inner, IEnumerable<MemberSecret> owners, byte[] salt) =>
-        Founder.Create(SealedWriter.Create(inner, Household.KeysOf(Founder)[^1], [.. owners.Select(Model.Types.Sealed.Owner.Make)], CardOf(Founder), salt));
+        Founder.Create(SealedWriter.Create(inner, Household.KeysOf(Founder)[^1], [.. owners.Select(Model.Types.Sealed.Owner.Create)], CardOf(Founder), salt));
 
     // The owner types the phrase again, as 'hhs show' advises. Only where no honest disk has the key: else a device has to hand it over.
     private bool IsKeyOnPaperAlone(SealedObject obj)
     {
         var keys = new Keyring(obj, [.. _world.Honest.SelectMany(Household.KeysOf)]);
-        keys.Follow();
+        keys.CatchUp();
         return Enumerable.Range(0, obj.Scope.Log.Count).Select(obj.EntryAt)
             .Any(entry => entry.Content is { } text && IsHonest(entry.Author) && keys.SeedOf(text.Epoch) is null);
     }
 
-    private bool IsStruck(HonestPeer peer, HonestPeer knownAt) => At(knownAt) is { } obj && new Roster(obj, obj.Scope.Log.FrontierVersion).IsStruck(CardOf(peer));
+    private bool IsStruck(HonestPeer peer, HonestPeer knownAt) => At(knownAt) is { } obj && new MemberRoster(obj, obj.Scope.Log.FrontierVersion).IsDeviceRevoked(CardOf(peer));
 
     private void Note(HonestPeer author, ContentHash id, ContentHash entry)
     {
@@ -234,5 +234,5 @@ internal sealed class Diary
 
     private const int LinkUses = 2;
     private const double SecondsToAll = 60;
-    private static readonly string[] Types = [.. RandomOperations.Types.Where(type => !RuleSet.IsOfOriginal(type))];
+    private static readonly string[] Types = [.. RandomOperations.Types.Where(type => !RuleSet.IsTypeScriptType(type))];
 }

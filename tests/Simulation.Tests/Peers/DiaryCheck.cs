@@ -44,7 +44,7 @@ internal static class DiaryCheck
     public static IEnumerable<HonestPeer> Readers(PeerWorld world, Diary diary)
     {
         var obj = ObjectOf(world, diary);
-        var readers = Reader.At(obj, obj.Scope.Log.FrontierVersion).Select(reader => reader.Id).ToHashSet();
+        var readers = KeyRecipient.At(obj, obj.Scope.Log.FrontierVersion).Select(reader => reader.Id).ToHashSet();
         return world.Honest.Where(peer => diary.Members.Contains(peer) || Household.KeysOf(peer).Any(key => readers.Contains(key.Signing.KeyId.Hash)));
     }
 
@@ -52,7 +52,7 @@ internal static class DiaryCheck
     public static Violation? LeakOf(Diary diary, string author, SealedObject obj, int entry)
     {
         if (obj.EntryAt(entry).Content is not { Epoch: var epoch }) return null;
-        var readers = Reader.At(obj, obj.Scope.Log.FrontierVersion).Select(reader => reader.Id.ToString()).Append(author).ToHashSet();
+        var readers = KeyRecipient.At(obj, obj.Scope.Log.FrontierVersion).Select(reader => reader.Id.ToString()).Append(author).ToHashSet();
         if (diary.Hostile.Any(one => readers.Contains(one.Id))) return null;   // he may give it to anybody
         return diary.Hostile.Concat(diary.Devices).FirstOrDefault(one => !readers.Contains(one.Id) && PrivateOperations.KeysOf(obj, one).SeedOf(epoch) is not null) is { } other
             ? new("secret", $"{(diary.IsHonest(other.Id) ? "an honest peer" : "somebody")} who may not read can open at once what stands on {string.Join(", ", obj.Scope.Log.PrevOf(entry).ToArray())} of {entry}") : null;
@@ -66,7 +66,7 @@ internal static class DiaryCheck
         foreach (var peer in Readers(world, diary))
         {
             var local = peer.Find(diary.Id)!;
-            if (local.ShownAt(local.Replica.Log.FrontierVersion) is not var (said, at)) return new("reading", $"{peer.Name} may read, and lacks the first key");
+            if (local.ContentsAt(local.Replica.Log.FrontierVersion) is not var (said, at)) return new("reading", $"{peer.Name} may read, and lacks the first key");
             string[] missing = [.. written.Where(text => !said.Scope.Log.Contains(text)).Select(text => text.Short)];
             if (missing.Length > 0) return new("reading", $"{peer.Name} does not see {string.Join(", ", missing.Take(5))}");
             if (states.Add(StateOf(said, at)) && states.Count > 1) return new("reading", $"{peer.Name} sees another state of a {said.TypeId}");
@@ -85,12 +85,12 @@ internal static class DiaryCheck
         foreach (var secrets in (MemberSecret[][])[hostile, .. diary.Devices.Select(device => (MemberSecret[])[device])])
         {
             var keys = new Keyring(obj, secrets);
-            keys.Follow();
+            keys.CatchUp();
             // What somebody who is not honest may read, he may have given to anybody.
             string[] readers = [.. secrets.Concat(hostile).Select(secret => secret.Id).Distinct()];
             foreach (int entry in honest)
             {
-                if (obj.EntryAt(entry).Content is not { Epoch: var epoch } || keys.MakerOf(epoch) is not { } maker) continue;
+                if (obj.EntryAt(entry).Content is not { Epoch: var epoch } || keys.CreationEntryOf(epoch) is not { } maker) continue;
                 if (!readers.Any(reader => Reads(reader, entry) || honest.Reverse().Any(other => IsLetInBy(reader, other, entry, maker))))
                     return new("secret", $"entry {entry} is opened by {(secrets.Length == 1 ? "an honest peer" : "somebody")} who may not read it");
             }

@@ -70,7 +70,7 @@ internal sealed class FamilyDeeds(PeerWorld world, Team team, Random random)
         var host = random.Next(2) == 0 ? _diary.Founder : AnyMember();
         host.Write(_diary.Id, new MemberMessages.Decide(_diary.Opening(link, (Right)random.Next(1, 3), uses: 1)));
         if (_diary.At(host) is not { } obj || !HasOpening(host, link)) return;
-        var guests = world.Honest.Except(_diary.Members).Where(peer => !Household.KeysOf(peer).Any(key => obj.Knows(key.Id))).Take(Guests).ToList();
+        var guests = world.Honest.Except(_diary.Members).Where(peer => !Household.KeysOf(peer).Any(key => obj.HasDevice(key.Id))).Take(Guests).ToList();
         while (guests.Count < Guests)
         {
             guests.Add(world.AddGuest(random.Next(), team));
@@ -104,7 +104,7 @@ internal sealed class FamilyDeeds(PeerWorld world, Team team, Random random)
     }
 
     private bool HasOpening(HonestPeer peer, MemberSecret link) =>
-        _diary.At(peer) is { } obj && obj.Within(obj.Scope.Log.FrontierVersion, SealedTags.Link, link.Id).Count > 0;
+        _diary.At(peer) is { } obj && obj.EntriesTagged(obj.Scope.Log.FrontierVersion, SealedTags.Link, link.Id).Count > 0;
 
     // Half of the time somebody is removed for it; else it is any removal, also that of a hostile member.
     private void RestoreTexts()
@@ -130,11 +130,11 @@ internal sealed class FamilyDeeds(PeerWorld world, Team team, Random random)
         var peer = AnyMember();
         var person = Household.NewSecret(random);
         if (_diary.Household.NewKey(peer, person) is not { } key) return;
-        var paper = OwnDevices.PaperOf(person);
+        var paper = OwnDevices.PaperDeviceOf(person);
         _diary.Household.Add(paper, person);
         _diary.Household.Papers.Add(paper);
-        peer.Write(_diary.Id, new MemberMessages.LetIn(Card.Make(person, paper), _diary.RightOf(peer) == Right.Own ? Right.Manage : Right.Write));
-        peer.Write(_diary.Id, new MemberMessages.Decide(new Change.Brings(Card.Make(person, key))) { By = person });
+        peer.Write(_diary.Id, new MemberMessages.LetIn(Card.Create(person, paper), _diary.RightOf(peer) == Right.Own ? Right.Manage : Right.Write));
+        peer.Write(_diary.Id, new MemberMessages.Decide(new Change.AddDevice(Card.Create(person, key))) { By = person });
         peer.Write(_diary.Id, new MemberMessages.Decide() { By = paper });
     }
 

@@ -73,7 +73,7 @@ internal sealed class HonestPeer : IListener
     public ContentHash? Papers { get; set; }
 
     /// <summary>Whether it has made an entry, be it in a life before.</summary>
-    public bool HasWritten(ContentHash entry) => _written.Contains(entry) || Tab.Replicas.Written.Contains(entry);
+    public bool HasWritten(ContentHash entry) => _written.Contains(entry) || Tab.Replicas.OwnEntries.Contains(entry);
 
     // A small part of the usual room, so that a few hostile messages or peers fill it.
     public static readonly SyncSettings Bounds = SyncSettings.Default with
@@ -87,17 +87,17 @@ internal sealed class HonestPeer : IListener
     public void Start()
     {
         var random = new SeededRandom(_seed + ++_life);
-        if (_life > 1) _written.UnionWith(Tab.Replicas.Written);
+        if (_life > 1) _written.UnionWith(Tab.Replicas.OwnEntries);
         var environment = new PeerEnvironment(Time, random, IsStepped: true)
         {
             Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds,
         };
         if (_seed % 5 < 2) environment = environment with { Dialling = environment.Dialling.ForPage() };
         if (_world.Attachments is { } rules)
-            environment = environment with { Attachments = rules, FreeBytes = FreeBytes, AnswerAfter = TimeSpan.FromMilliseconds(1) };
+            environment = environment with { Attachments = rules, FreeBytes = FreeBytes, ResultDelay = TimeSpan.FromMilliseconds(1) };
         if (_world.HasHub && (this == _world.Honest[0] || _seed % 11 < 4)) environment = environment with { Rank = CopyRank.Listening };
         Tab = new(OpenJournal(), address => _world.ConnectAsync(Name, address), _seed % 2 == 0 ? Verify : null, _types, environment);
-        Tab.Noted += OnNoted;
+        Tab.Logged += OnNoted;
         if (_life == 1) KeyBytes = Disk.Length;
         MostOpen = 0;
         Subscribers.Clear();
@@ -167,7 +167,7 @@ internal sealed class HonestPeer : IListener
 
     public void Count(int bytes) => Traffic += bytes;
 
-    public void Take(IFrames frames) => Tab.Take(frames, null);
+    public void Take(IFrameTransport frames) => Tab.Accept(frames, null);
 
     public bool Dials(HonestPeer other) => _dialled.Contains(other.Address);
 
@@ -183,7 +183,7 @@ internal sealed class HonestPeer : IListener
     public ContentHash Create(Literal.Map create, RuleSet? rules = null)
     {
         var entry = TypeRegistry.BuiltIn.CreateEntry(create, rules);
-        Tab.Loop.Post(() => Tab.Replicas.Get(entry.Hash).Say(new ObjectProtocol.CreateWith(entry) { Rules = rules }, new TaskCompletionSource<object>()));
+        Tab.Loop.Post(() => Tab.Replicas.GetOrOpen(entry.Hash).Handle(new ObjectProtocol.CreateWith(entry) { Rules = rules }, new TaskCompletionSource<object>()));
         Subscribers.Follow(entry.Hash);
         _world.Pump();
         return entry.Hash;
@@ -196,7 +196,7 @@ internal sealed class HonestPeer : IListener
     {
         try
         {
-            if (rules is not null && !Tab.Replicas.Has(id)) StoredReplica.KeepOriginal(Tab.Journal, id, rules.Name);
+            if (rules is not null && !Tab.Replicas.Has(id)) ReplicaStorage.SaveOriginalVersion(Tab.Journal, id, rules.Name);
             Tab.Replicas.Follow(id);
             Subscribers.Follow(id);
         }
@@ -209,7 +209,7 @@ internal sealed class HonestPeer : IListener
     /// <summary>Holds a part of an object from now on, without its history.</summary>
     public void TakePart(ContentHash id, PartTerms terms) => Tab.Loop.Post(() =>
     {
-        if (new StoredPart(Tab.Journal, id).Terms?.Text != terms.Text && Tab.Replicas.Take(id, terms) is { Code: RejectCode.NotStored })
+        if (new StoredPart(Tab.Journal, id).Terms?.Text != terms.Text && Tab.Replicas.FollowPartialCopy(id, terms) is { Code: RejectCode.NotStored })
             _world.World.After(TimeSpan.FromSeconds(1), () => { if (IsUp) TakePart(id, terms); });
     });
 
@@ -234,16 +234,16 @@ internal sealed class HonestPeer : IListener
         if (!IsUp) return;
         Tab.Loop.Post(() =>
         {
-            var (open, answer) = (Tab.Replicas.Get(id), new TaskCompletionSource<object>());
+            var (open, answer) = (Tab.Replicas.GetOrOpen(id), new TaskCompletionSource<object>());
             int? before = open.Local?.Replica.Log.Count;
-            open.Say(new ObjectProtocol.Apply(command), answer);
+            open.Handle(new ObjectProtocol.Apply(command), answer);
             if (EntryOf(answer.Task, open.Local?.Replica.Log, before) is not { } entry) return;
             _world.Wrote?.Invoke(this, id, entry);
             made?.Invoke(entry);
             if (id == Papers) return;
             // A caller of a node takes the object's word, and a call of a page that of the commit. Both have to be true.
             _ = AcknowledgeAsync(answer.Task, id);
-            _ = AcknowledgeAsync(Tab.Replicas.StoredAsync(), id, entry);
+            _ = AcknowledgeAsync(Tab.Replicas.WhenStoredAsync(), id, entry);
         });
         _world.Pump();
     }

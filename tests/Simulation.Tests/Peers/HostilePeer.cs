@@ -110,7 +110,7 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
     protected static byte[] News(Position frontier, EntryText[] entries)
     {
         var buffer = new JsonBuffer();
-        EntriesWriter.News(frontier, entries, buffer);
+        EntriesWriter.WriteAnnouncement(frontier, entries, buffer);
         return buffer.Written.ToArray();
     }
 
@@ -118,7 +118,7 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
     protected static byte[] Answer(string requestId, int left, params IReadOnlyList<Entry> entries)
     {
         var buffer = new JsonBuffer();
-        EntriesWriter.Answer(requestId, left, [.. entries.Select(Text)], buffer);
+        EntriesWriter.WriteResponse(requestId, left, [.. entries.Select(Text)], buffer);
         return buffer.Written.ToArray();
     }
 
@@ -159,7 +159,7 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
     }
 
     /// <summary>Begins to talk on a connection.</summary>
-    protected void Begin(IFrames frames, IHandshake handshake, Action ended)
+    protected void Begin(IFrameTransport frames, IHandshake handshake, Action ended)
     {
         var call = new Call(this, frames, handshake, ended);
         _calls.Add(call);
@@ -198,12 +198,12 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
     internal sealed class Call
     {
         private readonly HostilePeer _owner;
-        private readonly IFrames _frames;
+        private readonly IFrameTransport _frames;
         private readonly Action _ended;
         private readonly PeerSession _session;
         private readonly Dictionary<SessionTimer, int> _timers = [];
 
-        public Call(HostilePeer owner, IFrames frames, IHandshake handshake, Action ended)
+        public Call(HostilePeer owner, IFrameTransport frames, IHandshake handshake, Action ended)
         {
             (_owner, _frames, _ended) = (owner, frames, ended);
             var hello = new MuxFrame.Hello(NodeInstance.Make(new SeededRandom(owner.Random.Next())))
@@ -235,21 +235,21 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
 
         private async Task ReceiveAllAsync()
         {
-            while (await _frames.ReceiveAsync().ConfigureAwait(false) is { } frame) Do(() => _session.FrameArrived(frame, World.Now));
+            while (await _frames.ReceiveAsync().ConfigureAwait(false) is { } frame) Do(() => _session.OnFrame(frame, World.Now));
             End();
         }
 
         private void Do(Action input)
         {
             input();
-            while (_session.TryTake(out var effect)) CarryOut(effect);
+            while (_session.TryTakeEffect(out var effect)) CarryOut(effect);
         }
 
         private void CarryOut(SessionEffect effect)
         {
             switch (effect)
             {
-                case SessionEffect.Admit: _session.Admitted(_owner, World.Now); break;
+                case SessionEffect.Admit: _session.OnAdmitted(_owner, World.Now); break;
                 case SessionEffect.ArmTimer(var timer, var after):
                     int version = _timers[timer] = _timers.GetValueOrDefault(timer) + 1;
                     World.After(after, () => { if (_timers[timer] == version) Do(() => _session.TimerFired(timer, World.Now)); });

@@ -20,8 +20,8 @@ public sealed class KeyRequestTests
         HonestPeer[] late = [_world.AddHonest("carol"), _world.AddHonest("dave")], all = [ann, bob, .. late];
         foreach (var peer in all[1..]) peer.Dial(ann);
         foreach (var peer in late) peer.Dial(bob);
-        var id = ann.Create(new OwnPerson(ann.Tab.Journal, ann.Tab.Identity).Seal(TextPayloads.Create("notes")));
-        var gone = Card.Make(new(SecretKey.Generate(SystemRandom.Instance)), new(SecretKey.Generate(SystemRandom.Instance)));
+        var id = ann.Create(new DeviceUser(ann.Tab.Journal, ann.Tab.Identity).Seal(TextPayloads.Create("notes")));
+        var gone = Card.Create(new(SecretKey.Generate(SystemRandom.Instance)), new(SecretKey.Generate(SystemRandom.Instance)));
         ann.Write(id, new MemberMessages.LetIn(CardOf(bob), Right.Manage));
         ann.Write(id, new MemberMessages.LetIn(gone, Right.Read));
         foreach (var peer in all[1..]) peer.Follow(id);
@@ -43,10 +43,10 @@ public sealed class KeyRequestTests
         Assert.All(all, peer => Assert.Equal(quiet, CountOf(peer, id)));
     }
 
-    private static Card CardOf(HonestPeer peer) => new OwnPerson(peer.Tab.Journal, peer.Tab.Identity).Ensure().Card;
+    private static Card CardOf(HonestPeer peer) => new DeviceUser(peer.Tab.Journal, peer.Tab.Identity).GetOrCreate().Card;
 
     private static int CountOf(HonestPeer peer, ContentHash id) => peer.Find(id)!.Replica.Log.Count;
 
     private static string TextOf(HonestPeer peer, ContentHash id) =>
-        peer.Find(id) is { } local && local.ShownAt(local.Replica.Log.FrontierVersion) is var (said, at) ? ((ReplicatedText)said).View(at).Text : "(shut)";
+        peer.Find(id) is { } local && local.ContentsAt(local.Replica.Log.FrontierVersion) is var (said, at) ? ((ReplicatedText)said).View(at).Text : "(shut)";
 }

@@ -45,10 +45,10 @@ internal static class Operations
             case ReplicatedSpace space: return OnSpace(space, at, random, author).With("nonce", nonce);
             case SealedObject closed: return PrivateOperations.Next(closed, random, author);
         }
-        if (obj is ReplicatedSet { IsOfAllVersions: true, Create.ContentType: null } shared) return OnLines(shared, at, random);
+        if (obj is ReplicatedSet { IsSharedByAllReleases: true, Create.ContentType: null } shared) return OnLines(shared, at, random);
         var operation = RandomOperations.Next(obj, at, random);
         // Which deletes a set takes depends on the version of the original whose rules it follows.
-        if (obj is ReplicatedSet set && operation.Text("action") == "delete") operation = set.DeleteOf(ContentHash.Parse(operation.Text("elementHash")!), operation.Has("barrier"));
+        if (obj is ReplicatedSet set && operation.Text("action") == "delete") operation = set.CreateDelete(ContentHash.Parse(operation.Text("elementHash")!), operation.Has("barrier"));
         return obj is GuardedObject ? operation.With("nonce", nonce) : operation;
     }
 
@@ -58,14 +58,14 @@ internal static class Operations
         ReplicatedCapabilities caps => caps.Sign(payload, at, author),
         SealedObject closed => BoundSignature.Sign(payload, author, closed.Scope, closed.TypeId, closed.Scope.Log.PositionOf(at)),
         ReplicatedSpace space => SpacePayloads.Sign(payload, author, space.Scope, space.Scope.Log.PositionOf(at)),
-        _ => ObjectTypes.Sign(obj, payload, at, author),
+        _ => CommandHelpers.Sign(obj, payload, at, author),
     };
 
     // Originals of different versions hash a text with a line break in different ways.
     private static Literal.Map OnLines(ReplicatedSet set, DagVersion at, Random random)
     {
         Literal line = $"line {random.Next(4)}{(random.Next(2) == 0 ? "\n" : "")}";
-        return random.Next(5) < 2 && set.HashOf(line) is var hash && set.View(at).HasByHash(hash) ? set.DeleteOf(hash) : SetPayloads.Add(line);
+        return random.Next(5) < 2 && set.HashOf(line) is var hash && set.View(at).HasByHash(hash) ? set.CreateDelete(hash) : SetPayloads.Add(line);
     }
 
     private static Literal.Map OnCapabilities(ReplicatedCapabilities caps, DagVersion at, Random random, SecretKey author)

@@ -143,11 +143,11 @@ internal sealed class PeerWorld
     public void Listen(string name, IListener listener) => _listeners[name] = listener;
 
     /// <summary>Connects to a peer by its name, which is its host.</summary>
-    public Task<IFrames> ConnectAsync(string from, Uri address)
+    public Task<IFrameTransport> ConnectAsync(string from, Uri address)
     {
         var frames = Connect(from, address);
         Dials.Note(from, address.Host, isInVain: frames is null);
-        return frames is null ? Task.FromException<IFrames>(new IOException("nobody is there")) : Task.FromResult<IFrames>(frames);
+        return frames is null ? Task.FromException<IFrameTransport>(new IOException("nobody is there")) : Task.FromResult<IFrameTransport>(frames);
     }
 
     /// <summary>The same for who need not wait; null if nobody is there.</summary>
@@ -174,8 +174,8 @@ internal sealed class PeerWorld
             Unfair = new("impostor", $"{peer.Name} takes another one for {taken.Address}");
         foreach (var session in peer.Tab.Sessions)
         {
-            if (session.Charged < 10 || session.Remote is not { } remote) continue;
-            if (_all.Find(other => other.Tab.Identity.KeyId == remote.KeyId) is { } honest) Unfair = new("honest", $"{peer.Name} has charged {honest.Name} {session.Charged}");
+            if (session.PenaltyPoints < 10 || session.Remote is not { } remote) continue;
+            if (_all.Find(other => other.Tab.Identity.KeyId == remote.KeyId) is { } honest) Unfair = new("honest", $"{peer.Name} has charged {honest.Name} {session.PenaltyPoints}");
         }
     }
 
@@ -218,5 +218,5 @@ internal interface IListener
 {
     bool IsUp { get; }
 
-    void Take(IFrames frames);
+    void Take(IFrameTransport frames);
 }

@@ -22,9 +22,9 @@ internal sealed record Photo(Attachment Reference, byte[] Bytes)
 
     private List<Entry> MakeEntries()
     {
-        byte[] padded = new byte[Pieces.PaddedLength(Bytes.Length)];
+        byte[] padded = new byte[PieceCodec.PaddedLength(Bytes.Length)];
         Bytes.CopyTo(padded, 0);
-        byte[][] boxes = [.. padded.Chunk(Pieces.Bytes).Select((piece, number) => Pieces.Seal(Reference.Key, number, piece))];
+        byte[][] boxes = [.. padded.Chunk(PieceCodec.Bytes).Select((piece, number) => PieceCodec.Encrypt(Reference.Key, number, piece))];
         byte[] hashes = [.. boxes.SelectMany(box => CanonicalJson.Hash(AttachmentPayloads.Piece(box)).ToBytes())];
         List<Entry> entries = [Entry.Make(AttachmentPayloads.Create(hashes), Position.Empty)];
         foreach (byte[] box in boxes) entries.Add(Entry.Make(AttachmentPayloads.Piece(box), [entries[^1].Hash]));

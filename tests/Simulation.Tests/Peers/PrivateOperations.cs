@@ -12,11 +12,11 @@ namespace Hhs.Simulation.Tests.Peers;
 /// <summary>What somebody can say in a private object.</summary>
 internal static class PrivateOperations
 {
-    private static readonly ConditionalWeakTable<SealedObject, Dictionary<string, MemberSide>> Sides = [];
+    private static readonly ConditionalWeakTable<SealedObject, Dictionary<string, MemberView>> Sides = [];
     private static readonly ConditionalWeakTable<SealedObject, Dictionary<string, Keyring>> Keys = [];
 
     /// <summary>What a replica says to whoever has a secret.</summary>
-    public static MemberSide SideOf(SealedObject obj, MemberSecret own)
+    public static MemberView SideOf(SealedObject obj, MemberSecret own)
     {
         var sides = Sides.GetOrCreateValue(obj);
         return sides.TryGetValue(own.Id, out var known) ? known : sides[own.Id] = new(obj, own);
@@ -27,7 +27,7 @@ internal static class PrivateOperations
     {
         var all = Keys.GetOrCreateValue(obj);
         var keys = all.TryGetValue(own.Id, out var known) ? known : all[own.Id] = new(obj, own);
-        keys.Follow();
+        keys.CatchUp();
         return keys;
     }
 
@@ -44,7 +44,7 @@ internal static class PrivateOperations
         if (random.Next(3) == 0) return payload.With("content", Literal.Map.Of(("epoch", Name(random)), ("text", Convert.ToBase64String(new byte[48]))));
         var person = new MemberSecret(author);
         var owner = obj.Owners.Keys.First();
-        Change[] all = [new Change.Gives(person.Id, Right.Write), new Change.Takes(owner, Right.Read), new Change.Undoes(obj.Id), new Change.Closes(person.Id), new Change.Strikes(DeviceRevocation.Make(person, owner))];
+        Change[] all = [new Change.GrantRight(person.Id, Right.Write), new Change.Takes(owner, Right.Read), new Change.UndoEntry(obj.Id), new Change.Closes(person.Id), new Change.Strikes(DeviceRevocation.Create(person, owner))];
         return payload.With("change", new Literal.Array([.. all.Where(_ => random.Next(2) == 0).Select(change => (Literal)change.ToLiteral())]));
     }
 

@@ -17,7 +17,7 @@ internal static class ReadableCheck
             var header = replica.Log.HeaderOf(i);
             byte[] json = JsonText.Write(replica.Object!.Scope.PayloadOf(i));
             buffer.Clear();
-            EntriesWriter.News(Position.Of(header.Hash), [new(header, json) { IsRespelled = replica.Respelled.Contains(i) }], buffer);
+            EntriesWriter.WriteAnnouncement(Position.Of(header.Hash), [new(header, json) { IsRespelled = replica.Respelled.Contains(i) }], buffer);
             if (!EntriesMessage.TryOpen(buffer.Written.ToArray(), out var packed, out var why) || !packed.TryRead(out var entries, out _, out why)) return Unreadable(i, "packed", why);
             if (entries is not [var (entry, _)] || entry.Hash != header.Hash) return Unreadable(i, "packed", new(RejectCode.HashMismatch, "another entry"));
             buffer.Clear();

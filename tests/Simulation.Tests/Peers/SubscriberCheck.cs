@@ -22,11 +22,11 @@ internal sealed class SubscriberCheck(string peer)
     public void Clear() => _followed.Clear();
 
     /// <summary>To be called after each step, when all that was admitted is stored.</summary>
-    public void Look(LoopObjects objects)
+    public void Look(OpenObjects objects)
     {
         foreach (var (id, subscriber) in _followed.ToArray())
         {
-            if (objects.Find(id) is not LoopObject { IsHere: true } open) continue;
+            if (objects.Find(id) is not FullCopyDriver { IsStored: true } open) continue;
             // What members see of a private object has versions of its own.
             if (open.Object is SealedObject || open.Local.WhyNotUsable() is not null) _followed.Remove(id);
             else if (subscriber is null || subscriber.HasEnded) _followed[id] = new(open);
@@ -36,13 +36,13 @@ internal sealed class SubscriberCheck(string peer)
 
     private sealed class Subscriber : IObjectDelta
     {
-        private readonly ChangeReader _reader = new(first: null);
+        private readonly ChangeSubscription _reader = new(initialQuery: null);
         private Position _told;
 
-        public Subscriber(LoopObject of)
+        public Subscriber(FullCopyDriver of)
         {
             _told = of.Local.Durable.Frontier;
-            of.Say(new ObjectProtocol.Subscribe(this), _reader);
+            of.Handle(new ObjectProtocol.Subscribe(this), _reader);
         }
 
         /// <summary>Whether the object was deleted.</summary>
@@ -59,7 +59,7 @@ internal sealed class SubscriberCheck(string peer)
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
             before.Tips.SequenceEqual(after.Tips) ? null : (target.Scope.Log.PositionOf(before), target.Scope.Log.PositionOf(after));
 
-        public string? WhatIsWrong(LoopObject open, LoopObjects objects)
+        public string? WhatIsWrong(FullCopyDriver open, OpenObjects objects)
         {
             while (_reader.Changes.Reader.TryRead(out object? change))
             {

@@ -8,8 +8,8 @@ namespace Hhs.Simulation.Tests.Peers;
 /// <summary>Types that a team's objects can be of. Behind an <c>@</c> the version of the original whose rules they follow.</summary>
 internal static class TeamTypes
 {
-    private static readonly string[] Ours = [.. RandomOperations.Types.Where(type => !RuleSet.IsOfOriginal(type))];
-    private static readonly string[] OfOriginals = [.. RuleSet.OfOriginals.Select(rules => $"{SetType.Id}@{rules.Name}")];
+    private static readonly string[] Ours = [.. RandomOperations.Types.Where(type => !RuleSet.IsTypeScriptType(type))];
+    private static readonly string[] OfOriginals = [.. RuleSet.TypeScriptVersions.Select(rules => $"{SetType.Id}@{rules.Name}")];
 
     /// <summary>Those that can have an authority.</summary>
     public static readonly string[] Guarded = [.. Ours, .. OfOriginals];

@@ -35,7 +35,7 @@ internal sealed class Wire
     }
 
     /// <summary>One end: what it sends arrives at the other.</summary>
-    internal sealed class End(Wire wire, string owner) : IFrames
+    internal sealed class End(Wire wire, string owner) : IFrameTransport
     {
         private readonly Queue<byte[]> _arrived = [];
         private TaskCompletionSource<byte[]?>? _reader;

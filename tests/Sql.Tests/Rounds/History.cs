@@ -69,13 +69,13 @@ internal sealed class History(int seed, HhsNode ann, HhsNode bob) : IAsyncDispos
     private async Task BeginAsync()
     {
         (_keeper, _id) = (ann, await _subject.CreateAsync(ann));
-        foreach (var node in (HhsNode[])[ann, bob]) new LocalNames(node.Journal).Give(_subject.Name, _id);
+        foreach (var node in (HhsNode[])[ann, bob]) new LocalNames(node.Journal).Assign(_subject.Name, _id);
         await bob.TakeAsync(_id, await (await ann.OpenAsync(_id)).LogAsync().ToListAsync(), null, default);
         _writer = new($"Data Source={File};Pooling=false");
         foreach (var connection in (SqliteConnection[])[_writer, _flushed, _copy]) await connection.OpenAsync();
         _writer.Execute("pragma journal_mode = wal; pragma synchronous = off; create table said (together, number, is_bad)");
         await RestartAsync(null);
-        await _tables!.AddAsync(_subject.Name, _id, isWritten: true, default);
+        await _tables!.AddAsync(_subject.Name, _id, isWritable: true, default);
         await _tables.WhenCurrentAsync();
         _writer.Execute(Say(_subject.Begin(_random)));
         _writer.BackupDatabase(_flushed);
@@ -100,7 +100,7 @@ internal sealed class History(int seed, HhsNode ann, HhsNode bob) : IAsyncDispos
         _stepsLeft = Say(killedAfter, $"rounds, killed after {killedAfter} steps");
         try
         {
-            await _tables!.FollowAsync(default);
+            await _tables!.SyncAsync(default);
         }
         catch (OperationCanceledException)
         {
@@ -137,7 +137,7 @@ internal sealed class History(int seed, HhsNode ann, HhsNode bob) : IAsyncDispos
     private ObjectTables Open(HhsNode node)
     {
         var file = SqliteTables.Open(File);
-        (file.Stepped, file.EditsAtOnce) = (OnStep, Say(((int[])[1, 3, 5_000])[_random.Next(3)], "opened"));
+        (file.OnStep, file.EditPageSize) = (OnStep, Say(((int[])[1, 3, 5_000])[_random.Next(3)], "opened"));
         return new(node, file);
     }
 
@@ -145,16 +145,16 @@ internal sealed class History(int seed, HhsNode ann, HhsNode bob) : IAsyncDispos
     {
         await using (var second = Open(Say(Other, "the second node opens the file")))
         {
-            Assert.Contains(_keeper.KeyId.ToString(), (await Assert.ThrowsAsync<HhsException>(() => second.FollowAsync(default))).Message, StringComparison.Ordinal);
+            Assert.Contains(_keeper.KeyId.ToString(), (await Assert.ThrowsAsync<HhsException>(() => second.SyncAsync(default))).Message, StringComparison.Ordinal);
             if (_writer.ExecuteScalar<int>("select count(*) from hhs_edits") > 0)
             {
-                await Assert.ThrowsAsync<HhsException>(() => second.TakeOverAsync(isSure: false, default));
+                await Assert.ThrowsAsync<HhsException>(() => second.TakeOverAsync(force: false, default));
                 return;
             }
             await SyncAsync();
-            await second.TakeOverAsync(isSure: false, default);
+            await second.TakeOverAsync(force: false, default);
         }
-        await Assert.ThrowsAsync<HhsException>(() => _tables!.FollowAsync(default));
+        await Assert.ThrowsAsync<HhsException>(() => _tables!.SyncAsync(default));
         _keeper = Other;
         await RestartAsync(null);
     }

@@ -119,7 +119,7 @@ public sealed class RoundTests : IAsyncLifetime
         await sales.ApplyAsync(Put("1", ("what", "jam")));
         await sold.IncrementAsync(10);
         int shown = 0;
-        _database.Stepped = step => _ = step == RoundStep.Shown && ++shown == 2 ? throw new OperationCanceledException() : 0;
+        _database.OnStep = step => _ = step == RoundStep.Shown && ++shown == 2 ? throw new OperationCanceledException() : 0;
         await Assert.ThrowsAsync<OperationCanceledException>(() => _tables.WhenCurrentAsync());
         await _tables.WhenCurrentAsync();
         Assert.Equal((11, "11"), ((int)await sold.ValueAsync(), Read("select value from hhs_values")[0]));
@@ -182,7 +182,7 @@ public sealed class RoundTests : IAsyncLifetime
         string key = Read("select key from in_list")[0];
         Read("insert into in_list (place, value) values (1, 'first')");
         await space.AddCounterAsync("late", initial: 7);
-        await _tables.AddAsync("in_late", null, isWritten: true, default);
+        await _tables.AddAsync("in_late", null, isWritable: true, default);
         await _tables.WhenCurrentAsync();
         Assert.Equal(["2 a 7"], Read($"select place, in_list.value, hhs_values.value from in_list, hhs_values where key = '{key}'"));
     }
@@ -208,9 +208,9 @@ public sealed class RoundTests : IAsyncLifetime
         {
             Read("update hhs_values set value = value + 1");
             using var cancel = new CancellationTokenSource();
-            _database.Stepped = step => _ = step == RoundStep.Flushed ? Task.Run(cancel.Cancel) : null;
+            _database.OnStep = step => _ = step == RoundStep.Flushed ? Task.Run(cancel.Cancel) : null;
             await Record.ExceptionAsync(() => _tables.WhenCurrentAsync(cancel.Token));
-            _database.Stepped = null;
+            _database.OnStep = null;
         }
         await _tables.WhenCurrentAsync();
         Assert.Equal(20, await counter.ValueAsync());
@@ -250,7 +250,7 @@ public sealed class RoundTests : IAsyncLifetime
         ((SqliteConnection)_database.Connection).DefaultTimeout = 1;
         await Assert.ThrowsAsync<SqliteException>(() => _tables.WhenCurrentAsync());
         other.Execute("commit");
-        _tables.Begin();
+        _tables.Start();
         await Eventually.Holds(() => Read("select 1 from sqlite_master where name = 'people'").Count == 1, "it comes back");
     }
 
@@ -303,8 +303,8 @@ public sealed class RoundTests : IAsyncLifetime
 
     private async Task AddAsync(string name, ContentHash id)
     {
-        new LocalNames(_node.Journal).Give(name, id);
-        await _tables.AddAsync(name, id, isWritten: true, default);
+        new LocalNames(_node.Journal).Assign(name, id);
+        await _tables.AddAsync(name, id, isWritable: true, default);
         await _tables.WhenCurrentAsync();
     }
 

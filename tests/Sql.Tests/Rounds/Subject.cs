@@ -195,7 +195,7 @@ internal abstract class Subject
             var list = await node.ListAsync<string>($"list of {Name}");
             await list.AddRangeAsync(["a:", "b:", "c:"]);
             var id = (await list.Items.RecordAsync()).Id;
-            new LocalNames(node.Journal).Take($"list of {Name}");
+            new LocalNames(node.Journal).Remove($"list of {Name}");
             return id;
         }
 

@@ -44,7 +44,7 @@ internal sealed record Database(string Target, string Settings)
     public List<string> Ask(string sql)
     {
         using var database = Open();
-        using var command = database.Command(sql);
+        using var command = database.CreateSqlCommand(sql);
         using var rows = command.ExecuteReader();
         return TextRows.Of(rows);
     }

@@ -35,12 +35,12 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
     {
         var database = databases.New(kind);
         await using var tables = NodeTables.Open(_node, database.Target);   // not begun, so the edits wait
-        await tables.ChooseAsync(TableChoice.Typed<Product>("products"), isWritten: true, default);
+        await tables.AddByNameAsync(TableChoice.Typed<Product>("products"), isWritable: true, default);
         await tables.WhenCurrentAsync();
         await MoveAsync("products", "next");
         database.Ask("update products set stock = stock - 1 where key = 'pen'; insert into products (key, stock) values ('tea', 3); "
             + "update products set stock = 4 where key = 'tea'");
-        await tables.FollowAsync(default);
+        await tables.SyncAsync(default);
         await tables.WhenCurrentAsync();
         Assert.Equal(["pen 50", "tea 4"], database.Ask(All));
         Assert.Equal(["pen update"], database.Ask("select key, what from hhs_refused"));
@@ -91,10 +91,10 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
         var (database, anns) = (databases.New("sqlite"), await ann.MapAsync<Product>("products"));
         await anns.PutAsync("pad", new(7));
         await (await OpenAsync(_node, database)).DisposeAsync();
-        new LocalNames(_node.Journal).Give("products", (await anns.RecordAsync()).Id);
+        new LocalNames(_node.Journal).Assign("products", (await anns.RecordAsync()).Id);
         await using var tables = await OpenAsync(_node, database);
         database.Ask("insert into products (key, stock) values ('tea', 3)");
-        await tables.FollowAsync(default);
+        await tables.SyncAsync(default);
         await (await _node.JoinAsync(await anns.InviteAsync())).WhenSyncedAsync();
         await tables.WhenCurrentAsync();
         Assert.Equal(["pad 7", "tea 3"], database.Ask(All));
@@ -117,5 +117,5 @@ public sealed class MovedNameTests(Databases databases) : IClassFixture<Database
         node.TablesAsync(database.Target, [TableChoice.Typed<Product>("products")], takeEdits: true);
 
     // As 'hhs name' does, or the move of a private object.
-    private async Task MoveAsync(string name, string to) => new LocalNames(_node.Journal).Give(name, (await _node.IdOfAsync(to))!.Value);
+    private async Task MoveAsync(string name, string to) => new LocalNames(_node.Journal).Assign(name, (await _node.IdOfAsync(to))!.Value);
 }

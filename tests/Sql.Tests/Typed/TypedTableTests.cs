@@ -91,7 +91,7 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         Assert.Equal(["1234567890123456800", "0"], database.Ask("select id from payments order by key"));
         Assert.Equal(["b"], database.Ask("select key from payments where number = '0000000A-0000-0000-0000-000000000000'"));
         using var connection = database.Open();
-        using var command = connection.Command("select rest from payments where key = 'b'");
+        using var command = connection.CreateSqlCommand("select rest from payments where key = 'b'");
         using var rows = command.ExecuteReader();
         Assert.True(rows.Read());
         Assert.InRange(rows.GetDecimal(0), 5.5e-17m, 5.6e-17m);
@@ -131,8 +131,8 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         }
         foreach (var step in (RoundStep[])[RoundStep.Written, RoundStep.Shown])
         {
-            TablesDatabase killed = one.IsSqlite ? SqliteTables.Open(one.Target) : PostgresTables.Open(PostgresAddress.Read(one.Target));
-            killed.Stepped = done => _ = done == step ? throw new OperationCanceledException() : 0;
+            TablesDatabase killed = one.IsSqlite ? SqliteTables.Open(one.Target) : PostgresTables.Open(PostgresAddress.ToConnectionString(one.Target));
+            killed.OnStep = done => _ = done == step ? throw new OperationCanceledException() : 0;
             await using var ending = new ObjectTables(_node, killed);
             await Assert.ThrowsAsync<OperationCanceledException>(() => ending.WhenCurrentAsync());
             Assert.Equal(7, (await products.GetAsync("pen"))!.Stock);
@@ -245,10 +245,10 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         var (database, todos) = (databases.New("sqlite"), await _node.MapAsync<Todo>("todos"));
         await todos.PutAsync("a", new("bread", 2, Kind.Urgent));
         await (await _node.TablesAsync(database.Target, [TableChoice.Typed<Todo>("todos")])).DisposeAsync();
-        await using (var files = KeptFiles.Of(_node))
+        await using (var files = RegisteredDatabases.Of(_node))
             await files.AddAsync(database.Target, [("todos", (await todos.RecordAsync()).Id)], true, [], false, default);
         File.Delete(database.Target);
-        await using (var files = KeptFiles.Of(_node)) await files.FollowAsync(database.Target, default);
+        await using (var files = RegisteredDatabases.Of(_node)) await files.SyncAsync(database.Target, default);
         Assert.Equal(["1"], database.Ask("select kind from todos"));
 
         database.Ask("drop table hhs_tables");

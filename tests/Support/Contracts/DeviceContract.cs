@@ -62,7 +62,7 @@ public abstract class DeviceContract : IAsyncLifetime
         Assert.Equal(his.Id, (await cid.JoinAsync(await his.InviteAsync(Cancel), Cancel)).Id);
 
         await Map("todos").JoinAsync(Naming(his.Id, cid));
-        Assert.Equal([cid.KeyId.Hash, _ann.KeyId.Hash], new Inviters(_bob.Store).Of(his.Id)!.Peers.Select(peer => peer.KeyId));
+        Assert.Equal([cid.KeyId.Hash, _ann.KeyId.Hash], new StoredInviters(_bob.Store).Of(his.Id)!.Peers.Select(peer => peer.KeyId));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -88,8 +88,8 @@ public abstract class DeviceContract : IAsyncLifetime
         var own = await HandleAsync(Map("own", isPrivate));
         await JoinedAsync(Map("todos", isPrivate), await (isPrivate ? hers.InviteAsync(MemberRight.Write) : hers.InviteAsync(Cancel)));
         await _bob.OfferAsync(hers.Id, _ann.KeyId);
-        await _bob.Device.Keeper.CompleteAsync();
-        await _bob.Device.Owed.TendAsync(Cancel);
+        await _bob.Device.PrivateIndex.UpdateAsync();
+        await _bob.Device.Maintenance.MaintainAsync(Cancel);
         Assert.Contains(StoreKeys.Invited + hers.Id, KeysAbout(hers.Id));
         await RestartAsync(_ann.KeyId);   // no session writes beside the drop
 
@@ -97,7 +97,7 @@ public abstract class DeviceContract : IAsyncLifetime
         {
             await _bob.Device.DropAsync(id, Cancel);
             Assert.False(_bob.Store.Contains(id, id));
-            Assert.Equal(isPrivate ? [StoreKeys.Left + id] : [], KeysAbout(id));
+            Assert.Equal(isPrivate ? [StoreKeys.DroppedPrivate + id] : [], KeysAbout(id));
         }
         Assert.Empty(new LocalNames(_bob.Store).All);
     }
@@ -112,7 +112,7 @@ public abstract class DeviceContract : IAsyncLifetime
         Assert.Equal(1, await Map("own").CountAsync());
 
         var his = await JoinedAsync(Map("todos"), await (await AnnsMapAsync()).InviteAsync());
-        await new SyncWait(SyncGoal.Both).ForAsync(his, Cancel);
+        await new SyncWait(SyncGoal.Both).WaitAsync(his, Cancel);
         await _bob.Device.DropIfSyncedAsync(his.Id, Cancel);
         Assert.False(_bob.Store.Contains(his.Id, his.Id));
     }
@@ -185,7 +185,7 @@ public abstract class DeviceContract : IAsyncLifetime
     {
         await map.JoinAsync(invitation);
         var handle = await HandleAsync(map);
-        await _bob.Device.Entrance.WhenHereAsync(handle, Cancel);
+        await _bob.Device.Entrance.WaitForAccessAsync(handle, Cancel);
         await handle.WhenSyncedAsync(Cancel);
         await Eventually.Holds(() => _bob.Device.Entrance.Pending.Count == 0, "the link is used");
         return handle;

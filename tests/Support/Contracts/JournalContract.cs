@@ -177,7 +177,7 @@ public abstract class JournalContract : IDisposable
     [Fact]
     public void A_frontier_that_is_too_wide_is_not_known_until_the_index_of_a_narrower_one_is_read()
     {
-        var heads = Enumerable.Range(0, FrontierCode.HashesMax + 1).Select(i => Entry($"head {i}")).ToArray();
+        var heads = Enumerable.Range(0, FrontierCodec.HashesMax + 1).Select(i => Entry($"head {i}")).ToArray();
         Journal.Append(ObjectId(1), heads[..^1]);
         Assert.Equal(Position.Of([.. heads[..^1].Select(h => h.Entry)]), FrontierOf(1));
         Journal.Append(ObjectId(1), heads[^1]);

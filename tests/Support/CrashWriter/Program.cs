@@ -30,7 +30,7 @@ while (true)
         batches.Add(new(objects[i], entries, epochs[i]));
     }
     journal.Append(batches);
-    (journal as SqliteJournal)?.Fold();
+    (journal as SqliteJournal)?.CompactOneBlock();
     round++;
     foreach (var batch in batches)
     {

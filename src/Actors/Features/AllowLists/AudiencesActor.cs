@@ -38,7 +38,7 @@ internal sealed class AudiencesActor : HandlerActor
             Context.System.EventStream.Publish(SharedSettings.Changed.Instance);
             Sender.Tell(new Status.Success(null));
         });
-        Receive<SharedSettings.Read>(_ => Reload());
+        Receive<SharedSettings.Reload>(_ => Reload());
         Receive<Get>(get => Sender.Tell(Of(_journal, get.Object)));
     }
 
@@ -54,7 +54,7 @@ internal sealed class AudiencesActor : HandlerActor
     /// <summary>
     /// Returns the policies that the mesh needs before any object is offered. A list that depends on a permissions object starts as "no peer".
     /// </summary>
-    public static IEnumerable<object> Beforehand(IJournal journal, ILoggingAdapter log)
+    public static IEnumerable<object> InitialPolicies(IJournal journal, ILoggingAdapter log)
     {
         foreach (var (id, audience) in Stored(journal))
         {

@@ -14,60 +14,60 @@ namespace Hhs.Actors.Node;
 /// </remarks>
 internal sealed class AttachmentNews
 {
-    private readonly Lock _turn = new();
-    private volatile AttachmentKeeper? _keeper;
+    private readonly Lock _lock = new();
+    private volatile AttachmentManager? _manager;
     private IActorRef? _singleton;
-    private bool _isInCharge = true;
+    private bool _isActive = true;
 
     /// <summary>An attachment event for the cluster's active manager.</summary>
-    internal sealed record Told(KeeperNews What, ContentHash Id, long Size) : ISingletonMessage;
+    internal sealed record Told(AttachmentEvent What, ContentHash Id, long Size) : ISingletonMessage;
 
     /// <summary>A callback that sends an event to the cluster's active manager, or null if the node is not in a cluster.</summary>
-    public Action<KeeperNews, ContentHash, long>? PassOn =>
-        _singleton is { } to ? (what, id, size) => to.Tell(new Told(what, id, size), ActorRefs.NoSender) : null;
+    public Action<AttachmentEvent, ContentHash, long>? PassOn =>
+        _singleton is { } to ? (kind, id, size) => to.Tell(new Told(kind, id, size), ActorRefs.NoSender) : null;
 
     /// <summary>Starts the cluster singleton that decides which node's manager is active.</summary>
-    public void Share(ISingletonHost once, IActorContext context)
+    public void Share(ISingletonHost singletons, IActorContext context)
     {
-        _isInCharge = false;
-        _singleton = once.Start(context, "attachments", Props.Create(() => new InChargeActor(this)));
+        _isActive = false;
+        _singleton = singletons.Start(context, "attachments", Props.Create(() => new InChargeActor(this)));
     }
 
-    public void GoTo(AttachmentKeeper keeper)
+    public void Attach(AttachmentManager manager)
     {
-        lock (_turn)
+        lock (_lock)
         {
-            _keeper = keeper;
-            if (_isInCharge) keeper.Begin();
+            _manager = manager;
+            if (_isActive) manager.Start();
         }
     }
 
-    /// <inheritdoc cref="AttachmentKeeper.Notice"/>
-    public void Notice(ContentHash id) => _keeper?.Notice(id);
+    /// <inheritdoc cref="AttachmentManager.OnObjectChanged"/>
+    public void Notice(ContentHash id) => _manager?.OnObjectChanged(id);
 
-    /// <inheritdoc cref="AttachmentKeeper.Refused"/>
-    public void Refused() => _keeper?.Refused();
+    /// <inheritdoc cref="AttachmentManager.OnWriteRefused"/>
+    public void Refused() => _manager?.OnWriteRefused();
 
     /// <summary>Reports that a command has ended which used the node's store, and may have written attachments.</summary>
-    public void CommandEnded() => _keeper?.Hear(KeeperNews.Written, default, 0);
+    public void CommandEnded() => _manager?.OnRemoteEvent(AttachmentEvent.Written, default, 0);
 
-    private void TakeCharge()
+    private void Activate()
     {
-        lock (_turn)
+        lock (_lock)
         {
-            if (!_isInCharge) _keeper?.Begin();
-            _isInCharge = true;
+            if (!_isActive) _manager?.Start();
+            _isActive = true;
         }
     }
 
     // Activates this node's manager. It never has to deactivate the manager, because the singleton moves only when its node leaves.
     private sealed class InChargeActor : HandlerActor
     {
-        public InChargeActor(AttachmentNews news)
+        public InChargeActor(AttachmentNews events)
         {
             ActorNote.Begin(Context, "has this node fetch, offer and delete the cluster's attachments");
-            news.TakeCharge();
-            Receive<Told>(told => news._keeper?.Hear(told.What, told.Id, told.Size));
+            events.Activate();
+            Receive<Told>(forwarded => events._manager?.OnRemoteEvent(forwarded.What, forwarded.Id, forwarded.Size));
         }
     }
 }

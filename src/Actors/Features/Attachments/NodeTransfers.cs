@@ -11,7 +11,7 @@ using Hhs.Protocols.Session;
 namespace Hhs.Actors.Node;
 
 /// <summary>Transfers attachments over the sessions of this node, and of the other nodes in its cluster.</summary>
-internal sealed class NodeTransfers(NodeLink link, PeerJoins joins, ISingletonHost cluster) : AttachmentTransfers(link, TimeProvider.System)
+internal sealed class NodeTransfers(NodeClient client, AttachmentPeerEvents joins, ISingletonHost cluster) : AttachmentTransfers(client, TimeProvider.System)
 {
     public override event Action<KeyId>? PeerJoined
     {
@@ -19,42 +19,42 @@ internal sealed class NodeTransfers(NodeLink link, PeerJoins joins, ISingletonHo
         remove => joins.Joined -= value;
     }
 
-    private IEnumerable<ActorSelection> Others =>
-        cluster.Others(link.System).Select(other => link.System.ActorSelection(link.Node.Path.ToStringWithAddress(other)));
+    private IEnumerable<ActorSelection> OtherNodes =>
+        cluster.OtherNodes(client.System).Select(other => client.System.ActorSelection(client.Node.Path.ToStringWithAddress(other)));
 
     public override async Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel)
     {
         var get = new VisitProtocol.GetSources(takingPartIn);
-        var here = await link.AskAsync<VisitProtocol.Sources>(get, NodeLink.AnswerWithin, cancel).ConfigureAwait(false);
-        var elsewhere = await Task.WhenAll(Others.Select(other => AskAsync<VisitProtocol.Sources>(other, get, cancel))).ConfigureAwait(false);
-        return [.. here.Peers, .. elsewhere.SelectMany(sources => sources?.Peers ?? [])];
+        var local = await client.AskAsync<VisitProtocol.Sources>(get, NodeClient.ReplyTimeout, cancel).ConfigureAwait(false);
+        var onOtherNodes = await Task.WhenAll(OtherNodes.Select(other => AskAsync<VisitProtocol.Sources>(other, get, cancel))).ConfigureAwait(false);
+        return [.. local.Peers, .. onOtherNodes.SelectMany(sources => sources?.Peers ?? [])];
     }
 
     protected override async Task<Visit?> VisitAsync(ContentHash id, KeyId peer, VisitKind kind, CancellationToken cancel)
     {
-        var look = new VisitProtocol.Look(id, peer, kind);
-        if ((await link.AskAsync<VisitProtocol.Seen>(look, NodeLink.AnswerWithin, cancel).ConfigureAwait(false)).Visit is { } here) return here;
-        foreach (var other in Others)
+        var request = new VisitProtocol.Look(id, peer, kind);
+        if ((await client.AskAsync<VisitProtocol.Seen>(request, NodeClient.ReplyTimeout, cancel).ConfigureAwait(false)).Visit is { } local) return local;
+        foreach (var other in OtherNodes)
         {
-            if (await AskAsync<VisitProtocol.Seen>(other, look, cancel).ConfigureAwait(false) is { Visit: { } there }) return there;
+            if (await AskAsync<VisitProtocol.Seen>(other, request, cancel).ConfigureAwait(false) is { Visit: { } remote }) return remote;
         }
         return null;
     }
 
     protected override void EndVisit(ContentHash id, KeyId peer, VisitKind kind)
     {
-        if (link.WhenStopped.IsCancellationRequested) return;
+        if (client.WhenStopped.IsCancellationRequested) return;
         var end = new VisitProtocol.EndVisit(id, peer, kind);
-        link.Node.Tell(end, ActorRefs.NoSender);
-        foreach (var other in Others) other.Tell(end, ActorRefs.NoSender);
+        client.Node.Tell(end, ActorRefs.NoSender);
+        foreach (var other in OtherNodes) other.Tell(end, ActorRefs.NoSender);
     }
 
-    protected override async Task<object> SeekAsync(ContentHash id, int piecesMax, CancellationToken cancel)
+    protected override async Task<object> OpenQuietlyAsync(ContentHash id, int piecesMax, CancellationToken cancel)
     {
         try
         {
             var open = new ObjectsProtocol.Open(id) { PiecesMax = piecesMax };
-            return await link.AskAsync<object>(open, link.FetchTimeout + NodeLink.AnswerWithin, cancel).ConfigureAwait(false);
+            return await client.AskAsync<object>(open, client.FetchTimeout + NodeClient.ReplyTimeout, cancel).ConfigureAwait(false);
         }
         catch (HhsException unanswered)
         {
@@ -72,7 +72,7 @@ internal sealed class NodeTransfers(NodeLink link, PeerJoins joins, ISingletonHo
     {
         try
         {
-            return await other.Ask<object>(question, OthersAnswerWithin, cancel).ConfigureAwait(false) as T;
+            return await other.Ask<object>(question, OtherNodeTimeout, cancel).ConfigureAwait(false) as T;
         }
         catch (AskTimeoutException)
         {
@@ -80,5 +80,5 @@ internal sealed class NodeTransfers(NodeLink link, PeerJoins joins, ISingletonHo
         }
     }
 
-    private static readonly TimeSpan OthersAnswerWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan OtherNodeTimeout = TimeSpan.FromSeconds(10);
 }

@@ -22,10 +22,10 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
     private readonly IActorRef _mesh;
     private readonly IReadOnlyList<string> _schemes;
     private readonly SortedDictionary<int, List<IActorRef>> _sources = [];
-    private readonly Dictionary<ContentHash, Sought> _topics = [];
+    private readonly Dictionary<ContentHash, TopicSearch> _topics = [];
     private readonly Dictionary<ContentHash, TopicMode> _modes = [];
-    private readonly List<IActorRef> _followers = [];
-    private bool _carriedChanged;
+    private readonly List<IActorRef> _subscribers = [];
+    private bool _isPublishScheduled;
 
     public static Props Props(DiscoverySettings settings, KeyId self, IActorRef mesh, IReadOnlyList<string> schemes) =>
         Akka.Actor.Props.Create(() => new DiscoveryActor(settings, self, mesh, schemes));
@@ -44,20 +44,20 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.TopicClosed>(OnTopicClosed);
         Receive<Follow>(_ =>
         {
-            _followers.Add(Sender);
-            CarriedChanged();
+            _subscribers.Add(Sender);
+            SchedulePublish();
         });
         Receive<MeshProtocol.TopicJoined>(joined =>
         {
             Advance(joined.Topic, now => new SwarmInput.PeerOpened(joined.Peer, joined.KeyId, now) { Dialled = joined.Dialled });
-            TellFollowers(joined);
+            NotifySubscribers(joined);
         });
         Receive<MeshProtocol.TopicLeft>(left =>
         {
             Advance(left.Topic, now => new SwarmInput.PeerClosed(left.Peer, now));
-            TellFollowers(left);
+            NotifySubscribers(left);
         });
-        Receive<MeshProtocol.Introduced>(TellFollowers);
+        Receive<MeshProtocol.Introduced>(NotifySubscribers);
         Receive<MeshProtocol.TopicDeclined>(declined => Advance(declined.Topic, now => new SwarmInput.Declined(declined.KeyId, now)));
         Receive<MeshProtocol.ConnectFailed>(failed => Advance(failed.Topic, new SwarmInput.DialFailed(failed.Candidate, Now)));
         Receive<MeshProtocol.Unblocked>(unblocked =>
@@ -66,8 +66,8 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
         });
         Receive<SwarmTick>(tick => Advance(tick.Topic, new SwarmInput.TimerFired(Now)));
         Receive<NextSource>(OnNextSource);
-        Receive<TellCarried>(_ => OnTellCarried());
-        Receive<Terminated>(gone => RemoveSource(gone.ActorRef));
+        Receive<PublishTopics>(_ => OnPublishTopics());
+        Receive<Terminated>(terminated => RemoveSource(terminated.ActorRef));
     }
 
     /// <summary>
@@ -83,12 +83,12 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
 
     private sealed record NextSource(ContentHash Topic, int AfterPriority);
 
-    private sealed record TellCarried
+    private sealed record PublishTopics
     {
-        public static readonly TellCarried Instance = new();
+        public static readonly PublishTopics Instance = new();
     }
 
-    private sealed class Sought(TopicSwarm swarm)
+    private sealed class TopicSearch(TopicSwarm swarm)
     {
         public TopicSwarm Swarm => swarm;
         public HashSet<SwarmCandidate> Found { get; } = [];   // The candidates found since the current search began.
@@ -96,37 +96,37 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private bool CanAsk => _sources.Count > 0 || _settings.PoolReuse;
+    private bool CanSearch => _sources.Count > 0 || _settings.PoolReuse;
 
     private void OnAddSource(DiscoveryProtocol.AddSource add)
     {
         Context.Watch(add.Source);
-        bool first = !CanAsk;
+        bool first = !CanSearch;
         if (!_sources.TryGetValue(add.Priority, out var sources)) _sources.Add(add.Priority, sources = []);
         sources.Add(add.Source);
-        CarriedChanged();
-        if (first) foreach (var (topic, sought) in _topics.ToArray()) Begin(topic, sought);
+        SchedulePublish();
+        if (first) foreach (var (topic, search) in _topics.ToArray()) Activate(topic, search);
     }
 
-    private void RemoveSource(IActorRef gone)
+    private void RemoveSource(IActorRef terminated)
     {
-        foreach (var (priority, sources) in _sources.ToArray()) if (sources.Remove(gone) && sources.Count == 0) _sources.Remove(priority);
+        foreach (var (priority, sources) in _sources.ToArray()) if (sources.Remove(terminated) && sources.Count == 0) _sources.Remove(priority);
     }
 
     private void OnTopicOpened(ContentHash topic)
     {
         if (_topics.ContainsKey(topic)) return;
-        var sought = new Sought(new(_self, _settings.Swarm));
-        _topics.Add(topic, sought);
-        CarriedChanged();
-        Begin(topic, sought);
+        var search = new TopicSearch(new(_self, _settings.Swarm));
+        _topics.Add(topic, search);
+        SchedulePublish();
+        Activate(topic, search);
     }
 
     private void OnTopicClosed(MeshProtocol.TopicClosed closed)
     {
         if (!_topics.Remove(closed.Topic)) return;
         Timers.Cancel(closed.Topic);
-        CarriedChanged();
+        SchedulePublish();
     }
 
     private void OnSetMode(SetMode set)
@@ -138,46 +138,46 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
         if (TopicMode.Dormant == set.Mode || TopicMode.Dormant == before)
         {
             _mesh.Tell(new MeshProtocol.SetDormant(set.Topic, set.Mode == TopicMode.Dormant));
-            CarriedChanged();
+            SchedulePublish();
         }
-        if (!_topics.TryGetValue(set.Topic, out var sought)) return;
-        if (set.Mode == TopicMode.Active) Begin(set.Topic, sought);
+        if (!_topics.TryGetValue(set.Topic, out var search)) return;
+        if (set.Mode == TopicMode.Active) Activate(set.Topic, search);
         else Advance(set.Topic, new SwarmInput.Deactivated(Now));
     }
 
-    private void Begin(ContentHash topic, Sought sought)
+    private void Activate(ContentHash topic, TopicSearch search)
     {
-        if (CanAsk && !sought.Swarm.IsActive && _modes.GetValueOrDefault(topic) == TopicMode.Active) Advance(topic, new SwarmInput.Activated(Now));
+        if (CanSearch && !search.Swarm.IsActive && _modes.GetValueOrDefault(topic) == TopicMode.Active) Advance(topic, new SwarmInput.Activated(Now));
     }
 
     // Delay the notification, so that the sources receive one message when many topics are opened together.
-    private void CarriedChanged()
+    private void SchedulePublish()
     {
-        if (_carriedChanged) return;
-        _carriedChanged = true;
-        Timers.StartSingleTimer(nameof(TellCarried), TellCarried.Instance, CarriedAfter);
+        if (_isPublishScheduled) return;
+        _isPublishScheduled = true;
+        Timers.StartSingleTimer(nameof(PublishTopics), PublishTopics.Instance, PublishDelay);
     }
 
-    private void OnTellCarried()
+    private void OnPublishTopics()
     {
-        _carriedChanged = false;
+        _isPublishScheduled = false;
         var carried = new DiscoveryProtocol.Carried([.. _topics.Keys.Where(t => _modes.GetValueOrDefault(t) != TopicMode.Dormant)]);
-        foreach (var source in _sources.Values.SelectMany(s => s).Union(_followers)) source.Tell(carried);
+        foreach (var source in _sources.Values.SelectMany(s => s).Union(_subscribers)) source.Tell(carried);
     }
 
-    private void TellFollowers(object what)
+    private void NotifySubscribers(object message)
     {
-        foreach (var follower in _followers) follower.Forward(what);
+        foreach (var subscriber in _subscribers) subscriber.Forward(message);
     }
 
     private void OnFound(DiscoveryProtocol.Found found)
     {
-        if (!_topics.TryGetValue(found.Topic, out var sought)) return;
+        if (!_topics.TryGetValue(found.Topic, out var search)) return;
         var usable = found.Candidates
             .Where(c => Uri.TryCreate(c.Address, UriKind.Absolute, out var address) && _schemes.Contains(address.Scheme))
             .Take(_settings.Swarm.CandidatesMax)
             .ToList();
-        if (sought.Found.Count < _settings.Swarm.CandidatesMax) sought.Found.UnionWith(usable);
+        if (search.Found.Count < _settings.Swarm.CandidatesMax) search.Found.UnionWith(usable);
         Advance(found.Topic, new SwarmInput.CandidatesFound(usable, Now));
     }
 
@@ -188,11 +188,11 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
 
     private void Advance(ContentHash topic, SwarmInput input)
     {
-        if (!_topics.TryGetValue(topic, out var sought)) return;
-        foreach (var effect in sought.Swarm.Advance(input)) CarryOut(topic, sought, effect);
+        if (!_topics.TryGetValue(topic, out var search)) return;
+        foreach (var effect in search.Swarm.Advance(input)) Execute(topic, search, effect);
     }
 
-    private void CarryOut(ContentHash topic, Sought sought, SwarmEffect effect)
+    private void Execute(ContentHash topic, TopicSearch search, SwarmEffect effect)
     {
         switch (effect)
         {
@@ -200,9 +200,9 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
             case SwarmEffect.Dial(var candidate, var failures): _mesh.Tell(new MeshProtocol.Connect(topic, candidate, Fresh: failures > 0)); break;
             case SwarmEffect.Leave(var peer): _mesh.Tell(new MeshProtocol.LeaveTopic(topic, peer)); break;
             case SwarmEffect.Discover:
-                sought.Found.Clear();
+                search.Found.Clear();
                 if (_settings.PoolReuse) _mesh.Tell(new MeshProtocol.OfferToPool(topic));
-                AskNext(topic, sought, int.MinValue);
+                QueryNextSources(topic, search, int.MinValue);
                 break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
@@ -210,22 +210,22 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
 
     private void OnNextSource(NextSource next)
     {
-        if (!_topics.TryGetValue(next.Topic, out var sought) || !sought.Swarm.IsActive) return;
-        if (Wanted(sought) > sought.Found.Count) AskNext(next.Topic, sought, next.AfterPriority);
+        if (!_topics.TryGetValue(next.Topic, out var search) || !search.Swarm.IsActive) return;
+        if (PeersWanted(search) > search.Found.Count) QueryNextSources(next.Topic, search, next.AfterPriority);
     }
 
-    private void AskNext(ContentHash topic, Sought sought, int after)
+    private void QueryNextSources(ContentHash topic, TopicSearch search, int after)
     {
         foreach (var (priority, sources) in _sources)
         {
             if (priority <= after) continue;
-            foreach (var source in sources) source.Tell(new DiscoveryProtocol.Find(topic, _schemes, Wanted(sought)));
+            foreach (var source in sources) source.Tell(new DiscoveryProtocol.Find(topic, _schemes, PeersWanted(search)));
             Timers.StartSingleTimer((topic, nameof(NextSource)), new NextSource(topic, priority), _settings.NextSourceAfter);
             return;
         }
     }
 
-    private int Wanted(Sought sought) => Math.Max(1, _settings.Swarm.TargetPeers - sought.Swarm.Peers.Count);
+    private int PeersWanted(TopicSearch search) => Math.Max(1, _settings.Swarm.TargetPeers - search.Swarm.Peers.Count);
 
-    private static readonly TimeSpan CarriedAfter = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PublishDelay = TimeSpan.FromMilliseconds(200);
 }

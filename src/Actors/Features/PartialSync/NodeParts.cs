@@ -11,10 +11,10 @@ namespace Hhs.Actors.Node;
 /// <remarks>Source: docs/partial-sync.md.</remarks>
 public sealed class NodeParts
 {
-    private readonly NodeLink _link;
+    private readonly NodeClient _client;
     private readonly IJournal _journal;
 
-    internal NodeParts(NodeLink link, IJournal journal) => (_link, _journal) = (link, journal);
+    internal NodeParts(NodeClient link, IJournal journal) => (_client, _journal) = (link, journal);
 
     /// <summary>
     /// Fetches a partial copy of an object from a peer with a full copy, and keeps it up to date. Once it has arrived, it also works offline.
@@ -35,7 +35,7 @@ public sealed class NodeParts
     /// This node has a full copy, or no trusted snapshot arrived in time. After a timeout, the node keeps searching.
     /// </exception>
     public Task<ObjectHandle> TakeAsync(ContentHash id, string part, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
-        PartSelection.TryParse(Given.NotNull(part), out var selection, out string why) ? TakeAsync(id, [selection], trusted, cancel)
+        PartSelection.TryParse(ArgumentChecks.NotNull(part), out var selection, out string why) ? TakeAsync(id, [selection], trusted, cancel)
             : throw new ArgumentException(why, nameof(part));
 
     /// <summary>Fetches a partial copy with several selections of one object, and keeps it up to date.</summary>
@@ -47,13 +47,13 @@ public sealed class NodeParts
     /// This node has a full copy, or no trusted snapshot arrived in time. After a timeout, the node keeps searching.
     /// </exception>
     public Task<ObjectHandle> TakeAsync(ContentHash id, IReadOnlyList<PartSelection> parts, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
-        OpenPartAsync(id, new(Given.Items(parts), Given.Items(trusted)), cancel);
+        OpenPartAsync(id, new(ArgumentChecks.CopyNotNull(parts), ArgumentChecks.CopyNotNull(trusted)), cancel);
 
     internal async Task<ObjectHandle> OpenPartAsync(ContentHash id, PartTerms terms, CancellationToken cancel)
     {
-        var within = _link.FetchTimeout + NodeLink.AnswerWithin;
-        var status = await _link.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.TakePart(id, terms), within, cancel).ConfigureAwait(false);
-        return new(_link, id) { TypeId = status.TypeId };
+        var timeout = _client.FetchTimeout + NodeClient.ReplyTimeout;
+        var status = await _client.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.TakePart(id, terms), timeout, cancel).ConfigureAwait(false);
+        return new(_client, id) { TypeId = status.TypeId };
     }
 
     /// <summary>Opens an object from a peer's signed snapshot, so that an object with a long history is usable at once.</summary>
@@ -68,7 +68,7 @@ public sealed class NodeParts
     /// This node has a full copy, or no trusted snapshot arrived in time. After a timeout, the node keeps searching.
     /// </exception>
     public Task<ObjectHandle> OpenByStateAsync(ContentHash id, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
-        OpenPartAsync(id, new([PartSelection.All], Given.Items(trusted)) { ThenWhole = true }, cancel);
+        OpenPartAsync(id, new([PartSelection.All], ArgumentChecks.CopyNotNull(trusted)) { ThenWhole = true }, cancel);
 
     /// <summary>Returns, in order, the local changes that were based on a false snapshot and are not valid in the object's true log.</summary>
     /// <remarks>Such changes can only arise after <see cref="OpenByStateAsync"/>. They are kept until the object is deleted.</remarks>
@@ -78,12 +78,12 @@ public sealed class NodeParts
     /// <summary>Deletes the partial copy of an object, including local changes that have not reached a peer yet.</summary>
     /// <exception cref="HhsException">This node has no partial copy of the object.</exception>
     public Task DropAsync(ContentHash id, CancellationToken cancel = default) =>
-        _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.DropPart(id), cancel: cancel);
+        _client.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.DropPart(id), cancel: cancel);
 
     /// <summary>Returns the node's partial copies, each with its selection.</summary>
     public async Task<IReadOnlyList<PartSummary>> ListAsync(CancellationToken cancel = default)
     {
-        var parts = await _link.AskAsync<ObjectsProtocol.Parts>(ObjectsProtocol.GetParts.Instance, cancel: cancel).ConfigureAwait(false);
+        var parts = await _client.AskAsync<ObjectsProtocol.Parts>(ObjectsProtocol.GetParts.Instance, cancel: cancel).ConfigureAwait(false);
         return [.. parts.Held.Select(held => new PartSummary(held.Id, held.Terms.Text))];
     }
 }

@@ -29,35 +29,35 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     private readonly ObjectServices _services;
     private readonly TopicPeers _peers;
     private readonly ObservedObjects _observed;
-    private readonly ReplicaSetup _setup;
+    private readonly ObjectMachineSetup _setup;
     private readonly LocalPart _part;
     private readonly PartMachine _machine;
-    private readonly bool _thenWhole;
-    private object? _received;
-    private IActorRef? _whole;
-    private bool _isProven, _isCaught;
+    private readonly bool _fetchesHistory;
+    private object? _currentMessage;
+    private IActorRef? _fullCopy;
+    private bool _isSnapshotVerified, _hasReportedFalseSnapshot;
 
     public static Props Props(ContentHash id, PartTerms terms, ObjectServices services) => Akka.Actor.Props.Create(() => new PartActor(id, terms, services));
 
     public PartActor(ContentHash id, PartTerms terms, ObjectServices services)
     {
-        (_id, _services, _thenWhole) = (id, services, terms.ThenWhole);
+        (_id, _services, _fetchesHistory) = (id, services, terms.ThenWhole);
         (_peers, _observed) = (new(id.ToString()), new(services));
         _setup = services.SetupWith(_observed);
-        var trusting = terms with { Trusted = [.. terms.Trusted, .. services.NamedPeers] };
+        var trusting = terms with { Trusted = [.. terms.Trusted, .. services.ConfiguredPeers] };
         _part = new(id, trusting, services.Journal, services.Types, _observed, services.Identity, services.Random)
         {
-            CallFailed = ObjectActor.LogsCalls(_log, id),
+            CallFailed = ObjectActor.CallFailureLogger(_log, id),
         };
         _part.Open(Observe);
         _machine = new PartMachine(_part, services.Sync, _setup, CarryOut, CarryOut);
-        ReceiveWhole();
+        ReceiveHandOver();
         ReceivePeers();
         ReceiveQuestions();
         _machine.Start();
         if (_part.Object is null) Timers.StartPeriodicTimer(nameof(GiveUp), GiveUp.Instance, services.Settings.FetchTimeout);
-        else Stand();
-        NotePhase();
+        else OnSnapshotReady();
+        UpdatePhase();
         services.Mesh.Tell(new MeshProtocol.OpenTopic(id, Self));
     }
 
@@ -74,7 +74,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     // Unwraps a call that carries a deadline, and skips it if the deadline has passed, as ObjectActor does.
     protected override bool AroundReceive(Receive receive, object message)
     {
-        _received = message;
+        _currentMessage = message;
         if (message is not ObjectProtocol.Awaited awaited) return base.AroundReceive(receive, message);
         return awaited.IsLate || base.AroundReceive(receive, awaited.Question);
     }
@@ -85,7 +85,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     {
         Receive<MeshProtocol.PeerJoined>(joined =>
         {
-            if (_whole is null) Advance(_peers.Add(joined, Now));   // Otherwise the full copy is about to take over the topic.
+            if (_fullCopy is null) Advance(_peers.Add(joined, Now));   // Otherwise the full copy is about to take over the topic.
         });
         Receive<MeshProtocol.PeerLeft>(left =>
         {
@@ -102,36 +102,36 @@ internal sealed class PartActor : HandlerActor, IWithTimers
 
     private void ReceiveQuestions()
     {
-        Receive<GiveUp>(_ => _machine.RefuseWaiting(new(RejectCode.TimedOut, WhyNot.Why)));
-        Receive<GetTrouble>(_ => Sender.Tell(WhyNot));
-        Receive<ObjectProtocol.GetProgress>(progress => _whole.Forward(progress), _ => _whole is not null);
+        Receive<GiveUp>(_ => _machine.RefuseWaiting(new(RejectCode.TimedOut, MissingReason.Why)));
+        Receive<GetTrouble>(_ => Sender.Tell(MissingReason));
+        Receive<ObjectProtocol.GetProgress>(progress => _fullCopy.Forward(progress), _ => _fullCopy is not null);
         Receive<ObjectProtocol.GetProgress>(_ => { ProgressAsync(_machine.AskProgress(), Context.Parent, [.. _observed.Ids]).PipeTo(Sender); });
         Receive<ObjectProtocol.AwaitProgress>(_ => Sender.Tell(
             new ObjectProtocol.Refused(new(RejectCode.Unsupported, "a partial copy does not support waiting for sync progress"))));
         Receive<ObjectProtocol.Grew>(grew =>
         {
             Context.Watch(Sender);
-            if (_observed.Grew(grew)) _machine.ReferencesGrew();
+            if (_observed.CatchUp(grew)) _machine.DependenciesChanged();
         });
         Receive<ObjectProtocol.FollowLost>(_ => _observed.Follow(_id, Context.Parent));
         // A passivated partial copy would not be kept up to date.
         Receive<ObjectActor.Passivate>(_ => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id)));
         Receive<ObjectActor.EndUnknown>(_ => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id)));
-        Receive<Terminated>(gone => _machine.Forget(gone.ActorRef));
+        Receive<Terminated>(gone => _machine.RemoveCaller(gone.ActorRef));
         ReceiveAny(message =>
         {
             if (message is ObjectProtocol.Subscribe) Context.Watch(Sender);
-            _machine.Say(_received!, Sender);
+            _machine.Submit(_currentMessage!, Sender);
         });
     }
 
     private void Advance(SyncInput input)
     {
         _machine.Advance(input);
-        NotePhase();
+        UpdatePhase();
     }
 
-    private void NotePhase() => _note.Phase = _part switch
+    private void UpdatePhase() => _note.Phase = _part switch
     {
         { Create: null } => "Finding",
         { Object: null } => "Taking",
@@ -143,16 +143,16 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         switch (effect)
         {
             case ObjectEffect.Answer(IActorRef to, var message): to.Tell(message); break;
-            case ObjectEffect.AskAgain: AskAgain(); break;
+            case ObjectEffect.RetryWaiting: AskAgain(); break;
             case ObjectEffect.GiveUp: Context.Parent.Tell(new ObjectsProtocol.DropPart(_id)); break;   // The partial copy can never arrive.
             case ObjectEffect.RefuseSoon(IActorRef to, var refusal): ObjectServices.RefuseSoon(Context, to, refusal); break;
-            case ObjectEffect.Seek: Timers.StartSingleTimer(nameof(GiveUp), GiveUp.Instance, _services.Settings.FetchTimeout); break;
-            case ObjectEffect.Stands:
+            case ObjectEffect.Fetch: Timers.StartSingleTimer(nameof(GiveUp), GiveUp.Instance, _services.Settings.FetchTimeout); break;
+            case ObjectEffect.SnapshotChanged:
                 PartMetrics.Taken();
-                Stand();
+                OnSnapshotReady();
                 break;
-            case ObjectEffect.Tell(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
-            case ObjectEffect.Warn(var what): _log.Warning("Partial copy of object {0}: {1}", _id, what); break;
+            case ObjectEffect.Notify(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
+            case ObjectEffect.Warn(var warning): _log.Warning("Partial copy of object {0}: {1}", _id, warning); break;
             case ObjectEffect.Wrote: break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
         }
@@ -164,20 +164,20 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         {
             case SyncEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
             case SyncEffect.CancelTimer(var timer): Timers.Cancel(timer); break;
-            case SyncEffect.Issue(var what): _log.Warning("Partial copy of object {0}: {1}", _id, what); break;
+            case SyncEffect.Issue(var warning): _log.Warning("Partial copy of object {0}: {1}", _id, warning); break;
             case SyncEffect.Misbehaved misbehaved: _peers.Charge(misbehaved); break;
             // Peers sync with the full copy now, so partial sync messages are dropped. Local writes are still sent.
-            case SyncEffect.Send(_, var message) when _whole is not null && PartMessage.IsOne(message.Span): break;
+            case SyncEffect.Send(_, var message) when _fullCopy is not null && PartMessage.IsPartMessage(message.Span): break;
             case SyncEffect.Send(var peer, var message): _peers.Send(peer, message); break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
         }
     }
 
-    private void Stand()
+    private void OnSnapshotReady()
     {
         Timers.Cancel(nameof(GiveUp));
         Observe(_part.Object!.Replica.References);
-        if (_thenWhole) FetchWhole();
+        if (_fetchesHistory) FetchFullCopy();
     }
 
     private void Observe(IEnumerable<ContentHash> references)
@@ -187,35 +187,35 @@ internal sealed class PartActor : HandlerActor, IWithTimers
 
     private void AskAgain()
     {
-        foreach (var (question, asker) in _machine.TakeWaiting()) Self.Tell(question, (IActorRef)asker);
+        foreach (var (question, caller) in _machine.TakeWaiting()) Self.Tell(question, (IActorRef)caller);
     }
 
     // Adds up the sync progress of the partial copy and of the objects that it refers to. Referenced objects are always full copies.
     private static async Task<SyncProgress> ProgressAsync(SyncProgress part, IActorRef registry, ContentHash[] observed)
     {
-        var asked = observed.Select(id => registry.Ask(new ObjectsProtocol.ToObject(id, ObjectProtocol.GetProgress.Instance), AnswerWithin)).ToArray();
-        foreach (var its in (await Task.WhenAll(asked).ConfigureAwait(false)).OfType<SyncProgress>())
+        var requests = observed.Select(id => registry.Ask(new ObjectsProtocol.ToObject(id, ObjectProtocol.GetProgress.Instance), ReplyTimeout)).ToArray();
+        foreach (var observedProgress in (await Task.WhenAll(requests).ConfigureAwait(false)).OfType<SyncProgress>())
         {
             part = part with
             {
-                Unheard = part.Unheard + its.Unheard,
-                Behind = part.Behind + its.Behind,
-                Waiting = part.Waiting + its.Waiting,
-                IsUnderWay = part.IsUnderWay || its.IsUnderWay,
+                Unheard = part.Unheard + observedProgress.Unheard,
+                Behind = part.Behind + observedProgress.Behind,
+                Waiting = part.Waiting + observedProgress.Waiting,
+                IsUnderWay = part.IsUnderWay || observedProgress.IsUnderWay,
             };
         }
         return part;
     }
 
-    private Trouble WhyNot
+    private Trouble MissingReason
     {
         get
         {
             if (_part.Create is null) return new(false, "no connected peer has the object");
-            if (_machine.Sync.Doubted is { Count: > 0 } doubted)
+            if (_machine.Sync.UntrustedKeys is { Count: > 0 } untrusted)
             {
-                string problem = $"{string.Join(" and ", doubted.Take(DoubtedShown))} can send a snapshot, but is not trusted here";
-                return new(true, $"{problem}: name a key that you trust (--trust {doubted[0]}), or get a full copy", IsDoubted: true);
+                string problem = $"{string.Join(" and ", untrusted.Take(UntrustedShownMax))} can send a snapshot, but is not trusted here";
+                return new(true, $"{problem}: name a key that you trust (--trust {untrusted[0]}), or get a full copy", IsDoubted: true);
             }
             if (_machine.Sync.Peers > 0) return new(true, "no connected peer has sent a signed snapshot of the object yet");
             return new(true, "no connected peer supports partial sync: earlier releases and the TypeScript version do not. Get a full copy");
@@ -226,104 +226,104 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     // A child ObjectActor takes the topic, and fetches and validates the log. When the child has the snapshot's version, its state is compared with
     // the snapshot. The child then takes over the local writes and the subscribers, and this actor forwards every later message to it.
 
-    private void FetchWhole()
+    private void FetchFullCopy()
     {
-        if (_whole is not null) return;
+        if (_fullCopy is not null) return;
         // Tell the peers that this node no longer holds a partial copy, because they request no entries from such a node.
         var message = new JsonBuffer();
         new PartMessage.Stands(Position.Empty).Write(message);
         foreach (var peer in _peers.All) _peers.Send(peer, message.Written.ToArray());
-        _whole = Context.Watch(Context.ActorOf(ObjectActor.Props(_id, _services), "whole"));
-        _whole.Tell(new ObjectProtocol.CreateWith(_part.Create!));
-        LookLater();
+        _fullCopy = Context.Watch(Context.ActorOf(ObjectActor.Props(_id, _services), "whole"));
+        _fullCopy.Tell(new ObjectProtocol.CreateWith(_part.Create!));
+        SchedulePoll();
     }
 
-    private void ReceiveWhole()
+    private void ReceiveHandOver()
     {
-        Receive<LookAtWhole>(_ => LookAsync(_whole!, _part.Base!.Tips).PipeTo(Self, failure: _ => new Looked(null, default, null)));
-        Receive<Looked>(OnLooked);
+        Receive<PollFullCopy>(_ => PollAsync(_fullCopy!, _part.Base!.Tips).PipeTo(Self, failure: _ => new PollResult(null, default, null)));
+        Receive<PollResult>(OnPolled);
         Receive<TakenOver>(OnTakenOver);
-        Receive<NotTakenOver>(OnNotTakenOver);
+        Receive<TakeOverFailed>(OnTakeOverFailed);
         // The child sends its messages for the registry to this actor. Forward them, except the messages about passivation and stopping.
         Receive<ObjectsProtocol.StaysAwake>(_ => { });
         Receive<ObjectsProtocol.GaveUp>(_ => { });
         Receive<ObjectsProtocol.Follow>(Context.Parent.Forward);
         Receive<ObjectsProtocol.Contradicted>(Context.Parent.Forward);
-        Receive<Terminated>(_ => Context.Stop(Self), gone => gone.ActorRef.Equals(_whole));   // The next call loads the object from the store again.
+        Receive<Terminated>(_ => Context.Stop(Self), gone => gone.ActorRef.Equals(_fullCopy));   // The next call loads the object from the store again.
     }
 
-    private void LookLater() => Timers.StartSingleTimer(nameof(LookAtWhole), LookAtWhole.Instance, LookEvery);
+    private void SchedulePoll() => Timers.StartSingleTimer(nameof(PollFullCopy), PollFullCopy.Instance, PollInterval);
 
-    private static async Task<Looked> LookAsync(IActorRef whole, Position tips)
+    private static async Task<PollResult> PollAsync(IActorRef fullCopy, Position tips)
     {
-        var status = await whole.Ask(ObjectProtocol.GetStatus.Instance, AnswerWithin).ConfigureAwait(false) as ObjectProtocol.Status;
-        object said = await whole.Ask(ObjectProtocol.GetProgress.Instance, AnswerWithin).ConfigureAwait(false);
-        if (said is not SyncProgress { IsSynced: true } progress) return new(status, default, null);
-        object root = await whole.Ask(new ObjectProtocol.Ask(new StateMessages.GetRoot(), tips), AnswerWithin).ConfigureAwait(false);
+        var status = await fullCopy.Ask(ObjectProtocol.GetStatus.Instance, ReplyTimeout).ConfigureAwait(false) as ObjectProtocol.Status;
+        object reply = await fullCopy.Ask(ObjectProtocol.GetProgress.Instance, ReplyTimeout).ConfigureAwait(false);
+        if (reply is not SyncProgress { IsSynced: true } progress) return new(status, default, null);
+        object root = await fullCopy.Ask(new ObjectProtocol.Ask(new StateMessages.GetRoot(), tips), ReplyTimeout).ConfigureAwait(false);
         return new(status, progress, root is ObjectProtocol.Answered(ContentHash found) ? found : null);
     }
 
-    private void OnLooked(Looked looked)
+    private void OnPolled(PollResult result)
     {
-        if (looked.Root is not { } root)
+        if (result.Root is not { } root)
         {
-            LookLater();
+            SchedulePoll();
             return;
         }
-        _isProven = root == _part.Base!.Root;
-        if (!_isProven && !_isCaught) TellOfLie(root);
+        _isSnapshotVerified = root == _part.Base!.Root;
+        if (!_isSnapshotVerified && !_hasReportedFalseSnapshot) ReportFalseSnapshot(root);
         // The full copy now lacks only the local writes since the snapshot. New writes are held until it has taken over.
-        _machine.AreWritesHeld = true;
-        TakeOverAsync(_whole!, [.. _part.OwnUncovered], _isProven).PipeTo(Self, failure: cause => new NotTakenOver(cause.Message));
+        _machine.AreWritesPaused = true;
+        TakeOverAsync(_fullCopy!, [.. _part.UnconfirmedWrites], _isSnapshotVerified).PipeTo(Self, failure: cause => new TakeOverFailed(cause.Message));
     }
 
     // An object replies Applied even if it accepted only some of the entries, so the store is checked for each entry.
-    private async Task<object> TakeOverAsync(IActorRef whole, Entry[] own, bool isProven)
+    private async Task<object> TakeOverAsync(IActorRef fullCopy, Entry[] own, bool isProven)
     {
-        if (own.Length > 0) await whole.Ask(new ObjectProtocol.Take(own), AnswerWithin).ConfigureAwait(false);
+        if (own.Length > 0) await fullCopy.Ask(new ObjectProtocol.Take(own), ReplyTimeout).ConfigureAwait(false);
         var refused = new List<Entry>();
         Reject? first = null;
         foreach (var entry in own.Where(entry => !_services.Journal.Contains(_id, entry.Hash)))
         {
-            if (await whole.Ask(new ObjectProtocol.Take([entry]), AnswerWithin).ConfigureAwait(false) is not ObjectProtocol.Refused(var why)) continue;
-            bool isNoVerdict = why.Code is RejectCode.Declined or RejectCode.NotStored or RejectCode.TimedOut;
-            if (isProven || isNoVerdict) return new NotTakenOver(why.Detail);
+            if (await fullCopy.Ask(new ObjectProtocol.Take([entry]), ReplyTimeout).ConfigureAwait(false) is not ObjectProtocol.Refused(var why)) continue;
+            bool isTransient = why.Code is RejectCode.Declined or RejectCode.NotStored or RejectCode.TimedOut;
+            if (isProven || isTransient) return new TakeOverFailed(why.Detail);
             refused.Add(entry);
             first ??= why;
         }
         return new TakenOver(refused, first ?? default);
     }
 
-    private void OnNotTakenOver(NotTakenOver failed)
+    private void OnTakeOverFailed(TakeOverFailed failed)
     {
-        _machine.AreWritesHeld = false;
+        _machine.AreWritesPaused = false;
         _log.Warning("Object {0}: changes made before its history arrived are not applied yet: {1}", _id, failed.Why);
-        LookLater();
+        SchedulePoll();
         AskAgain();
     }
 
     private void OnTakenOver(TakenOver taken)
     {
-        _machine.AreWritesHeld = false;
+        _machine.AreWritesPaused = false;
         // Changes that were based on a false snapshot may be invalid in the true state. They are set aside in the store, and logged.
         if (taken.Refused.Count > 0)
         {
-            new SetAsideChanges(_services.Journal, _id).Keep(taken.Refused.Select(entry => entry.Payload));
+            new SetAsideChanges(_services.Journal, _id).Store(taken.Refused.Select(entry => entry.Payload));
             _log.Warning("Object {0}: {1} changes based on the false snapshot are not valid in the true state: {2}. "
                 + "'hhs log OBJECT --set-aside' lists them", _id, taken.Refused.Count, taken.Why.Detail);
         }
-        var known = _isProven ? _part.Frontier : Position.Empty;
-        foreach (var (subscriber, subscribe) in _machine.TakeSubscribers()) _whole!.Tell(subscribe with { From = known }, (IActorRef)subscriber);
+        var known = _isSnapshotVerified ? _part.Frontier : Position.Empty;
+        foreach (var (subscriber, subscribe) in _machine.TakeSubscribers()) _fullCopy!.Tell(subscribe with { From = known }, (IActorRef)subscriber);
         Context.Parent.Tell(new ObjectsProtocol.IsWhole(_id));
         Become(_note.Enter(Whole));
         AskAgain();
     }
 
-    private void TellOfLie(ContentHash root)
+    private void ReportFalseSnapshot(ContentHash root)
     {
         var claim = _part.Claim!;
         FalseClaims.Add(_services.Journal, claim);
-        _isCaught = true;
+        _hasReportedFalseSnapshot = true;
         _log.Error(
             "Object {0}: {1} has signed a false state ({2}; by the log it is {3}). What was shown before is wrong. "
                 + "Its snapshots are no longer trusted; 'hhs claim --check' shows the proof",
@@ -332,11 +332,11 @@ internal sealed class PartActor : HandlerActor, IWithTimers
 
     private void Whole()
     {
-        Receive<Terminated>(_ => Context.Stop(Self), gone => gone.ActorRef.Equals(_whole));
+        Receive<Terminated>(_ => Context.Stop(Self), gone => gone.ActorRef.Equals(_fullCopy));
         ReceiveAny(message =>
         {
-            if (Sender.Equals(_whole)) Context.Parent.Tell(message, _whole);
-            else _whole.Forward(message);
+            if (Sender.Equals(_fullCopy)) Context.Parent.Tell(message, _fullCopy);
+            else _fullCopy.Forward(message);
         });
     }
 
@@ -359,19 +359,19 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         public static readonly GiveUp Instance = new();
     }
 
-    private sealed record LookAtWhole
+    private sealed record PollFullCopy
     {
-        public static readonly LookAtWhole Instance = new();
+        public static readonly PollFullCopy Instance = new();
     }
 
-    private sealed record Looked(ObjectProtocol.Status? Status, SyncProgress Progress, ContentHash? Root);
+    private sealed record PollResult(ObjectProtocol.Status? Status, SyncProgress Progress, ContentHash? Root);
 
     /// <summary>The full copy has stored all local writes, except the refused entries.</summary>
     private sealed record TakenOver(IReadOnlyList<Entry> Refused, Reject Why);
 
-    private sealed record NotTakenOver(string Why);
+    private sealed record TakeOverFailed(string Why);
 
-    private const int DoubtedShown = 3;
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
+    private const int UntrustedShownMax = 3;
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(30);
 }

@@ -22,15 +22,15 @@ internal sealed class PresenceActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "knows who is present, and passes that on");
         _machine = new(random, TimeProvider.System.GetUtcNow());
         Receive<MeshProtocol.TopicDrained>(_ => _machine.Drained(Sender, Now));
-        Receive<Heard>(heard =>
+        Receive<PresenceFrameReceived>(received =>
         {
-            heard.Taken();
-            _machine.Heard(Sender, heard.Frame, Now);
+            received.Release();
+            _machine.Receive(Sender, received.Frame, Now);
         });
         Receive<Tick>(_ => _machine.TimerFired(Now));
         Receive<Joined>(joined => _machine.Joined(Sender, joined.Object, Now));
         Receive<Left>(left => _machine.Left(Sender, left.Object, Now));
-        Receive<PresenceRequest>(request => _machine.Asked(request, Now));
+        Receive<PresenceRequest>(request => _machine.HandleRequest(request, Now));
     }
 
     /// <summary>
@@ -41,14 +41,14 @@ internal sealed class PresenceActor : HandlerActor, IWithTimers
     /// <summary>
     /// A received presence frame. It counts against the connection's receive window until the callback is called, which bounds this actor's mailbox.
     /// </summary>
-    public sealed record Heard(PresenceFrame Frame, Action Taken) : FromSession;
+    public sealed record PresenceFrameReceived(PresenceFrame Frame, Action Release) : FromSession;
 
     public sealed record Joined(ContentHash Object) : FromSession;
 
     public sealed record Left(ContentHash Object) : FromSession;
 
     /// <summary>Notifies the mesh that an object has started or stopped using presence.</summary>
-    public sealed record RoomChanged(ContentHash Object, bool IsOpen);
+    public sealed record PresenceTopicChanged(ContentHash Object, bool IsOpen);
 
     private sealed record Tick;
 
@@ -57,18 +57,18 @@ internal sealed class PresenceActor : HandlerActor, IWithTimers
     protected override bool AroundReceive(Receive receive, object message)
     {
         bool handled = base.AroundReceive(receive, message);
-        while (_machine.TryTake(out var effect)) CarryOut(effect);
+        while (_machine.TryTake(out var effect)) Execute(effect);
         return handled;
     }
 
-    private void CarryOut(PresenceEffect effect)
+    private void Execute(PresenceEffect effect)
     {
         switch (effect)
         {
             case PresenceEffect.ArmTimer(var after): Timers.StartSingleTimer(nameof(Tick), new Tick(), after); break;
-            case PresenceEffect.Charge(IActorRef session, var why): session.Tell(new MeshProtocol.Charge(why, PresenceLimits.Charge)); break;
-            case PresenceEffect.Closed(var id): Context.Parent.Tell(new RoomChanged(id, IsOpen: false)); break;
-            case PresenceEffect.Opened(var id): Context.Parent.Tell(new RoomChanged(id, IsOpen: true)); break;
+            case PresenceEffect.Charge(IActorRef session, var why): session.Tell(new MeshProtocol.Charge(why, PresenceLimits.PenaltyPoints)); break;
+            case PresenceEffect.Closed(var id): Context.Parent.Tell(new PresenceTopicChanged(id, IsOpen: false)); break;
+            case PresenceEffect.Opened(var id): Context.Parent.Tell(new PresenceTopicChanged(id, IsOpen: true)); break;
             case PresenceEffect.Send { Link: IActorRef session } send: session.Tell(send); break;
             case PresenceEffect.Show(var watcher, var people): watcher.Show(people); break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.

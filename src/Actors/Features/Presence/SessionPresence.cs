@@ -13,7 +13,7 @@ namespace Hhs.Actors.Mesh;
 internal sealed class SessionPresence(SessionSetup setup, PeerSession session, IActorRef sessionActor)
 {
     // The topics for which this node uses presence. Null if presence has never been used.
-    private ImmutableHashSet<string>? _topics = setup.Rooms;
+    private ImmutableHashSet<string>? _topics = setup.PresenceTopics;
 
     // The objects for which the presence actor may know this session, and so must be notified when the peer leaves.
     private HashSet<ContentHash>? _reported;
@@ -39,7 +39,7 @@ internal sealed class SessionPresence(SessionSetup setup, PeerSession session, I
     {
         (_reported ??= []).Add(received.Frame.Object);
         var connection = setup.Connection;
-        setup.Mesh.Tell(new PresenceActor.Heard(received.Frame, () => connection.Consumed(received.FrameBytes)), sessionActor);
+        setup.Mesh.Tell(new PresenceActor.PresenceFrameReceived(received.Frame, () => connection.Consumed(received.FrameBytes)), sessionActor);
     }
 
     /// <summary>Reports that the peer has left a topic, if the presence actor may know the session for that topic.</summary>

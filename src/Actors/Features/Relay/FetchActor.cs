@@ -8,24 +8,24 @@ namespace Hhs.Actors.Relay;
 /// <summary>Opens one object for the relay, which fetches it from peers if necessary, and reports the result to the relay.</summary>
 internal sealed class FetchActor : HandlerActor
 {
-    public static Props Props(ContentHash id, IActorRef objects, TimeSpan patience) => Akka.Actor.Props.Create(() => new FetchActor(id, objects, patience));
+    public static Props Props(ContentHash id, IActorRef objects, TimeSpan timeout) => Akka.Actor.Props.Create(() => new FetchActor(id, objects, timeout));
 
-    public FetchActor(ContentHash id, IActorRef objects, TimeSpan patience)
+    public FetchActor(ContentHash id, IActorRef objects, TimeSpan timeout)
     {
         ActorNote.Begin(Context, "fetches an object that is to be hosted");
         objects.Tell(new ObjectsProtocol.Open(id));
-        SetReceiveTimeout(patience);   // The timeout is needed because an object registry that has restarted never replies.
+        SetReceiveTimeout(timeout);   // The timeout is needed because an object registry that has restarted never replies.
         Receive<ObjectProtocol.Status>(_ => End(id, true));
         Receive<ObjectProtocol.Refused>(_ => End(id, false));
         Receive<ReceiveTimeout>(_ => End(id, false));
     }
 
-    /// <summary>Result of a fetch. <c>IsHere</c> is true if the object was opened, and false if opening it failed or timed out.</summary>
-    internal sealed record Ended(ContentHash Id, bool IsHere);
+    /// <summary>Result of a fetch. <c>IsAvailable</c> is true if the object was opened, and false if opening it failed or timed out.</summary>
+    internal sealed record Ended(ContentHash Id, bool IsAvailable);
 
-    private void End(ContentHash id, bool isHere)
+    private void End(ContentHash id, bool isAvailable)
     {
-        Context.Parent.Tell(new Ended(id, isHere));
+        Context.Parent.Tell(new Ended(id, isAvailable));
         Context.Stop(Self);
     }
 }

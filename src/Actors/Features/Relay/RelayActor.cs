@@ -44,10 +44,10 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly Dictionary<ContentHash, Fetch> _fetches = [];
     private readonly Dictionary<ContentHash, Dictionary<IActorRef, int>> _users = [];
     private readonly Dictionary<ContentHash, long> _dropping = [];   // Maps each object that is being dropped to the timestamp of the drop request.
-    private readonly Dictionary<ContentHash, DateTimeOffset> _saved = [];
-    private Queue<ContentHash>? _unread;   // The objects that remain to be scanned for attachment references. Null if no scan is running.
-    private (int Objects, long Bytes) _counted;
-    private long _changes;
+    private readonly Dictionary<ContentHash, DateTimeOffset> _savedLastUse = [];
+    private Queue<ContentHash>? _objectsToScan;   // The objects that remain to be scanned for attachment references. Null if no scan is running.
+    private (int Objects, long Bytes) _reportedTotals;
+    private long _changeNumber;
 
     public static Props Props(RelaySetup setup, IActorRef objects) => Akka.Actor.Props.Create(() => new RelayActor(setup, objects));
 
@@ -56,14 +56,14 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "decides what is hosted for whom");
         (_setup, _objects) = (setup, objects);
         var quotas = setup.Settings.Quotas;
-        _book = new(Allowed(setup.Settings), quotas) { IsHome = id => PrivateObjects.IsHome(setup.Journal, id), Slack = quotas.Retain / 100 };
+        _book = new(Allowed(setup.Settings), quotas) { IsHome = id => PrivateObjects.IsHome(setup.Journal, id), RetentionGrace = quotas.Retain / 100 };
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
         RelayRecord.RemoveUnreadable(setup.Journal);
         foreach (var hosted in RelayRecord.Load(setup.Journal))
         {
             _book.Restore(hosted);
-            _saved[hosted.Id] = hosted.LastUsed;
-            if (hosted.Bytes == 0) Add(hosted.Id, hosted.Owner, null);   // The fetch was unfinished when the relay stopped, and may still be running.
+            _savedLastUse[hosted.Id] = hosted.LastUsed;
+            if (hosted.Bytes == 0) EnqueueFetch(hosted.Id, hosted.Owner, null);   // The fetch was unfinished when the relay stopped, and may still be running.
         }
         Receive<RelayDeskProtocol.Hello>(OnHello);
         Receive<RelayDeskProtocol.Asked>(OnAsked);
@@ -73,26 +73,26 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         Receive<RelayProtocol.GetHosted>(_ => Sender.Tell(new RelayProtocol.Hosted([.. _book.Hosted.OrderBy(o => o.Id)]) { Refused = _refusals.All }));
         Receive<RelayProtocol.Drop>(drop => OnDrop(drop.Id));
         Receive<FetchActor.Ended>(OnFetched);
-        Receive<DeclinedLooked>(OnDeclinedLooked);
-        Receive<Named>(OnNamed);
+        Receive<DeclinedStatus>(OnDeclinedStatus);
+        Receive<AttachmentsScanned>(OnAttachmentsScanned);
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, and will be retried: {1}", failed.Id, failed.Why));
-        Receive<Terminated>(gone => OnDeskGone(gone.ActorRef));
+        Receive<Terminated>(terminated => OnDeskTerminated(terminated.ActorRef));
         Receive<SweepTick>(_ => OnSweep());
     }
 
     private sealed class Fetch(KeyId owner, ContentHash? by)
     {
         public KeyId Owner => owner;
-        public HashSet<(IActorRef Desk, KeyId Key)> Askers { get; } = [];
+        public HashSet<(IActorRef Desk, KeyId Key)> Requesters { get; } = [];
         public HashSet<IActorRef> Followers { get; } = [];
         public ContentHash? By => by;
-        public bool IsUnderWay { get; set; }
+        public bool IsRunning { get; set; }
     }
 
-    private sealed record DeclinedLooked(ContentHash Id, int Entries);
+    private sealed record DeclinedStatus(ContentHash Id, int Entries);
 
-    private sealed record Named(ContentHash By, ContentHash[]? Ids, DateTimeOffset Begun);
+    private sealed record AttachmentsScanned(ContentHash By, ContentHash[]? Ids, DateTimeOffset StartedAt);
 
     private sealed record SweepTick
     {
@@ -122,7 +122,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         StartFetches();
     }
 
-    protected override void PostStop() => RelayMetrics.Hosts(-_counted.Objects, -_counted.Bytes);
+    protected override void PostStop() => RelayMetrics.AddHosted(-_reportedTotals.Objects, -_reportedTotals.Bytes);
 
     private new DateTimeOffset Now => _setup.Clock.GetUtcNow();
 
@@ -130,41 +130,41 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnHello(RelayDeskProtocol.Hello hello)
     {
-        if (!_desks.TryGetValue(Sender, out long told))
+        if (!_desks.TryGetValue(Sender, out long sentChanges))
         {
             Context.Watch(Sender);
-            told = long.MaxValue;
+            sentChanges = long.MaxValue;
         }
         Sender.Tell(new RelayDeskProtocol.Welcome(_incarnation));
         // Changes that were sent before the desk's previous Hello have either arrived by now or are lost. If any are missing, send the full list.
-        if (hello.Known < told)
+        if (hello.Known < sentChanges)
         {
             var modes = _book.Hosted
-                .Where(o => _saved.ContainsKey(o.Id))
+                .Where(o => _savedLastUse.ContainsKey(o.Id))
                 .Select(o => (o.Id, o.Stopped is null ? TopicMode.Passive : TopicMode.Dormant));
-            Sender.Tell(new RelayDeskProtocol.Hosting([.. modes], _changes));
+            Sender.Tell(new RelayDeskProtocol.Hosting([.. modes], _changeNumber));
         }
-        _desks[Sender] = _changes;
+        _desks[Sender] = _changeNumber;
     }
 
-    private void OnDeskGone(IActorRef desk)
+    private void OnDeskTerminated(IActorRef desk)
     {
         _desks.Remove(desk);
         foreach (var (id, _) in _users.Where(u => u.Value.ContainsKey(desk)).ToArray()) SetUsers(id, desk, 0);
     }
 
-    private void TellDesks(object message)
+    private void SendToDesks(object message)
     {
         foreach (var desk in _desks.Keys) desk.Tell(message);
     }
 
-    private void Change(ContentHash id, TopicMode mode) => TellDesks(new RelayDeskProtocol.Hosts(id, mode, ++_changes));
+    private void PublishMode(ContentHash id, TopicMode mode) => SendToDesks(new RelayDeskProtocol.Hosts(id, mode, ++_changeNumber));
 
     // Requests and fetches
 
     private void OnAsked(RelayDeskProtocol.Asked asked)
     {
-        if (TryAsk(asked.Id, asked.Key, null, out var limit) is { } fetch) fetch.Askers.Add((Sender, asked.Key));
+        if (TryRequest(asked.Id, asked.Key, null, out var limit) is { } fetch) fetch.Requesters.Add((Sender, asked.Key));
         else Sender.Tell(new RelayDeskProtocol.Answered(asked.Id, asked.Key, limit));
         StartFetches();
     }
@@ -173,23 +173,23 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private void OnFollow(RelayDeskProtocol.Follow follow)
     {
         bool isHostedAlready = _book.Find(follow.Id) is not null && !_fetches.ContainsKey(follow.Id);
-        if (_book.Find(follow.By) is not { } by || isHostedAlready || IsOurs(follow.Id))
+        if (_book.Find(follow.By) is not { } by || isHostedAlready || IsOperatorObject(follow.Id))
             _objects.Forward(new ObjectsProtocol.Follow(follow.Id));
-        else if (TryAsk(follow.Id, by.Owner, follow.By, out _) is { } fetch)
+        else if (TryRequest(follow.Id, by.Owner, follow.By, out _) is { } fetch)
         {
-            if (fetch.IsUnderWay) _objects.Forward(new ObjectsProtocol.Follow(follow.Id));
+            if (fetch.IsRunning) _objects.Forward(new ObjectsProtocol.Follow(follow.Id));
             else fetch.Followers.Add(Sender);
         }
         StartFetches();
     }
 
     // Returns whether the object is the operator's own: stored on this node, but not hosted for a peer.
-    private bool IsOurs(ContentHash id) => _book.Find(id) is null && !_dropping.ContainsKey(id) && _setup.Journal.BytesOf(id) > 0;
+    private bool IsOperatorObject(ContentHash id) => _book.Find(id) is null && !_dropping.ContainsKey(id) && _setup.Journal.BytesOf(id) > 0;
 
-    private Fetch? TryAsk(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
+    private Fetch? TryRequest(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
     {
         limit = null;
-        if (IsOurs(id)) return null;
+        if (IsOperatorObject(id)) return null;
         var verdict = _book.Ask(id, key, Now);
         foreach (var dropped in verdict.Dropped) Drop(dropped);
         if (verdict is RelayVerdict.Refused(var why, _) refused)
@@ -200,15 +200,15 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             _log.Info("Object {0} is not hosted for {1}: {2}", id, key.Short, why);
             return null;
         }
-        SaveUse(id);
+        SaveLastUse(id);
         if (_fetches.TryGetValue(id, out var fetch)) return fetch;
         if (_book.Find(id) is { Stopped: not null }) return null;
-        fetch = Add(id, _book.Find(id)!.Owner, by);
-        Count();
+        fetch = EnqueueFetch(id, _book.Find(id)!.Owner, by);
+        UpdateMetrics();
         return fetch;
     }
 
-    private Fetch Add(ContentHash id, KeyId owner, ContentHash? by)
+    private Fetch EnqueueFetch(ContentHash id, KeyId owner, ContentHash? by)
     {
         var fetch = new Fetch(owner, by);
         _fetches.Add(id, fetch);
@@ -223,13 +223,13 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         {
             var id = taken.Value;
             var (hosted, fetch) = (_book.Find(id)!, _fetches[id]);
-            fetch.IsUnderWay = true;
+            fetch.IsRunning = true;
             Save(hosted);
-            Change(id, TopicMode.Passive);
-            Context.ActorOf(FetchActor.Props(id, _objects, _setup.FetchTimeout + AnswerWithin));
+            PublishMode(id, TopicMode.Passive);
+            Context.ActorOf(FetchActor.Props(id, _objects, _setup.FetchTimeout + ReplyTimeout));
             foreach (var follower in fetch.Followers) _objects.Tell(new ObjectsProtocol.Follow(id), follower);
             // Peers that have an object also have its dependencies, so ask those peers.
-            if (fetch.By is { } by) TellDesks(new RelayDeskProtocol.Wanted(id, by));
+            if (fetch.By is { } by) SendToDesks(new RelayDeskProtocol.Wanted(id, by));
         }
     }
 
@@ -238,7 +238,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         if (!_fetches.Remove(ended.Id, out var fetch)) return;
         _queue.Done(fetch.Owner);
         CountUsers(ended.Id);
-        if (ended.IsHere)
+        if (ended.IsAvailable)
         {
             RelayMetrics.Requested("accepted");
             OnGrew(ended.Id, _setup.Journal.BytesOf(ended.Id));
@@ -249,23 +249,23 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             _book.Forget(ended.Id);
             Release(ended.Id);
         }
-        foreach (var (desk, key) in fetch.Askers) desk.Tell(new RelayDeskProtocol.Answered(ended.Id, key));
-        LookAtDeclined(ended.Id);
-        Count();
+        foreach (var (desk, key) in fetch.Requesters) desk.Tell(new RelayDeskProtocol.Answered(ended.Id, key));
+        CheckDeclined(ended.Id);
+        UpdateMetrics();
         StartFetches();
     }
 
     private void Save(HostedObject hosted)
     {
         RelayRecord.Save(_setup.Journal, hosted);
-        _saved[hosted.Id] = hosted.LastUsed;
+        _savedLastUse[hosted.Id] = hosted.LastUsed;
     }
 
-    private void Count()
+    private void UpdateMetrics()
     {
         var now = (_book.Hosted.Count, _book.Bytes);
-        RelayMetrics.Hosts(now.Count - _counted.Objects, now.Bytes - _counted.Bytes);
-        _counted = now;
+        RelayMetrics.AddHosted(now.Count - _reportedTotals.Objects, now.Bytes - _reportedTotals.Bytes);
+        _reportedTotals = now;
     }
 
     // Usage, quotas and retention
@@ -289,7 +289,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         else desks.Remove(desk);
         if (desks.Count == 0) _users.Remove(id);
         CountUsers(id);
-        LookAtDeclined(id);
+        CheckDeclined(id);
     }
 
     // A pending fetch counts as one user.
@@ -298,40 +298,40 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         int peers = _users.TryGetValue(id, out var users) ? users.Values.Sum() : 0;
         int fetchers = _fetches.ContainsKey(id) ? 1 : 0;
         _book.SetUsers(id, peers + fetchers, Now);
-        SaveUse(id);
+        SaveLastUse(id);
     }
 
     private void OnGrew(ContentHash id, long bytes)
     {
         bool isFirst = _book.Find(id) is { Bytes: 0 };
-        if (isFirst && QuietObjects.PiecesOf(_setup.Journal, id) is { } pieces) _book.IsAttachment(id, pieces);
+        if (isFirst && AttachmentIndex.PiecesOf(_setup.Journal, id) is { } pieces) _book.MarkAsAttachment(id, pieces);
         var stop = _book.Grew(id, bytes, Now);
-        Count();
-        if (stop is not { } bound) return;
+        UpdateMetrics();
+        if (stop is not { } quota) return;
         // First try to free space by dropping unused objects.
-        if (bound != RelayStop.ObjectBytes && Sweep()) return;
+        if (quota != RelayStop.ObjectBytes && TryFreeSpace()) return;
         if (_book.Find(id) is { Pieces: not null } attachment)
         {
-            Decline(attachment, bound);
+            Decline(attachment, quota);
             return;
         }
-        var why = new Reject(RejectCode.OverLimit, $"{bytes} bytes of object {id} are stored, which exceeds {Setting(bound)}");
-        RelayMetrics.Stopped(bound.ToString());
+        var why = new Reject(RejectCode.OverLimit, $"{bytes} bytes of object {id} are stored, which exceeds {SettingName(quota)}");
+        RelayMetrics.Stopped(quota.ToString());
         _log.Warning("Object {0} is no longer synced: {1}", id, why);
-        Change(id, TopicMode.Dormant);
+        PublishMode(id, TopicMode.Dormant);
         Context.System.EventStream.Publish(new RelayProtocol.Stopped(id, why));
 
-        bool Sweep()
+        bool TryFreeSpace()
         {
             OnSweep();
-            var homes = _book.MakeRoomFor(id, Now);
+            var homes = _book.FreeCapacityFor(id, Now);
             foreach (var home in homes) Drop(home);
             if (homes.Count > 0) OnSweep();   // The second sweep resumes the objects that fit now.
             return _book.Find(id) is { Stopped: null };
         }
     }
 
-    private static string Setting(RelayStop bound) => bound switch
+    private static string SettingName(RelayStop quota) => quota switch
     {
         RelayStop.ObjectBytes => "hhs.relay.object-bytes-max",
         RelayStop.KeyBytes => "hhs.relay.bytes-per-key-max of its owner",
@@ -343,26 +343,26 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         var now = Now;
         foreach (var id in _users.Keys) _book.Used(id, now);
         // Attachments of the operator's own objects are always in use.
-        foreach (var own in new KeptRecords(_setup.Journal).All()) _book.Used(own.Id, now);
+        foreach (var own in new AttachmentRecords(_setup.Journal).All()) _book.Used(own.Id, now);
         foreach (var id in _book.Due(now))
         {
             _book.Forget(id);
             Drop(id);
         }
-        foreach (var id in _book.Resume()) Change(id, TopicMode.Passive);
-        foreach (var hosted in _book.Hosted) LookAtDeclined(hosted.Id);
+        foreach (var id in _book.Resume()) PublishMode(id, TopicMode.Passive);
+        foreach (var hosted in _book.Hosted) CheckDeclined(hosted.Id);
         // Repeat drop requests that got no reply, because the object's node may have failed. Skip objects that a peer has requested again in the meantime.
-        var unanswered = _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropAgainAfter).ToArray();
-        foreach (var (id, _) in unanswered) TellToDrop(id);
-        foreach (var hosted in _book.Hosted) SaveUse(hosted.Id);
-        Count();
-        ReadNames(now);
+        var unanswered = _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropRetryDelay).ToArray();
+        foreach (var (id, _) in unanswered) RequestDrop(id);
+        foreach (var hosted in _book.Hosted) SaveLastUse(hosted.Id);
+        UpdateMetrics();
+        StartAttachmentScan(now);
     }
 
     // Saves the time of last use. Each save writes to disk, so small advances are skipped: the book's slack extends the retention to cover them.
-    private void SaveUse(ContentHash id)
+    private void SaveLastUse(ContentHash id)
     {
-        if (_book.Find(id) is not { } hosted || !_saved.TryGetValue(id, out var at) || hosted.LastUsed - at <= _book.Slack / 2) return;
+        if (_book.Find(id) is not { } hosted || !_savedLastUse.TryGetValue(id, out var at) || hosted.LastUsed - at <= _book.RetentionGrace / 2) return;
         try
         {
             Save(hosted);
@@ -376,7 +376,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private void Drop(ContentHash id)
     {
         _users.Remove(id);
-        TellToDrop(id);
+        RequestDrop(id);
         RelayMetrics.Dropped();
         _log.Info("Object {0} is dropped: nobody has used it for {1}", id, _setup.Settings.Quotas.Retain);
     }
@@ -387,12 +387,12 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         if (_book.Find(id) is null || _fetches.ContainsKey(id)) return;
         _book.Forget(id);
         _users.Remove(id);
-        TellToDrop(id);
+        RequestDrop(id);
         RelayMetrics.Dropped();
-        Count();
+        UpdateMetrics();
     }
 
-    private void TellToDrop(ContentHash id)
+    private void RequestDrop(ContentHash id)
     {
         _dropping[id] = Stopwatch.GetTimestamp();
         _objects.Tell(new ObjectsProtocol.Drop(id));
@@ -408,80 +408,80 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private void Release(ContentHash id)
     {
         RelayRecord.Remove(_setup.Journal, id);
-        _saved.Remove(id);
-        Change(id, TopicMode.Active);
+        _savedLastUse.Remove(id);
+        PublishMode(id, TopicMode.Active);
     }
 
     // Attachments
 
     // A device that syncs only briefly may not renew its attachments.
     // So before attachments expire, scan the marked objects, and count each object's last use as a use of the attachments that it refers to.
-    private void ReadNames(DateTimeOffset now)
+    private void StartAttachmentScan(DateTimeOffset now)
     {
-        if (_unread is not null || (now - _book.NamesReadAt).Duration() <= _book.Slack || !_book.HasExpiredAttachments(now)) return;
-        _unread = new(NamingMarks.In(_setup.Journal).Where(id => _book.Find(id) is not null || IsOurs(id)));
-        ReadNextNames(now);
+        if (_objectsToScan is not null || (now - _book.ReferencesScannedAt).Duration() <= _book.RetentionGrace || !_book.HasExpiredAttachments(now)) return;
+        _objectsToScan = new(ReferenceMarkers.MarkedObjects(_setup.Journal).Where(id => _book.Find(id) is not null || IsOperatorObject(id)));
+        ScanNextObject(now);
     }
 
-    private void ReadNextNames(DateTimeOffset begun)
+    private void ScanNextObject(DateTimeOffset startedAt)
     {
-        if (!_unread!.TryDequeue(out var id))
+        if (!_objectsToScan!.TryDequeue(out var id))
         {
-            (_unread, _book.NamesReadAt) = (null, begun);
+            (_objectsToScan, _book.ReferencesScannedAt) = (null, startedAt);
             OnSweep();
             return;
         }
-        _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new NamingMessages.GetNamed(null, [], InFull: false))), AnswerWithin).PipeTo(
+        _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new NamingMessages.GetNamed(null, [], InFull: false))), ReplyTimeout).PipeTo(
             Self,
-            success: answer => new Named(id, answer is ObjectProtocol.Answered(NamingMessages.Naming naming) ? naming.Ids : [], begun),
-            failure: _ => new Named(id, null, begun));
+            success: answer => new AttachmentsScanned(id, answer is ObjectProtocol.Answered(NamingMessages.Naming naming) ? naming.Ids : [], startedAt),
+            failure: _ => new AttachmentsScanned(id, null, startedAt));
     }
 
-    private void OnNamed(Named named)
+    private void OnAttachmentsScanned(AttachmentsScanned scanned)
     {
-        var by = _book.Find(named.By);   // Null for the operator's own objects, which are always in use.
+        var by = _book.Find(scanned.By);   // Null for the operator's own objects, which are always in use.
         // If the object did not reply, assume that it refers to all attachments of its owner. It must not extend the retention of other owners' attachments.
-        var ids = named.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
-        foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, by?.LastUsed ?? named.Begun);
-        ReadNextNames(named.Begun);
+        var ids = scanned.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
+        foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, by?.LastUsed ?? scanned.StartedAt);
+        ScanNextObject(scanned.StartedAt);
     }
 
     // An attachment that exceeds a quota is stopped first, so that its peers learn the reason.
     // It is dropped once they have left, because an incomplete attachment is useless.
-    private void Decline(HostedObject attachment, RelayStop bound)
+    private void Decline(HostedObject attachment, RelayStop quota)
     {
-        _refusals.Add(new(attachment.Owner, bound == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
-        RelayMetrics.Stopped(bound.ToString());
-        _log.Info("Attachment {0} is declined: attachments may use only four fifths of {1}", attachment.Id, Setting(bound));
-        Change(attachment.Id, TopicMode.Dormant);
-        LookAtDeclined(attachment.Id);
+        _refusals.Add(new(attachment.Owner, quota == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
+        RelayMetrics.Stopped(quota.ToString());
+        _log.Info("Attachment {0} is declined: attachments may use only four fifths of {1}", attachment.Id, SettingName(quota));
+        PublishMode(attachment.Id, TopicMode.Dormant);
+        CheckDeclined(attachment.Id);
     }
 
     private bool IsDeclined(ContentHash id) => _book.Find(id) is { Pieces: not null, Stopped: not null, Users: 0 };
 
     // Requests the status of a declined attachment that has no users left. If no reply arrives, the next sweep asks again.
-    private void LookAtDeclined(ContentHash id)
+    private void CheckDeclined(ContentHash id)
     {
         if (!IsDeclined(id)) return;
-        _objects.Ask(new ObjectsProtocol.ToObject(id, ObjectProtocol.GetStatus.Instance), AnswerWithin)
-            .PipeTo(Self, success: answer => new DeclinedLooked(id, (answer as ObjectProtocol.Status)?.Entries ?? 0), failure: _ => new DeclinedLooked(id, 0));
+        _objects.Ask(new ObjectsProtocol.ToObject(id, ObjectProtocol.GetStatus.Instance), ReplyTimeout)
+            .PipeTo(Self, success: answer => new DeclinedStatus(id, (answer as ObjectProtocol.Status)?.Entries ?? 0), failure: _ => new DeclinedStatus(id, 0));
     }
 
     // The whole attachment may have arrived before the stop took effect.
     // Then keep it, because its sender may have received a confirmation and may rely on this copy.
-    private void OnDeclinedLooked(DeclinedLooked looked)
+    private void OnDeclinedStatus(DeclinedStatus status)
     {
-        if (looked.Entries == 0 || !IsDeclined(looked.Id)) return;
-        if (looked.Entries > _book.Find(looked.Id)!.Pieces)
+        if (status.Entries == 0 || !IsDeclined(status.Id)) return;
+        if (status.Entries > _book.Find(status.Id)!.Pieces)
         {
-            _book.Resume(looked.Id);
-            Change(looked.Id, TopicMode.Passive);
+            _book.Resume(status.Id);
+            PublishMode(status.Id, TopicMode.Passive);
         }
-        else OnDrop(looked.Id);
+        else OnDrop(status.Id);
     }
 
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan DropAgainAfter = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DropRetryDelay = TimeSpan.FromMinutes(2);
 }
 
 /// <summary>Dependencies and settings of a relay and its desks.</summary>

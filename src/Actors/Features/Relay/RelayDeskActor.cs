@@ -29,13 +29,13 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<ContentHash, TopicMode> _hosted;
     private readonly Dictionary<ContentHash, Dictionary<PeerId, IActorRef>> _users = [];
-    private readonly Dictionary<(ContentHash Id, KeyId Key), Asking> _asking = [];
-    private readonly HashSet<IActorRef> _listing = [];   // The actors that wait for the list of hosted objects.
-    private readonly HashSet<ContentHash> _usedUnheard = [];   // The objects that were used while no relay was known.
-    private IActorRef _where = ActorRefs.Nobody;   // The reference through which Hello reaches the relay singleton.
+    private readonly Dictionary<(ContentHash Id, KeyId Key), PendingHostRequest> _pendingRequests = [];
+    private readonly HashSet<IActorRef> _listRequesters = [];   // The actors that wait for the list of hosted objects.
+    private readonly HashSet<ContentHash> _unreportedUses = [];   // The objects that were used while no relay was known.
+    private IActorRef _relayProxy = ActorRefs.Nobody;   // The reference through which Hello reaches the relay singleton.
     private IActorRef? _relay;
-    private long _incarnation, _known;
-    private TimeSpan _usersAt;
+    private long _incarnation, _lastChangeNumber;
+    private TimeSpan _usersReportedAt;
 
     public static Props Props(RelaySetup setup) => Akka.Actor.Props.Create(() => new RelayDeskActor(setup));
 
@@ -44,11 +44,11 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "asks the relay for sessions, counts who takes part");
         _setup = setup;
         _hosted = setup.Hosted.ToDictionary(o => o.Id, o => RelayActor.ModeOf(o, setup.Settings));
-        foreach (var (id, mode) in _hosted) NoteStop(id, mode);
+        foreach (var (id, mode) in _hosted) UpdateStopped(id, mode);
         Receive<RelayProtocol.Begin>(begin =>
         {
-            _where = setup.Singletons.Start(Context, "relay", RelayActor.Props(setup, begin.Objects));
-            Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, HelloEvery);
+            _relayProxy = setup.Singletons.Start(Context, "relay", RelayActor.Props(setup, begin.Objects));
+            Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, HelloInterval);
             OnTick();
         });
         Receive<MeshProtocol.OpenTopic>(OnOpen);
@@ -59,18 +59,19 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         Receive<ObjectsProtocol.Follow>(follow => _relay?.Tell(new RelayDeskProtocol.Follow(follow.Id, follow.By!.Value), Sender));
         Receive<RelayProtocol.GetHosted>(get =>
         {
-            _listing.Add(Sender);
+            _listRequesters.Add(Sender);
             _relay?.Tell(get);
         });
         Receive<RelayProtocol.Drop>(drop => _relay?.Tell(drop));
         Receive<RelayProtocol.Hosted>(hosted =>
         {
-            foreach (var asker in _listing) asker.Tell(hosted);
-            _listing.Clear();
+            foreach (var requester in _listRequesters) requester.Tell(hosted);
+            _listRequesters.Clear();
         });
         Receive<MeshProtocol.TopicJoined>(joined => OnUsers(joined.Topic, joined.Peer, Sender));
         Receive<MeshProtocol.TopicLeft>(left => OnUsers(left.Topic, left.Peer, null));
-        Receive<JournalProtocol.Grew>(grew => { if (_hosted.ContainsKey(grew.ObjectId)) _relay?.Tell(new RelayDeskProtocol.Grew(grew.ObjectId, grew.Bytes)); });
+        Receive<JournalProtocol.ObjectGrew>(grew =>
+            { if (_hosted.ContainsKey(grew.ObjectId)) _relay?.Tell(new RelayDeskProtocol.Grew(grew.ObjectId, grew.Bytes)); });
         Receive<RelayDeskProtocol.Welcome>(OnWelcome);
         Receive<RelayDeskProtocol.Answered>(OnAnswered);
         Receive<RelayDeskProtocol.Hosts>(OnHosts);
@@ -85,7 +86,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         public static readonly Tick Instance = new();
     }
 
-    private sealed class Asking
+    private sealed class PendingHostRequest
     {
         public HashSet<IActorRef> Sessions { get; } = [];
         public TimeSpan At { get; set; }
@@ -119,21 +120,21 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 
     private void OnAsk(MeshProtocol.AskRelay ask)
     {
-        if (!_asking.TryGetValue((ask.Id, ask.Key), out var asking)) _asking.Add((ask.Id, ask.Key), asking = new());
-        asking.Sessions.Add(Sender);
-        Ask(ask.Id, ask.Key, asking);
+        if (!_pendingRequests.TryGetValue((ask.Id, ask.Key), out var pending)) _pendingRequests.Add((ask.Id, ask.Key), pending = new());
+        pending.Sessions.Add(Sender);
+        SendRequest(ask.Id, ask.Key, pending);
     }
 
-    private void Ask(ContentHash id, KeyId key, Asking asking)
+    private void SendRequest(ContentHash id, KeyId key, PendingHostRequest pending)
     {
-        asking.At = Now;
+        pending.At = Now;
         _relay?.Tell(new RelayDeskProtocol.Asked(id, key));
     }
 
     private void OnAnswered(RelayDeskProtocol.Answered answered)
     {
-        if (!_asking.Remove((answered.Id, answered.Key), out var asking)) return;
-        foreach (var session in asking.Sessions) session.Tell(new MeshProtocol.RelayDone(answered.Id.ToString(), answered.Limit));
+        if (!_pendingRequests.Remove((answered.Id, answered.Key), out var pending)) return;
+        foreach (var session in pending.Sessions) session.Tell(new MeshProtocol.RelayDone(answered.Id.ToString(), answered.Limit));
     }
 
     private void OnUsers(string topic, PeerId peer, IActorRef? session)
@@ -144,32 +145,33 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         else users.Remove(peer);
         if (users.Count == 0) _users.Remove(id);
         if (!_hosted.ContainsKey(id)) return;
-        if (_relay is null) _usedUnheard.Add(id);
+        if (_relay is null) _unreportedUses.Add(id);
         else _relay.Tell(new RelayDeskProtocol.Users([(id, users.Count)], IsAll: false));
     }
 
-    private void TellAllUsers()
+    private void ReportAllUsers()
     {
-        _usersAt = Now;
+        _usersReportedAt = Now;
         _relay?.Tell(new RelayDeskProtocol.Users([.. _users.Where(u => _hosted.ContainsKey(u.Key)).Select(u => (u.Key, u.Value.Count))], IsAll: true));
     }
 
     private void OnWelcome(RelayDeskProtocol.Welcome welcome)
     {
         if (Sender.Equals(_relay) && welcome.Incarnation == _incarnation) return;
-        (_relay, _incarnation, _known) = (Sender, welcome.Incarnation, 0);
+        (_relay, _incarnation, _lastChangeNumber) = (Sender, welcome.Incarnation, 0);
         Context.Watch(Sender);
-        if (_usedUnheard.Count > 0) _relay.Tell(new RelayDeskProtocol.Users([.. _usedUnheard.Select(id => (id, 0))], IsAll: false));
-        _usedUnheard.Clear();
-        TellAllUsers();
-        foreach (var ((id, key), asking) in _asking) Ask(id, key, asking);
-        if (_listing.Count > 0) _relay.Tell(RelayProtocol.GetHosted.Instance);
+        if (_unreportedUses.Count > 0) _relay.Tell(new RelayDeskProtocol.Users([.. _unreportedUses.Select(id => (id, 0))], IsAll: false));
+        _unreportedUses.Clear();
+        ReportAllUsers();
+        foreach (var ((id, key), pending) in _pendingRequests) SendRequest(id, key, pending);
+        if (_listRequesters.Count > 0) _relay.Tell(RelayProtocol.GetHosted.Instance);
     }
 
     private void OnHosts(RelayDeskProtocol.Hosts hosts)
     {
         if (!Sender.Equals(_relay)) return;   // Ignore messages from a relay that has been replaced.
-        if (hosts.Number == _known + 1) _known++;   // After a gap, the count stays behind, so that a later Hello makes the relay send its full list.
+        // After a gap, the count stays behind, so that a later Hello makes the relay send its full list.
+        if (hosts.Number == _lastChangeNumber + 1) _lastChangeNumber++;
         if (hosts.Mode == TopicMode.Active) Release(hosts.Id);
         else Host(hosts.Id, hosts.Mode);
     }
@@ -177,17 +179,17 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private void OnHosting(RelayDeskProtocol.Hosting hosting)
     {
         if (!Sender.Equals(_relay)) return;
-        _known = hosting.Number;
+        _lastChangeNumber = hosting.Number;
         foreach (var gone in _hosted.Keys.Except(hosting.Objects.Select(o => o.Id)).ToArray()) Release(gone);
         foreach (var (id, mode) in hosting.Objects) Host(id, mode);
-        TellAllUsers();
+        ReportAllUsers();
     }
 
     private void Host(ContentHash id, TopicMode mode)
     {
         bool isNew = !_hosted.ContainsKey(id);
         _hosted[id] = mode;
-        NoteStop(id, mode);
+        UpdateStopped(id, mode);
         if (isNew && RelayActor.PolicyOf(id, _setup.Journal, _setup.Settings) is { } policy) _setup.Mesh.Tell(policy);
         _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, mode));
         if (isNew && _users.TryGetValue(id, out var users)) _relay?.Tell(new RelayDeskProtocol.Users([(id, users.Count)], IsAll: false));
@@ -198,13 +200,13 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         // If a record exists, the object is hosted again, and that notification is still on its way.
         if (!_hosted.ContainsKey(id) || RelayRecord.Exists(_setup.Journal, id)) return;
         _hosted.Remove(id);
-        NoteStop(id, TopicMode.Active);
+        UpdateStopped(id, TopicMode.Active);
         _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, TopicMode.Active));
         if (!_setup.Journal.TryGetSetting(StoreKeys.Audience + id, out _)) _setup.Mesh.Tell(new MeshProtocol.SetPolicy(id, TopicPolicy.Everyone));
     }
 
     // Record the stop before the topic closes, so that sessions can send their peers the reason.
-    private void NoteStop(ContentHash id, TopicMode mode)
+    private void UpdateStopped(ContentHash id, TopicMode mode)
     {
         if (mode == TopicMode.Dormant) _setup.Stopped[id.ToString()] = true;
         else _setup.Stopped.TryRemove(id.ToString(), out _);
@@ -212,20 +214,20 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 
     private void OnWanted(RelayDeskProtocol.Wanted wanted)
     {
-        if (!_users.TryGetValue(wanted.By, out var having)) return;
-        foreach (var session in having.Values) session.Tell(new MeshProtocol.Offer([wanted.Id.ToString()]));
+        if (!_users.TryGetValue(wanted.By, out var sessions)) return;
+        foreach (var session in sessions.Values) session.Tell(new MeshProtocol.Offer([wanted.Id.ToString()]));
     }
 
     private void OnTick()
     {
         var now = Now;
-        _where.Tell(new RelayDeskProtocol.Hello(_known));
-        _setup.JournalActor.Tell(JournalProtocol.Watch.Instance);   // Subscribe again, in case the journal actor has restarted.
-        if (now - _usersAt >= TellUsersEvery) TellAllUsers();
-        foreach (var ((id, key), asking) in _asking) if (now - asking.At >= AskAgainAfter) Ask(id, key, asking);
+        _relayProxy.Tell(new RelayDeskProtocol.Hello(_lastChangeNumber));
+        _setup.JournalActor.Tell(JournalProtocol.WatchSizes.Instance);   // Subscribe again, in case the journal actor has restarted.
+        if (now - _usersReportedAt >= UsersReportInterval) ReportAllUsers();
+        foreach (var ((id, key), pending) in _pendingRequests) if (now - pending.At >= RequestRetryDelay) SendRequest(id, key, pending);
     }
 
-    private static readonly TimeSpan HelloEvery = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan TellUsersEvery = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan HelloInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RequestRetryDelay = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan UsersReportInterval = TimeSpan.FromMinutes(10);
 }

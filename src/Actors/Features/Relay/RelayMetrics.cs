@@ -14,20 +14,20 @@ internal static class RelayMetrics
         "hhs.relay.requests",
         "{request}",
         "Requests for objects that were not here, by outcome: accepted, refused, missing (nobody who was connected had it).");
-    private static readonly Counter<long> Gone = HhsMeter.Instance.CreateCounter<long>(
+    private static readonly Counter<long> Drops = HhsMeter.Instance.CreateCounter<long>(
         "hhs.relay.dropped", "{object}", "Hosted objects that were dropped because nobody used them.");
     private static readonly Counter<long> Stops = HhsMeter.Instance.CreateCounter<long>(
         "hhs.relay.stopped", "{object}", "Hosted objects that are carried no more because they grew, by the bound.");
 
     internal static void Zero()
     {
-        Hosts(0, 0);
-        Gone.Add(0);
+        AddHosted(0, 0);
+        Drops.Add(0);
         Requests.Zero("outcome", "accepted", "refused", "missing");
         Stops.Zero("bound", Enum.GetNames<RelayStop>());
     }
 
-    internal static void Hosts(long objects, long bytes)
+    internal static void AddHosted(long objects, long bytes)
     {
         Objects.Add(objects);
         Bytes.Add(bytes);
@@ -35,7 +35,7 @@ internal static class RelayMetrics
 
     internal static void Requested(string outcome) => Requests.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
 
-    internal static void Dropped() => Gone.Add(1);
+    internal static void Dropped() => Drops.Add(1);
 
     internal static void Stopped(string bound) => Stops.Add(1, new KeyValuePair<string, object?>("bound", bound));
 }

@@ -17,12 +17,12 @@ internal static class RelayRecord
     public static IReadOnlyList<HostedObject> Load(IJournal journal)
     {
         var hosted = new List<HostedObject>();
-        var attachments = QuietObjects.In(journal);
+        var attachments = AttachmentIndex.All(journal);
         foreach (var (name, text) in journal.Settings(StoreKeys.Relay))
         {
-            if (TryRead(name, text) is not { } one) continue;
-            if (attachments.TryGetValue(one.Id, out int pieces)) one = one with { Pieces = pieces };
-            hosted.Add(one.Taking(journal.BytesOf(one.Id)));
+            if (TryRead(name, text) is not { } parsed) continue;
+            if (attachments.TryGetValue(parsed.Id, out int pieces)) parsed = parsed with { Pieces = pieces };
+            hosted.Add(parsed.WithStoredBytes(journal.BytesOf(parsed.Id)));
         }
         return hosted;
     }
@@ -49,8 +49,8 @@ internal static class RelayRecord
         if (!ContentHash.TryParse(name.AsSpan(StoreKeys.Relay.Length), out var id)) return null;
         if (Encoding.UTF8.GetString(text.Span).Split(' ') is not [var key, var seconds]) return null;
         if (!KeyId.TryParse(key, out var owner)) return null;
-        if (!long.TryParse(seconds, CultureInfo.InvariantCulture, out long at) || at is < 0 or >= SecondsMax) return null;
-        return new(id, owner, DateTimeOffset.FromUnixTimeSeconds(at));
+        if (!long.TryParse(seconds, CultureInfo.InvariantCulture, out long unixSeconds) || unixSeconds is < 0 or >= SecondsMax) return null;
+        return new(id, owner, DateTimeOffset.FromUnixTimeSeconds(unixSeconds));
     }
 
     private const long SecondsMax = 253_402_300_799;   // This is the end of the year 9999, in Unix seconds.

@@ -24,13 +24,13 @@ internal static class JournalFaults
         };
         // If the disk is gone, SQLite reports the file as damaged or as impossible to open.
         bool mayBeTheDisk = fault is JournalFault.Corrupt or JournalFault.InputOutput or JournalFault.Unwritable;
-        if (mayBeTheDisk && IsAway(path)) (fault, detail) = (JournalFault.InputOutput, "its disk does not answer");
+        if (mayBeTheDisk && IsDiskUnavailable(path)) (fault, detail) = (JournalFault.InputOutput, "its disk does not answer");
         string advice = fault == JournalFault.Full
-            ? $"Free some space on the disk {DiskOf(path)}, or raise the store's size limit; then it takes writes again."
+            ? $"Free some space on the disk {MountPointOf(path)}, or raise the store's size limit; then it takes writes again."
             : Advice(fault);
         return new(fault, $"The journal {path}: {detail} (SQLite code {code}). {advice}", inner)
         {
-            MayPass = fault is JournalFault.Full or JournalFault.InputOutput or JournalFault.Locked or JournalFault.Unwritable,
+            IsTransient = fault is JournalFault.Full or JournalFault.InputOutput or JournalFault.Locked or JournalFault.Unwritable,
         };
     }
 
@@ -38,15 +38,15 @@ internal static class JournalFaults
         new(fault, $"The journal {path}: {detail}. {Advice(fault)}", inner);
 
     /// <summary>Returns the mount point of the disk that contains the file, or the file's full path if that is unknown.</summary>
-    private static string DiskOf(string path)
+    private static string MountPointOf(string path)
     {
         path = Path.GetFullPath(path);
         try
         {
-            var above = DriveInfo.GetDrives()
+            var mountPoints = DriveInfo.GetDrives()
                 .Select(disk => disk.Name)
                 .Where(disk => path.StartsWith(Path.EndsInDirectorySeparator(disk) ? disk : disk + Path.DirectorySeparatorChar, StringComparison.Ordinal));
-            return above.MaxBy(disk => disk.Length) ?? path;
+            return mountPoints.MaxBy(disk => disk.Length) ?? path;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -55,14 +55,14 @@ internal static class JournalFaults
     }
 
     /// <summary>Returns whether the disk of a store has failed or was removed.</summary>
-    internal static bool IsAway(string path)
+    internal static bool IsDiskUnavailable(string path)
     {
         try
         {
             // Open the holder file, because closing the store's own file would release SQLite's locks on it.
             // Flush instead of reading, because a read could be served from the cache.
-            using var beside = File.OpenHandle(path + StoreLock.HolderSuffix, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            FileFlush.Flush(beside, path);
+            using var holderFile = File.OpenHandle(path + StoreLock.HolderSuffix, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            FileFlush.Flush(holderFile, path);
             return false;
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException)
@@ -75,14 +75,14 @@ internal static class JournalFaults
         }
     }
 
-    private static bool IsFull(string path) => RoomBeside(path) < RoomToOpen;
+    private static bool IsFull(string path) => FreeDiskBytes(path) < FreeBytesToOpen;
 
     /// <summary>Returns the free bytes on the disk that contains the file, or null if the system does not report them.</summary>
-    internal static long? RoomBeside(string path)
+    internal static long? FreeDiskBytes(string path)
     {
         try
         {
-            return new DriveInfo(DiskOf(path)).AvailableFreeSpace;
+            return new DriveInfo(MountPointOf(path)).AvailableFreeSpace;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -90,7 +90,7 @@ internal static class JournalFaults
         }
     }
 
-    private const long RoomToOpen = 64 << 10;
+    private const long FreeBytesToOpen = 64 << 10;
 
     private static string Advice(JournalFault fault) => fault switch
     {

@@ -14,7 +14,7 @@ internal static class NetworkDrive
         {
             if (OperatingSystem.IsLinux())
             {
-                if (FileNumber.Of(path) is not { } file) return null;
+                if (FileIdentity.Of(path) is not { } file) return null;
                 string? kind = KindOf(file, File.ReadLines("/proc/self/mountinfo"));
                 return kind is not null && IsNetwork(kind) ? kind : null;
             }
@@ -32,7 +32,7 @@ internal static class NetworkDrive
     }
 
     // Returns the file system type from lines of /proc/self/mountinfo, such as "36 35 0:98 /root /mount/point options - TYPE source options".
-    internal static string? KindOf(FileNumber file, IEnumerable<string> mounts)
+    internal static string? KindOf(FileIdentity file, IEnumerable<string> mounts)
     {
         string disk = $" {(uint)file.Disk}:{file.Disk >> 32} ";
         string? mount = mounts.FirstOrDefault(line => line.Contains(disk, StringComparison.Ordinal));

@@ -14,33 +14,33 @@ internal static class StoreLock
     private static readonly ConcurrentDictionary<string, FileStream> Reserved = new(StringComparer.Ordinal);
 
     /// <summary>Locks the store, or returns the lock that this process has reserved for it. Dispose the stream to release the lock.</summary>
-    internal static FileStream Take(string storePath) => Reserved.TryRemove(Path.GetFullPath(storePath), out var held) ? held : TakeAnew(storePath);
+    internal static FileStream Take(string storePath) => Reserved.TryRemove(Path.GetFullPath(storePath), out var lockFile) ? lockFile : TakeNew(storePath);
 
     /// <summary>Locks the store for the next <see cref="Take"/> in this process. Disposing the result releases the lock if it has not been taken.</summary>
     internal static IDisposable Reserve(string storePath)
     {
         storePath = Path.GetFullPath(storePath);
-        var held = TakeAnew(storePath);
-        Reserved[storePath] = held;
-        return new Reservation(new(storePath, held));
+        var lockFile = TakeNew(storePath);
+        Reserved[storePath] = lockFile;
+        return new Reservation(new(storePath, lockFile));
     }
 
-    private static FileStream TakeAnew(string storePath)
+    private static FileStream TakeNew(string storePath)
     {
         try
         {
             if (Path.GetDirectoryName(storePath) is { Length: > 0 } directory) Directory.CreateDirectory(directory);
-            var held = Lock(storePath + Suffix);
-            SignAsHolder(storePath, isApp: false);
-            return held;
+            var lockFile = Lock(storePath + Suffix);
+            WriteHolder(storePath, isApp: false);
+            return lockFile;
         }
         catch (IOException e) when (e.HResult is LinuxWouldBlock or MacWouldBlock or WindowsSharingViolation)
         {
-            throw JournalFaults.Of(JournalFault.Locked, storePath, $"another process has it open, or another node of this one{HolderOf(storePath)}", e);
+            throw JournalFaults.Of(JournalFault.Locked, storePath, $"another process has it open, or another node of this one{DescribeHolder(storePath)}", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (JournalFaults.IsAway(storePath)) throw JournalFaults.Of(JournalFault.InputOutput, storePath, "its disk does not answer", e);
+            if (JournalFaults.IsDiskUnavailable(storePath)) throw JournalFaults.Of(JournalFault.InputOutput, storePath, "its disk does not answer", e);
             throw JournalFaults.Of(JournalFault.Unwritable, storePath, e.Message.TrimEnd('.'), e);
         }
     }
@@ -59,20 +59,20 @@ internal static class StoreLock
     }
 
     // This process's id and name, computed once. On Linux a short name is read from /proc, because .NET would also read the state of all threads.
-    private static readonly Lazy<string> Own = new(() =>
+    private static readonly Lazy<string> ThisProcess = new(() =>
     {
         string name = OperatingSystem.IsLinux() ? File.ReadAllText("/proc/self/comm").TrimEnd('\n') : "";
-        if (name.Length is > 0 and < WholeNameMax) return $"{Environment.ProcessId} {name}";
+        if (name.Length is > 0 and < ProcNameLengthMax) return $"{Environment.ProcessId} {name}";
         using var own = Process.GetCurrentProcess();
         return $"{own.Id} {own.ProcessName}";
     });
 
     /// <summary>Writes this process into the holder file, and whether the store belongs to an app's node, which accepts no commands.</summary>
-    internal static void SignAsHolder(string storePath, bool isApp)
+    internal static void WriteHolder(string storePath, bool isApp)
     {
         try
         {
-            File.WriteAllText(storePath + HolderSuffix, isApp ? Own.Value + AppLine : Own.Value);
+            File.WriteAllText(storePath + HolderSuffix, isApp ? ThisProcess.Value + AppLine : ThisProcess.Value);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -81,7 +81,7 @@ internal static class StoreLock
     }
 
     /// <summary>Returns the end of a message that names the process which holds the store, or an empty string if that is unknown.</summary>
-    internal static string HolderOf(string storePath) => ReadHolder(storePath) is { } holder ? $": process {holder.Id} ({holder.Name})" : "";
+    internal static string DescribeHolder(string storePath) => ReadHolder(storePath) is { } holder ? $": process {holder.Id} ({holder.Name})" : "";
 
     /// <summary>Returns whether a node inside a running app holds the store.</summary>
     internal static bool IsHeldByApp(string storePath) => ReadHolder(storePath) is { IsApp: true };
@@ -91,11 +91,11 @@ internal static class StoreLock
     {
         try
         {
-            string signed = File.ReadAllText(storePath + HolderSuffix);
-            if (!int.TryParse(signed.Split(' ')[0], out int id)) return null;
+            string recorded = File.ReadAllText(storePath + HolderSuffix);
+            if (!int.TryParse(recorded.Split(' ')[0], out int id)) return null;
             using var holder = Process.GetProcessById(id);
-            bool isApp = signed == $"{id} {holder.ProcessName}{AppLine}";
-            return isApp || signed == $"{id} {holder.ProcessName}" ? (id, holder.ProcessName, isApp) : null;
+            bool isApp = recorded == $"{id} {holder.ProcessName}{AppLine}";
+            return isApp || recorded == $"{id} {holder.ProcessName}" ? (id, holder.ProcessName, isApp) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or InvalidOperationException)
         {
@@ -103,11 +103,11 @@ internal static class StoreLock
         }
     }
 
-    private sealed class Reservation(KeyValuePair<string, FileStream> held) : IDisposable
+    private sealed class Reservation(KeyValuePair<string, FileStream> lockFile) : IDisposable
     {
         public void Dispose()
         {
-            if (Reserved.TryRemove(held)) held.Value.Dispose();
+            if (Reserved.TryRemove(lockFile)) lockFile.Value.Dispose();
         }
     }
 
@@ -118,7 +118,7 @@ internal static class StoreLock
     internal const string HolderSuffix = ".holder";
 
     private const string AppLine = "\napp";
-    private const int WholeNameMax = 15;
+    private const int ProcNameLengthMax = 15;
     private const int ReadOnlyFileSystem = 30;
     private const int LinuxWouldBlock = 11;
     private const int MacWouldBlock = 35;

@@ -1,10 +1,10 @@
 namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>A journal on a database server, which can be unreachable. A call retries for up to <c>give-up-after</c>, and later calls try again.</summary>
-internal interface IServerStore : ILookedAfter
+internal interface IServerStore : IMonitoredJournal
 {
     /// <summary>Tracks whether the server is unreachable.</summary>
     Outage Outage { get; }
 
-    string? ILookedAfter.WhyAway => Outage.Why;
+    string? IMonitoredJournal.OutageReason => Outage.Reason;
 }

@@ -10,18 +10,18 @@ internal static partial class LibpqOptions
 {
     /// <summary>Builds Npgsql's settings from options. If an option occurs twice, the last value wins.</summary>
     /// <param name="options">The options of the address.</param>
-    /// <param name="isShown">Whether an error message may quote an unknown option.</param>
+    /// <param name="mayQuoteOptions">Whether an error message may quote an unknown option.</param>
     /// <param name="environment">The defaults for omitted options.</param>
     /// <param name="isLibpq">Whether the address has one of libpq's forms. Npgsql's form has its own defaults for host, port and database.</param>
     /// <exception cref="ArgumentException">An option or its value is unknown, or asks for a check that Npgsql cannot make.</exception>
     public static NpgsqlConnectionStringBuilder Read(
-        IReadOnlyList<(string Name, string Value)> options, bool isShown, LibpqEnvironment environment, bool isLibpq)
+        IReadOnlyList<(string Name, string Value)> options, bool mayQuoteOptions, LibpqEnvironment environment, bool isLibpq)
     {
         // Npgsql would try Kerberos first, and .NET prints an error wherever its library is missing, as in containers.
         var settings = new NpgsqlConnectionStringBuilder { GssEncryptionMode = GssEncryptionMode.Disable };
         var given = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         var named = options.Select(option => option.Name == "hostaddr" ? "host" : option.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var defaults = environment.Options(withPlace: isLibpq).Where(each => !named.Contains(each.Name));
+        var defaults = environment.Options(includeServer: isLibpq).Where(each => !named.Contains(each.Name));
         foreach (var (variable, name, value) in defaults.Concat(options.Select(option => ("", option.Name, option.Value))))
         {
             string from = variable == "" ? "" : $"the variable {variable} is set: ";
@@ -30,19 +30,20 @@ internal static partial class LibpqOptions
             {
                 Set(settings, name, value);
             }
-            catch (Exception wrong) when (wrong is ArgumentException or FormatException or InvalidCastException or OverflowException)
+            catch (Exception error) when (error is ArgumentException or FormatException or InvalidCastException or OverflowException)
             {
-                throw new ArgumentException(from + WhyNot(name, value, isHidden: !isShown || given.Keys.Any(IsSecret) || options.Any(HasAt)));
+                throw new ArgumentException(from
+                    + DescribeBadOption(name, value, isHidden: !mayQuoteOptions || given.Keys.Any(IsSecret) || options.Any(ContainsAtSign)));
             }
             given[name] = value;
         }
-        Combine(settings, given);
-        ChooseAuthority(settings, environment);
+        ApplyDependentOptions(settings, given);
+        ChooseRootCertificate(settings, environment);
         return settings;
     }
 
     /// <summary>Returns whether libpq has an option of this name.</summary>
-    public static bool IsName(string name) => Renamed.ContainsKey(name) || Others.Contains(name) || Unsupported.Contains(name);
+    public static bool IsName(string name) => NpgsqlNames.ContainsKey(name) || OtherNames.Contains(name) || Unsupported.Contains(name);
 
     /// <summary>Returns whether an option may hold a password, even if its name is misspelled.</summary>
     public static bool IsSecret(string name) => Secret().IsMatch(name);
@@ -53,7 +54,7 @@ internal static partial class LibpqOptions
         {
             case "sslmode" or "target_session_attrs" when value.Length == 0: break;
             case "sslmode": settings["SSL Mode"] = value.Replace("-", "", StringComparison.Ordinal); break;
-            case "require_auth": settings.RequireAuth = AuthMethods.Aggregate(value.Replace("-", "", StringComparison.Ordinal), Spelled); break;
+            case "require_auth": settings.RequireAuth = AuthMethods.Aggregate(value.Replace("-", "", StringComparison.Ordinal), FixCasing); break;
             case "ssl" or "requiressl": if (IsOn(value) && settings.SslMode < SslMode.Require) settings.SslMode = SslMode.Require; break;
             case "connect_timeout": settings.Timeout = Math.Clamp(Number(value), 0, TimeoutSecondsMax); break;
             case "keepalives": settings.TcpKeepAlive = IsOn(value); break;
@@ -63,12 +64,12 @@ internal static partial class LibpqOptions
             case "hostaddr": break;
             // These options only tune libpq itself, so they are ignored. Npgsql always uses UTF-8.
             case "client_encoding" or "keepalives_count" or "tcp_user_timeout" or "sslcompression" or "sslsni": break;
-            case var plain: settings[Renamed.GetValueOrDefault(plain, name)] = value; break;
+            case var plain: settings[NpgsqlNames.GetValueOrDefault(plain, name)] = value; break;
         }
     }
 
     // Applies the options whose meaning depends on other options.
-    private static void Combine(NpgsqlConnectionStringBuilder settings, Dictionary<string, string> given)
+    private static void ApplyDependentOptions(NpgsqlConnectionStringBuilder settings, Dictionary<string, string> given)
     {
         if (given.TryGetValue("hostaddr", out string? number))
             settings.Host = settings.Host is null ? number : throw new ArgumentException("name either host or hostaddr (PGHOSTADDR)");
@@ -84,23 +85,23 @@ internal static partial class LibpqOptions
         else if (given.ContainsKey("keepalives_interval") && settings.TcpKeepAliveTime == 0) settings.TcpKeepAliveTime = KeepAliveIdleSeconds;
     }
 
-    private static void ChooseAuthority(NpgsqlConnectionStringBuilder settings, LibpqEnvironment environment)
+    private static void ChooseRootCertificate(NpgsqlConnectionStringBuilder settings, LibpqEnvironment environment)
     {
         if (settings.RootCertificate == "system")
         {
             // Npgsql would trust the file that the variable names, and it treats "system" as a file name.
-            if (environment.Of("PGSSLROOTCERT") != "") throw new ArgumentException("unset PGSSLROOTCERT, and write sslrootcert=system into the address");
+            if (environment.ValueOf("PGSSLROOTCERT") != "") throw new ArgumentException("unset PGSSLROOTCERT, and write sslrootcert=system into the address");
             (settings.RootCertificate, settings.SslMode) = (null, SslMode.VerifyFull);
         }
-        bool hasAuthority = settings.RootCertificate is { Length: > 0 } || environment.Has("root.crt");
+        bool hasRootCertificate = settings.RootCertificate is { Length: > 0 } || environment.HasFile("root.crt");
         // As in libpq, sslmode=require verifies the server's certificate if a root certificate exists.
-        if (hasAuthority && settings.SslMode == SslMode.Require) settings.SslMode = SslMode.VerifyCA;
-        if (hasAuthority && settings.SslMode >= SslMode.VerifyCA && environment.Has("root.crl"))
+        if (hasRootCertificate && settings.SslMode == SslMode.Require) settings.SslMode = SslMode.VerifyCA;
+        if (hasRootCertificate && settings.SslMode >= SslMode.VerifyCA && environment.HasFile("root.crl"))
             throw new ArgumentException("libpq's revocation list ~/.postgresql/root.crl is not supported: run this program as a user without one");
     }
 
     // Describes a bad option without revealing a password. A '&', ';' or '?' in a password makes the rest of it look like an option.
-    private static string WhyNot(string name, string value, bool isHidden)
+    private static string DescribeBadOption(string name, string value, bool isHidden)
     {
         if (name.Replace(" ", "", StringComparison.Ordinal).Equals("sslmode", StringComparison.OrdinalIgnoreCase))
             return "sslmode is one of verify-full, verify-ca, require, prefer, allow and disable";
@@ -110,15 +111,15 @@ internal static partial class LibpqOptions
         return $"'{name}={value}' is {Known}";
     }
 
-    private static bool HasAt((string Name, string Value) option) => (option.Name + option.Value).Contains('@', StringComparison.Ordinal);
+    private static bool ContainsAtSign((string Name, string Value) option) => (option.Name + option.Value).Contains('@', StringComparison.Ordinal);
 
-    private static string Spelled(string text, string word) => text.Replace(word, word, StringComparison.OrdinalIgnoreCase);
+    private static string FixCasing(string text, string word) => text.Replace(word, word, StringComparison.OrdinalIgnoreCase);
 
     private static int Number(string value) => int.Parse(value, CultureInfo.InvariantCulture);
 
     private static bool IsOn(string value) => value is "0" or "1" ? value == "1" : bool.Parse(value);
 
-    private static readonly Dictionary<string, string> Renamed = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> NpgsqlNames = new(StringComparer.Ordinal)
     {
         ["application_name"] = "Application Name", ["channel_binding"] = "Channel Binding", ["dbname"] = "Database",
         ["gssencmode"] = "GSS Encryption Mode", ["keepalives_idle"] = "TCP Keepalive Time", ["keepalives_interval"] = "TCP Keepalive Interval",
@@ -126,7 +127,7 @@ internal static partial class LibpqOptions
         ["sslpassword"] = "SSL Password", ["sslrootcert"] = "Root Certificate", ["target_session_attrs"] = "Target Session Attributes", ["user"] = "Username",
     };
 
-    private static readonly string[] Others =
+    private static readonly string[] OtherNames =
     [
         "client_encoding", "connect_timeout", "fallback_application_name", "host", "hostaddr", "keepalives", "keepalives_count", "load_balance_hosts",
         "options", "passfile", "password", "port", "require_auth", "requiressl", "sslcompression", "sslmode", "sslsni", "tcp_user_timeout",

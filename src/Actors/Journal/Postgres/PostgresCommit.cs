@@ -18,34 +18,36 @@ namespace Hhs.Actors.Journal.Postgres;
 /// </remarks>
 internal sealed class PostgresCommit
 {
-    private readonly Dictionary<ContentHash, HeldObject> _before = [], _after = [];
+    private readonly Dictionary<ContentHash, AcquiredObject> _before = [], _after = [];
     private readonly List<long> _places = [], _checksums = [], _payloadChecksums = [];
     private readonly List<byte[]> _hashes = [], _payloadHashes = [], _prevs = [], _tags = [], _bodies = [];
 
     /// <summary>The state of the changed objects after this commit.</summary>
-    internal IReadOnlyCollection<HeldObject> After => _after.Values;
+    internal IReadOnlyCollection<AcquiredObject> After => _after.Values;
 
     /// <summary>Whether the commit has no rows, because all its entries are already stored.</summary>
     internal bool IsEmpty => _places.Count == 0;
 
     /// <summary>Returns the entries whose arrival numbers must be queried before the commit can be built.</summary>
     /// <param name="batches">The batches to store.</param>
-    /// <param name="held">The acquired objects of those batches.</param>
-    /// <param name="entriesToo">Whether to include the batches' own entries, because some may already be stored. Otherwise only predecessors count.</param>
-    internal static HashSet<(long Object, ContentHash Entry)> Unknown(
+    /// <param name="acquired">The acquired objects of those batches.</param>
+    /// <param name="checkDuplicates">
+    /// Whether to include the batches' own entries, because some may already be stored. Otherwise only predecessors count.
+    /// </param>
+    internal static HashSet<(long Object, ContentHash Entry)> EntriesToLookUp(
         IReadOnlyList<ObjectBatch> batches,
-        IReadOnlyDictionary<ContentHash, HeldObject> held,
-        bool entriesToo)
+        IReadOnlyDictionary<ContentHash, AcquiredObject> acquired,
+        bool checkDuplicates)
     {
         var earlier = new HashSet<(long, ContentHash)>();
         var unknown = new HashSet<(long, ContentHash)>();
         foreach (var batch in batches)
         {
             if (batch.Entries.Count == 0) continue;
-            var o = held[batch.ObjectId];
+            var o = acquired[batch.ObjectId];
             foreach (var entry in batch.Entries)
             {
-                if (entriesToo && !o.Numbers.ContainsKey(entry.Entry)) unknown.Add((o.Id, entry.Entry));
+                if (checkDuplicates && !o.Numbers.ContainsKey(entry.Entry)) unknown.Add((o.Id, entry.Entry));
                 foreach (var prev in entry.Header.PrevEntryHashes)
                     if (!earlier.Contains((o.Id, prev)) && !o.Numbers.ContainsKey(prev)) unknown.Add((o.Id, prev));
                 earlier.Add((o.Id, entry.Entry));
@@ -56,29 +58,29 @@ internal sealed class PostgresCommit
 
     /// <summary>Adds the entries of a batch that are not stored yet.</summary>
     /// <exception cref="JournalException">A predecessor is missing.</exception>
-    internal void Add(ObjectBatch batch, HeldObject held, IReadOnlyDictionary<(long Object, ContentHash Entry), long> found)
+    internal void Add(ObjectBatch batch, AcquiredObject acquired, IReadOnlyDictionary<(long Object, ContentHash Entry), long> found)
     {
         if (batch.Entries.Count == 0) return;
-        var o = _after.GetValueOrDefault(batch.ObjectId, held);
+        var o = _after.GetValueOrDefault(batch.ObjectId, acquired);
         var numbers = new Dictionary<ContentHash, long>(o.Numbers);
-        var tips = o.Frontier is { } frontier ? new HashSet<ContentHash>(frontier) : null;
+        var heads = o.Frontier is { } frontier ? new HashSet<ContentHash>(frontier) : null;
         foreach (var entry in batch.Entries)
         {
             if (numbers.ContainsKey(entry.Entry) || found.ContainsKey((o.Id, entry.Entry))) continue;
             long bytes = AddRow(o, entry, numbers, found);
             numbers[entry.Entry] = o.Next;
             o = o with { Entries = o.Entries + 1, Next = o.Next + 1, Bytes = o.Bytes + bytes };
-            tips?.ExceptWith(entry.Header.PrevEntryHashes);
-            tips?.Add(entry.Entry);
+            heads?.ExceptWith(entry.Header.PrevEntryHashes);
+            heads?.Add(entry.Entry);
         }
-        if (o.Next == held.Next) return;
-        _before.TryAdd(batch.ObjectId, held);
+        if (o.Next == acquired.Next) return;
+        _before.TryAdd(batch.ObjectId, acquired);
         // Retain all arrival numbers, because another batch of this commit may need them. They are trimmed to the heads after the commit.
-        _after[batch.ObjectId] = o with { Frontier = tips is null ? null : FrontierCode.Bounded(tips), Numbers = numbers };
+        _after[batch.ObjectId] = o with { Frontier = heads is null ? null : FrontierCodec.Bounded(heads), Numbers = numbers };
     }
 
     private long AddRow(
-        HeldObject o,
+        AcquiredObject o,
         JournalEntry entry,
         Dictionary<ContentHash, long> numbers,
         IReadOnlyDictionary<(long Object, ContentHash Entry), long> found)
@@ -90,23 +92,23 @@ internal sealed class PostgresCommit
             if (!numbers.TryGetValue(prevEntries[i], out prevNumbers[i]) && !found.TryGetValue((o.Id, prevEntries[i]), out prevNumbers[i]))
                 throw JournalException.MissingPredecessor(o.Hash, entry.Entry, prevEntries[i]);
         }
-        byte[] room = new byte[prevNumbers.Length * 5];
+        byte[] buffer = new byte[prevNumbers.Length * 5];
         byte[] hash = entry.Entry.ToBytes(), payloadHash = entry.Header.PayloadHash.ToBytes();
-        byte[] tags = Whole(entry.Tags), body = Whole(entry.Payload);
-        byte[] prev = room[..RecordCode.WritePrev(o.Next, prevNumbers, room)];
-        long place = RecordCode.Place(o.Id, o.Next);
+        byte[] tags = AsArray(entry.Tags), body = AsArray(entry.Payload);
+        byte[] prev = buffer[..RecordCodec.WritePrev(o.Next, prevNumbers, buffer)];
+        long place = RecordCodec.Place(o.Id, o.Next);
         _places.Add(place);
         _hashes.Add(hash);
         _payloadHashes.Add(payloadHash);
         _prevs.Add(prev);
         _tags.Add(tags);
-        _checksums.Add(RecordCode.Checksum(o.Hash, place, hash, payloadHash, prev, tags));
+        _checksums.Add(RecordCodec.Checksum(o.Hash, place, hash, payloadHash, prev, tags));
         _bodies.Add(body);
-        _payloadChecksums.Add(RecordCode.PayloadChecksum(place, hash, body));
+        _payloadChecksums.Add(RecordCodec.PayloadChecksum(place, hash, body));
         return body.Length + tags.Length + prev.Length + JournalEntry.OverheadBytes;
     }
 
-    private static byte[] Whole(ReadOnlyMemory<byte> bytes) =>
+    private static byte[] AsArray(ReadOnlyMemory<byte> bytes) =>
         MemoryMarshal.TryGetArray(bytes, out var part) && part.Array is { } array && part.Count == array.Length ? array : bytes.ToArray();
 
     /// <summary>Sends the commit, and returns when it is durable.</summary>
@@ -130,7 +132,7 @@ internal sealed class PostgresCommit
             ids,
             after.Select(o => o.Entries).ToArray(),
             after.Select(o => o.Next).ToArray(),
-            after.Select(o => FrontierCode.Write(o.Hash, o.Entries, o.Frontier)).ToArray(),
+            after.Select(o => FrontierCodec.Write(o.Hash, o.Entries, o.Frontier)).ToArray(),
             after.Select(o => o.Bytes).ToArray());
         batch.Add("COMMIT");
         return batch.ExecuteNonQuery();
@@ -144,7 +146,7 @@ internal sealed class PostgresCommit
     }
 
     /// <summary>Returns an object of this commit that another writer has acquired or dropped, or the first object if no such one is found.</summary>
-    internal ContentHash FencedOne(NpgsqlConnection connection)
+    internal ContentHash FindFencedObject(NpgsqlConnection connection)
     {
         const string Sql =
             "SELECT w.id FROM unnest($1, $2) AS w (id, epoch) LEFT JOIN object o ON o.id = w.id WHERE o.epoch IS DISTINCT FROM w.epoch LIMIT 1";
@@ -155,9 +157,9 @@ internal sealed class PostgresCommit
     }
 
     /// <summary>Returns the object with only the arrival numbers of its heads, which the next commit is likely to need.</summary>
-    internal static HeldObject Settled(HeldObject after) =>
+    internal static AcquiredObject TrimNumbers(AcquiredObject after) =>
         after with { Numbers = after.Frontier?.Where(after.Numbers.ContainsKey).ToDictionary(tip => tip, tip => after.Numbers[tip]) ?? [] };
 
-    private IEnumerable<int> RowsOf(HeldObject o) => Enumerable.Range(0, _places.Count).Where(row => _places[row] >> 32 == o.Id);
+    private IEnumerable<int> RowsOf(AcquiredObject o) => Enumerable.Range(0, _places.Count).Where(row => _places[row] >> 32 == o.Id);
 
 }

@@ -13,17 +13,17 @@ internal static partial class PostgresFaults
     internal const string FencedState = "HHS01";
 
     /// <summary>Returns whether a retry may succeed: the server is unreachable, starting, stopping or a standby, or a lock was unavailable.</summary>
-    internal static bool MayPass(Exception failure) => failure switch
+    internal static bool IsTransient(Exception failure) => failure switch
     {
         PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction or PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled
             or PostgresErrorCodes.TooManyConnections } => true,
         // Npgsql counts these two as transient, but they are not retried.
         PostgresException { SqlState: PostgresErrorCodes.DiskFull or PostgresErrorCodes.OutOfMemory } => false,
-        PostgresException said when IsAwayBehindPooler(said) => true,
+        PostgresException error when IsPoolerOutage(error) => true,
         NpgsqlException { IsTransient: true } => true,
         NpgsqlException { InnerException: IOException or SocketException or TimeoutException } => true,
         // With several servers (Host=a,b), these two cases mean that none accepts writes: each has failed, or is known to be down or a standby.
-        NpgsqlException { InnerException: AggregateException each } => each.InnerExceptions.Any(MayPass),
+        NpgsqlException { InnerException: AggregateException each } => each.InnerExceptions.Any(IsTransient),
         NpgsqlException { InnerException: null } when failure.Message.StartsWith("No suitable host", StringComparison.Ordinal) => true,
         // Npgsql throws these if the connection broke between two commands.
         InvalidOperationException or ObjectDisposedException => false,
@@ -34,11 +34,11 @@ internal static partial class PostgresFaults
     /// <remarks>
     /// PgBouncer has one code for all errors, so only the text distinguishes a refused login from an outage. PostgreSQL's own errors name a routine.
     /// </remarks>
-    internal static bool IsAwayBehindPooler(PostgresException said) =>
-        said is { SqlState: PostgresErrorCodes.ProtocolViolation, Routine: null } && !RefusedLogin().IsMatch(said.MessageText);
+    internal static bool IsPoolerOutage(PostgresException error) =>
+        error is { SqlState: PostgresErrorCodes.ProtocolViolation, Routine: null } && !RefusedLogin().IsMatch(error.MessageText);
 
     /// <summary>Returns whether the error is a lock timeout or a cancelled query. The server is then busy, which is not an outage.</summary>
-    internal static bool IsTaken(Exception failure) =>
+    internal static bool IsBusy(Exception failure) =>
         failure is PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled };
 
     internal static JournalException From(Exception failure, string store)
@@ -56,11 +56,11 @@ internal static partial class PostgresFaults
         string detail = failure is PostgresException known ? $"{known.MessageText} (SQLSTATE {known.SqlState})" : failure.Message.TrimEnd('.');
         if (failure.InnerException is AuthenticationException)
             detail += ": its certificate must match the host, and be trusted by sslrootcert or ~/.postgresql/root.crt";
-        return Of(fault, store, detail, failure, fault == JournalFault.Full || MayPass(failure));
+        return Of(fault, store, detail, failure, fault == JournalFault.Full || IsTransient(failure));
     }
 
-    internal static JournalException Of(JournalFault fault, string store, string detail, Exception? inner = null, bool mayPass = false) =>
-        new(fault, $"The journal in {store}: {detail}. {Advice(fault)}", inner) { MayPass = mayPass };
+    internal static JournalException Of(JournalFault fault, string store, string detail, Exception? inner = null, bool isTransient = false) =>
+        new(fault, $"The journal in {store}: {detail}. {Advice(fault)}", inner) { IsTransient = isTransient };
 
     internal static JournalException Fenced(ContentHash objectId, string store) =>
         Of(JournalFault.Fenced, store, $"another writer has acquired object {objectId} since");

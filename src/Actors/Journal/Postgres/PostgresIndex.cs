@@ -27,7 +27,7 @@ internal sealed class PostgresIndex : IDisposable
         _reader = _batch.ExecuteReader();
         if (_reader.Read())
         {
-            IsHere = true;
+            Exists = true;
             ObjectNumber = _reader.GetInt64(0);
             Counts = IndexCounts.Read(objectId, _reader.GetInt64(1), _reader.GetInt64(2), _reader.GetFieldValue<byte[]>(3));
         }
@@ -35,7 +35,7 @@ internal sealed class PostgresIndex : IDisposable
     }
 
     /// <summary>Whether the object exists in the store.</summary>
-    internal bool IsHere { get; }
+    internal bool Exists { get; }
 
     /// <summary>The object's number in the tables.</summary>
     internal long ObjectNumber { get; }
@@ -81,9 +81,9 @@ internal sealed class PostgresIndex : IDisposable
             _payloadHash = reader.GetFieldValue<byte[]>(2);
             _prev = reader.GetFieldValue<byte[]>(3);
             _tags = reader.GetFieldValue<byte[]>(4);
-            bool isThere = withPayload && !reader.IsDBNull(6);
-            Body = isThere ? reader.GetFieldValue<byte[]>(6) : null;
-            BodyChecksum = isThere ? reader.GetInt64(7) : 0;
+            bool hasPayload = withPayload && !reader.IsDBNull(6);
+            Body = hasPayload ? reader.GetFieldValue<byte[]>(6) : null;
+            BodyChecksum = hasPayload ? reader.GetInt64(7) : 0;
         }
     }
 }

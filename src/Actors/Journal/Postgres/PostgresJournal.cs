@@ -19,18 +19,18 @@ namespace Hhs.Actors.Journal.Postgres;
 /// </para>
 /// <para>Reads return the current content of the database, including other nodes' writes. All nodes share the same settings table.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed class PostgresJournal : IJournal, IServerStore, ICountsQuarantine, IKeepsPhrase
+[EditorBrowsable(Never)] public sealed class PostgresJournal : IJournal, IServerStore, ICountsQuarantine, IRecoveryPhraseStore
 {
-    private readonly PostgresLink _link;
-    private readonly Lock _writing = new();
-    private readonly ConcurrentDictionary<ContentHash, HeldObject> _held = [];
+    private readonly PostgresConnections _connections;
+    private readonly Lock _writeLock = new();
+    private readonly ConcurrentDictionary<ContentHash, AcquiredObject> _acquired = [];
     private readonly PostgresRepair _repair;
     private volatile bool _disposed;
 
-    private PostgresJournal(PostgresLink link, int? migratedFrom)
+    private PostgresJournal(PostgresConnections connections, int? migratedFrom)
     {
-        _link = link;
-        _repair = new(_held);
+        _connections = connections;
+        _repair = new(_acquired);
         Opening = new(PostgresSchema.Version, migratedFrom, Quarantine);
     }
 
@@ -39,31 +39,31 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <summary>Opens the store, and creates its tables if they do not exist.</summary>
     /// <exception cref="JournalException">The store cannot be used. The fault gives the reason.</exception>
     /// <exception cref="ArgumentException">The settings are invalid.</exception>
-    public static PostgresJournal Open(PostgresSettings settings) => Open(settings, tell: null);
+    public static PostgresJournal Open(PostgresSettings settings) => Open(settings, log: null);
 
     /// <summary>Opens the store with a log for outages and damage.</summary>
     /// <exception cref="OperationCanceledException">The call was cancelled before the store was open.</exception>
-    internal static PostgresJournal Open(PostgresSettings settings, Action<string>? tell, CancellationToken cancel = default)
+    internal static PostgresJournal Open(PostgresSettings settings, Action<string>? log, CancellationToken cancel = default)
     {
-        var link = OpenLink(settings);
-        link.Outage.Tell = tell;
-        using var givingUp = cancel.Register(link.Close);
+        var connections = OpenConnections(settings);
+        connections.Outage.Log = log;
+        using var cancellation = cancel.Register(connections.CancelWaits);
         try
         {
-            int? migratedFrom = link.Write(connection => PostgresSchema.Migrate(connection, settings.Schema, link.Store));
+            int? migratedFrom = connections.Write(connection => PostgresSchema.Migrate(connection, settings.Schema, connections.StoreName));
             // Delete the rows of objects that were opened but never written.
             // If such an object is still open, its first write is fenced, and it is acquired again.
-            link.Write(connection => connection.Execute("DELETE FROM object WHERE next = 0 AND acquired < now() - interval '1 day'"));
-            link.Opened();
-            givingUp.Dispose();   // After this line, a cancellation can no longer close the connections.
+            connections.Write(connection => connection.Execute("DELETE FROM object WHERE next = 0 AND acquired < now() - interval '1 day'"));
+            connections.MarkOpened();
+            cancellation.Dispose();   // After this line, a cancellation can no longer close the connections.
             cancel.ThrowIfCancellationRequested();
-            return new(link, migratedFrom);
+            return new(connections, migratedFrom);
         }
         catch (Exception e)
         {
-            link.Dispose();
+            connections.Dispose();
             if (e is ObjectDisposedException) cancel.ThrowIfCancellationRequested();
-            if (e is PostgresException refused) throw PostgresFaults.From(refused, link.Store);
+            if (e is PostgresException refused) throw PostgresFaults.From(refused, connections.StoreName);
             throw;
         }
     }
@@ -71,19 +71,20 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <inheritdoc/>
     public JournalOpening Opening { get; }
 
-    Outage IServerStore.Outage => _link.Outage;
+    Outage IServerStore.Outage => _connections.Outage;
 
-    void ILookedAfter.Look(bool write) => _link.Read(connection => write ? PostgresLink.Vouch(connection) : connection.Execute("SELECT 1"));
+    void IMonitoredJournal.CheckHealth(bool write) =>
+        _connections.Read(connection => write ? PostgresConnections.WaitForStandbys(connection) : connection.Execute("SELECT 1"));
 
     /// <summary>Closes the connections. Calls that are waiting for the server fail.</summary>
     public void Dispose()
     {
-        _link.Close();
-        lock (_writing)
+        _connections.CancelWaits();
+        lock (_writeLock)
         {
             if (_disposed) return;
             _disposed = true;
-            _link.Dispose();
+            _connections.Dispose();
         }
     }
 
@@ -93,33 +94,33 @@ namespace Hhs.Actors.Journal.Postgres;
     public Epoch Acquire(ContentHash objectId)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        var (held, isTrusted) = _link.Read(connection => AcquireRow(connection, objectId));
-        _held[objectId] = held;
-        if (!isTrusted) Repair(objectId, held.Id, NoneKnown);
-        return held.Epoch;
+        var (acquired, isTrusted) = _connections.Read(connection => AcquireRow(connection, objectId));
+        _acquired[objectId] = acquired;
+        if (!isTrusted) Repair(objectId, acquired.Id, NoKnownDamage);
+        return acquired.Epoch;
     }
 
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            var held = new Dictionary<ContentHash, HeldObject>();
-            foreach (var batch in batches) held.TryAdd(batch.ObjectId, HeldFor(batch));
+            var acquired = new Dictionary<ContentHash, AcquiredObject>();
+            foreach (var batch in batches) acquired.TryAdd(batch.ObjectId, GetOrAcquire(batch));
             try
             {
                 // Entries are rarely appended twice. So duplicates are looked up only after the database has reported a unique violation.
-                if (!TryCommit(Prepare(batches, held, entriesToo: false))) Commit(Prepare(batches, held, entriesToo: true));
+                if (!TryCommit(Prepare(batches, acquired, checkDuplicates: false))) Commit(Prepare(batches, acquired, checkDuplicates: true));
             }
             catch (PostgresException e)
             {
-                throw PostgresFaults.From(e, _link.Store);
+                throw PostgresFaults.From(e, _connections.StoreName);
             }
             catch (JournalException e) when (e.Fault == JournalFault.InputOutput)
             {
                 // The commit may have succeeded, so the cached state may be outdated. The objects must be acquired again.
-                foreach (var o in held.Values) _held.TryRemove(new(o.Hash, o));
+                foreach (var o in acquired.Values) _acquired.TryRemove(new(o.Hash, o));
                 throw;
             }
         }
@@ -128,12 +129,12 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            var held = HeldFor(new(objectId, []));
-            Ask(() => _link.Write(connection => DropRows(connection, held)));
-            _held.TryRemove(new(objectId, held));
+            var acquired = GetOrAcquire(new(objectId, []));
+            TranslateErrors(() => _connections.Write(connection => DropRows(connection, acquired)));
+            _acquired.TryRemove(new(objectId, acquired));
         }
     }
 
@@ -145,7 +146,7 @@ namespace Hhs.Actors.Journal.Postgres;
         get
         {
             var objects = ReadObjects();
-            foreach (var (number, summary, isTrusted) in objects) if (!isTrusted) Repair(summary.ObjectId, number, NoneKnown);
+            foreach (var (number, summary, isTrusted) in objects) if (!isTrusted) Repair(summary.ObjectId, number, NoKnownDamage);
             return [.. (objects.All(o => o.IsTrusted) ? objects : ReadObjects()).Select(o => o.Summary)];
         }
     }
@@ -165,8 +166,8 @@ namespace Hhs.Actors.Journal.Postgres;
     });
 
     /// <inheritdoc/>
-    public long BytesOf(ContentHash objectId) => _held.TryGetValue(objectId, out var held) ? held.Bytes
-        : _link.Read(connection => connection.Scalar("SELECT bytes FROM object WHERE hash = $1", objectId.ToBytes())) as long? ?? 0;
+    public long BytesOf(ContentHash objectId) => _acquired.TryGetValue(objectId, out var acquired) ? acquired.Bytes
+        : _connections.Read(connection => connection.Scalar("SELECT bytes FROM object WHERE hash = $1", objectId.ToBytes())) as long? ?? 0;
 
     /// <inheritdoc/>
     public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
@@ -175,15 +176,15 @@ namespace Hhs.Actors.Journal.Postgres;
         bool needsRepair;
         using (var rented = Rent())
         {
-            using var index = Ask(() => new PostgresIndex(rented.Connection, objectId, withPayloads: false));
-            if (!index.IsHere) yield break;
+            using var index = TranslateErrors(() => new PostgresIndex(rented.Connection, objectId, withPayloads: false));
+            if (!index.Exists) yield break;
             number = index.ObjectNumber;
-            var scan = new IndexScan(objectId, index.Counts, NoneKnown);
-            using var entries = scan.Walk(index.Rows()).GetEnumerator();
-            while (Ask(entries.MoveNext)) yield return entries.Current.Entry;
+            var scan = new IndexScan(objectId, index.Counts, NoKnownDamage);
+            using var entries = scan.Scan(index.Rows()).GetEnumerator();
+            while (TranslateErrors(entries.MoveNext)) yield return entries.Current.Entry;
             needsRepair = scan.NeedsRepair;
         }
-        if (needsRepair) Repair(objectId, number, NoneKnown);
+        if (needsRepair) Repair(objectId, number, NoKnownDamage);
     }
 
     /// <inheritdoc/>
@@ -196,14 +197,14 @@ namespace Hhs.Actors.Journal.Postgres;
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
-        var (isThere, place, body, checksum) = Read(connection => FindPayload(connection, objectId, entry));
+        var (found, place, body, checksum) = Read(connection => FindPayload(connection, objectId, entry));
         payload = body;
-        if (!isThere) return false;
-        if (body is not null && RecordCode.PayloadChecksum(place, entry.ToBytes(), body) == checksum) return true;
+        if (!found) return false;
+        if (body is not null && RecordCodec.PayloadChecksum(place, entry.ToBytes(), body) == checksum) return true;
         string damage = body is null ? "the payload is missing" : "the payload does not match its checksum";
         Repair(objectId, place >> 32, new Dictionary<long, string> { [place] = damage });
         payload = default;
-        throw PostgresFaults.Of(JournalFault.DamagedRecord, _link.Store, $"entry {entry} of object {objectId}: {damage}");
+        throw PostgresFaults.Of(JournalFault.DamagedRecord, _connections.StoreName, $"entry {entry} of object {objectId}: {damage}");
     }
 
     // Verification and quarantine
@@ -220,17 +221,17 @@ namespace Hhs.Actors.Journal.Postgres;
             bool needsRepair;
             using (var rented = Rent())
             {
-                using var index = Ask(() => new PostgresIndex(rented.Connection, o.ObjectId, withPayloads: true));
-                var scan = new IndexScan(o.ObjectId, index.Counts, NoneKnown);
+                using var index = TranslateErrors(() => new PostgresIndex(rented.Connection, o.ObjectId, withPayloads: true));
+                var scan = new IndexScan(o.ObjectId, index.Counts, NoKnownDamage);
                 PostgresIndex.Row current = null!;
-                foreach (var (place, entry) in scan.Walk(index.Rows().Select(row => current = row)))
+                foreach (var (place, entry) in scan.Scan(index.Rows().Select(row => current = row)))
                 {
                     if (++seen % 1000 == 0) progress?.Report(seen);
-                    if (PayloadFault(current, entry) is { } fault) damaged[place] = fault;
+                    if (VerifyPayload(current, entry) is { } fault) damaged[place] = fault;
                     bytes += current.Body?.Length ?? 0;
                 }
                 number = index.ObjectNumber;
-                needsRepair = index.IsHere && (scan.NeedsRepair || damaged.Count > 0);
+                needsRepair = index.Exists && (scan.NeedsRepair || damaged.Count > 0);
             }
             if (needsRepair) quarantined.AddRange(Repair(o.ObjectId, number, damaged));
         }
@@ -256,7 +257,7 @@ namespace Hhs.Actors.Journal.Postgres;
     });
 
     /// <inheritdoc/>
-    int ICountsQuarantine.CountQuarantined(ContentHash objectId) => _held.TryGetValue(objectId, out var held) && !held.AnyQuarantined
+    int ICountsQuarantine.CountQuarantined(ContentHash objectId) => _acquired.TryGetValue(objectId, out var acquired) && !acquired.AnyQuarantined
         ? 0
         : Read(connection => (int)(long)connection.Scalar("SELECT count(*) FROM quarantine WHERE object = $1", objectId.ToBytes())!);
 
@@ -288,21 +289,21 @@ namespace Hhs.Actors.Journal.Postgres;
         return settings.ToArray();
     });
 
-    IKeyFile? IKeepsPhrase.RecoveryKey { get; set; }
+    IKeyFile? IRecoveryPhraseStore.RecoveryKey { get; set; }
 
-    bool IKeepsPhrase.TryReplaceSetting(string name, byte[]? before, byte[] value) => Read(connection => before is null
+    bool IRecoveryPhraseStore.TryReplaceSetting(string name, byte[]? before, byte[] value) => Read(connection => before is null
         ? connection.Execute("INSERT INTO setting VALUES ($1, $2) ON CONFLICT (name) DO NOTHING", name, value)
         : connection.Execute("UPDATE setting SET value = $2 WHERE name = $1 AND value = $3", name, value, before)) == 1;
 
     // The server's write-ahead log still has the old values until the server reuses its files.
-    void IKeepsPhrase.EraseOldValues()
+    void IRecoveryPhraseStore.EraseOldValues()
     {
-        if (Read(SettingTableRewrite.Run) is { } why) throw new JournalException(JournalFault.Locked, $"The journal in {_link.Store}: {why}.");
+        if (Read(SettingTableRewrite.Run) is { } why) throw new JournalException(JournalFault.Locked, $"The journal in {_connections.StoreName}: {why}.");
     }
 
     // Helpers for opening and writing
 
-    private static PostgresLink OpenLink(PostgresSettings settings)
+    private static PostgresConnections OpenConnections(PostgresSettings settings)
     {
         try
         {
@@ -314,16 +315,16 @@ namespace Hhs.Actors.Journal.Postgres;
         }
     }
 
-    private (HeldObject Held, bool IsTrusted) AcquireRow(NpgsqlConnection connection, ContentHash objectId)
+    private (AcquiredObject Held, bool IsTrusted) AcquireRow(NpgsqlConnection connection, ContentHash objectId)
     {
         byte[] hash = objectId.ToBytes();
         try
         {
-            return Row("UPDATE object SET epoch = nextval('epoch'), holder = $2, acquired = now() WHERE hash = $1", hash, _link.WriterName)
+            return Row("UPDATE object SET epoch = nextval('epoch'), holder = $2, acquired = now() WHERE hash = $1", hash, _connections.WriterName)
                 ?? Row("""
                     INSERT INTO object (id, hash, epoch, holder, frontier) VALUES (nextval('object_number'), $1, nextval('epoch'), $2, $3)
                     ON CONFLICT (hash) DO UPDATE SET epoch = nextval('epoch'), holder = $2, acquired = now()
-                    """, hash, _link.WriterName, FrontierCode.Write(objectId, 0, Position.Empty))
+                    """, hash, _connections.WriterName, FrontierCodec.Write(objectId, 0, Position.Empty))
                 ?? throw new System.Diagnostics.UnreachableException();
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
@@ -333,11 +334,11 @@ namespace Hhs.Actors.Journal.Postgres;
                 "SELECT pg_terminate_backend(a.pid) FROM object o JOIN pg_stat_activity a ON a.application_name = o.holder "
                     + "WHERE o.hash = $1 AND o.holder <> $2",
                 hash,
-                _link.WriterName);
+                _connections.WriterName);
             throw;   // The caller retries after this error.
         }
 
-        (HeldObject, bool)? Row(string sql, params object[] parameters)
+        (AcquiredObject, bool)? Row(string sql, params object[] parameters)
         {
             using var command = connection.Command(
                 $"{sql} RETURNING id, epoch, entries, next, frontier, bytes, EXISTS (SELECT FROM quarantine q WHERE q.object = $1)",
@@ -345,7 +346,7 @@ namespace Hhs.Actors.Journal.Postgres;
             using var row = command.ExecuteReader();
             if (!row.Read()) return null;
             var counts = IndexCounts.Read(objectId, row.GetInt64(2), row.GetInt64(3), row.GetFieldValue<byte[]>(4));
-            var stored = new HeldObject(
+            var stored = new AcquiredObject(
                 Id: row.GetInt64(0),
                 objectId,
                 new Epoch(row.GetInt64(1)),
@@ -358,36 +359,37 @@ namespace Hhs.Actors.Journal.Postgres;
         }
     }
 
-    private HeldObject HeldFor(ObjectBatch batch)
+    private AcquiredObject GetOrAcquire(ObjectBatch batch)
     {
-        bool isOurs = _held.TryGetValue(batch.ObjectId, out var held) && (batch.Epoch == held.Epoch || batch.Epoch == Epoch.OfTheProcess);
-        if (isOurs) return held!;
-        if (batch.Epoch != Epoch.OfTheProcess) throw PostgresFaults.Fenced(batch.ObjectId, _link.Store);
+        bool isOurs = _acquired.TryGetValue(batch.ObjectId, out var acquired) && (batch.Epoch == acquired.Epoch || batch.Epoch == Epoch.OfTheProcess);
+        if (isOurs) return acquired!;
+        if (batch.Epoch != Epoch.OfTheProcess) throw PostgresFaults.Fenced(batch.ObjectId, _connections.StoreName);
         Acquire(batch.ObjectId);
-        return _held[batch.ObjectId];
+        return _acquired[batch.ObjectId];
     }
 
-    private PostgresCommit Prepare(IReadOnlyList<ObjectBatch> batches, IReadOnlyDictionary<ContentHash, HeldObject> held, bool entriesToo)
+    private PostgresCommit Prepare(IReadOnlyList<ObjectBatch> batches, IReadOnlyDictionary<ContentHash, AcquiredObject> acquired, bool checkDuplicates)
     {
-        var unknown = PostgresCommit.Unknown(batches, held, entriesToo);
-        var found = unknown.Count == 0 ? [] : _link.Write(connection => Find(connection, unknown));
+        var unknown = PostgresCommit.EntriesToLookUp(batches, acquired, checkDuplicates);
+        var found = unknown.Count == 0 ? [] : _connections.Write(connection => FindNumbers(connection, unknown));
         var commit = new PostgresCommit();
-        foreach (var batch in batches) commit.Add(batch, held[batch.ObjectId], found);
+        foreach (var batch in batches) commit.Add(batch, acquired[batch.ObjectId], found);
         return commit;
     }
 
-    private static Dictionary<(long Object, ContentHash Entry), long> Find(NpgsqlConnection connection, HashSet<(long Object, ContentHash Entry)> names)
+    private static Dictionary<(long Object, ContentHash Entry),
+    long> FindNumbers(NpgsqlConnection connection, HashSet<(long Object, ContentHash Entry)> entries)
     {
         var found = new Dictionary<(long, ContentHash), long>();
         using var command = connection.Command(
             "SELECT e.place, e.hash FROM unnest($1, $2) AS w (object, hash) JOIN entry e ON e.place >> 32 = w.object AND e.hash = w.hash",
-            names.Select(n => n.Object).ToArray(),
-            names.Select(n => n.Entry.ToBytes()).ToArray());
+            entries.Select(n => n.Object).ToArray(),
+            entries.Select(n => n.Entry.ToBytes()).ToArray());
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
             long place = rows.GetInt64(0);
-            found[(place >> 32, ContentHash.FromDigest(rows.GetFieldValue<byte[]>(1)))] = RecordCode.Number(place);
+            found[(place >> 32, ContentHash.FromDigest(rows.GetFieldValue<byte[]>(1)))] = RecordCodec.Number(place);
         }
         return found;
     }
@@ -410,36 +412,36 @@ namespace Hhs.Actors.Journal.Postgres;
         if (commit.IsEmpty) return;
         try
         {
-            _link.Write(commit.Send);
+            _connections.Write(commit.Send);
         }
         catch (PostgresException e) when (e.SqlState == PostgresFaults.FencedState)
         {
             // An earlier attempt may have succeeded, with its response lost.
-            if (!_link.Write(commit.IsStored)) throw PostgresFaults.Fenced(_link.Write(commit.FencedOne), _link.Store);
-            _link.Write(PostgresLink.Vouch);   // The commit is on this server, but the standbys have not confirmed it yet.
+            if (!_connections.Write(commit.IsStored)) throw PostgresFaults.Fenced(_connections.Write(commit.FindFencedObject), _connections.StoreName);
+            _connections.Write(PostgresConnections.WaitForStandbys);   // The commit is on this server, but the standbys have not confirmed it yet.
         }
-        foreach (var o in commit.After) Keep(PostgresCommit.Settled(o));
+        foreach (var o in commit.After) UpdateCache(PostgresCommit.TrimNumbers(o));
     }
 
     // Updates the cached state, unless this process has acquired the object again meanwhile and so has newer state.
-    private void Keep(HeldObject o)
+    private void UpdateCache(AcquiredObject o)
     {
-        if (_held.TryGetValue(o.Hash, out var known) && known.Epoch == o.Epoch) _held.TryUpdate(o.Hash, o, known);
+        if (_acquired.TryGetValue(o.Hash, out var known) && known.Epoch == o.Epoch) _acquired.TryUpdate(o.Hash, o, known);
     }
 
-    private int DropRows(NpgsqlConnection connection, HeldObject o)
+    private int DropRows(NpgsqlConnection connection, AcquiredObject o)
     {
         using var transaction = connection.BeginTransaction();
         byte[] hash = o.Hash.ToBytes();
         // If the row is missing, an earlier attempt has succeeded.
         object? locked = connection.Scalar("SELECT epoch FROM object WHERE hash = $1 FOR UPDATE", hash);
-        if (locked is long epoch && epoch != o.Epoch.Number) throw PostgresFaults.Fenced(o.Hash, _link.Store);
+        if (locked is long epoch && epoch != o.Epoch.Number) throw PostgresFaults.Fenced(o.Hash, _connections.StoreName);
         foreach (string table in new[] { "entry", "payload" })
-            connection.Execute($"DELETE FROM {table} WHERE place >= $1 AND place < $2", RecordCode.Place(o.Id, 0), RecordCode.Place(o.Id + 1, 0));
+            connection.Execute($"DELETE FROM {table} WHERE place >= $1 AND place < $2", RecordCodec.Place(o.Id, 0), RecordCodec.Place(o.Id + 1, 0));
         connection.Execute("DELETE FROM quarantine WHERE object = $1", hash);
         connection.Execute("DELETE FROM object WHERE hash = $1", hash);
         // If an earlier attempt succeeded, this transaction changes nothing and would otherwise not wait for the standbys.
-        PostgresLink.Vouch(connection);
+        PostgresConnections.WaitForStandbys(connection);
         transaction.Commit();
         return 0;
     }
@@ -474,10 +476,10 @@ namespace Hhs.Actors.Journal.Postgres;
         return row.IsDBNull(1) ? (true, row.GetInt64(0), null, 0) : (true, row.GetInt64(0), row.GetFieldValue<byte[]>(1), row.GetInt64(2));
     }
 
-    private static string? PayloadFault(PostgresIndex.Row row, IndexedEntry entry)
+    private static string? VerifyPayload(PostgresIndex.Row row, IndexedEntry entry)
     {
         if (row.Body is not { } body) return "the payload is missing";
-        if (RecordCode.PayloadChecksum(row.Place, row.Hash, body) != row.BodyChecksum) return "the payload does not match its checksum";
+        if (RecordCodec.PayloadChecksum(row.Place, row.Hash, body) != row.BodyChecksum) return "the payload does not match its checksum";
         if (!LiteralReader.TryRead(body, out var literal, out var why)) return $"the payload cannot be read ({why.Detail})";
         return CanonicalJson.IsHashOf(entry.Header.PayloadHash, literal) ? null : "the payload does not hash to the header's payload hash";
     }
@@ -485,11 +487,11 @@ namespace Hhs.Actors.Journal.Postgres;
     // Scans the object again with its row locked, because successors of the damaged records may have been appended since the read.
     private List<QuarantinedRecord> Repair(ContentHash objectId, long objectNumber, IReadOnlyDictionary<long, string> damaged)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            var quarantined = Ask(() => _link.Write(connection => _repair.Rescan(connection, objectId, objectNumber, damaged)));
-            QuarantineSummary.Log(quarantined, _link.Outage.Tell);
+            var quarantined = TranslateErrors(() => _connections.Write(connection => _repair.Rescan(connection, objectId, objectNumber, damaged)));
+            QuarantineSummary.Log(quarantined, _connections.Outage.Log);
             return quarantined;
         }
     }
@@ -497,17 +499,17 @@ namespace Hhs.Actors.Journal.Postgres;
     private T Read<T>(Func<NpgsqlConnection, T> work)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        return _link.Read(work);
+        return _connections.Read(work);
     }
 
-    private PostgresLink.Rented Rent()
+    private PostgresConnections.RentedConnection Rent()
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        return _link.Rent();
+        return _connections.Rent();
     }
 
     // Translates database errors without retrying, because a read cannot be resumed in the middle. The caller must start over.
-    private T Ask<T>(Func<T> work)
+    private T TranslateErrors<T>(Func<T> work)
     {
         try
         {
@@ -515,9 +517,9 @@ namespace Hhs.Actors.Journal.Postgres;
         }
         catch (Exception e) when (e is NpgsqlException or IOException)
         {
-            throw PostgresFaults.From(e, _link.Store);
+            throw PostgresFaults.From(e, _connections.StoreName);
         }
     }
 
-    private static readonly IReadOnlyDictionary<long, string> NoneKnown = new Dictionary<long, string>();
+    private static readonly IReadOnlyDictionary<long, string> NoKnownDamage = new Dictionary<long, string>();
 }

@@ -7,8 +7,8 @@ namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>Moves the damaged records of a PostgreSQL store and their successors to the quarantine, and recounts the object.</summary>
 /// <remarks>The caller holds the journal's write lock.</remarks>
-/// <param name="heldObjects">The objects that this journal has acquired for writing. A repair updates their counts.</param>
-internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, HeldObject> heldObjects)
+/// <param name="acquiredObjects">The objects that this journal has acquired for writing. A repair updates their counts.</param>
+internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, AcquiredObject> acquiredObjects)
 {
     /// <summary>Scans and repairs one object in one transaction, with its row locked. Returns the newly quarantined records.</summary>
     internal List<QuarantinedRecord> Rescan(NpgsqlConnection connection, ContentHash objectId, long objectNumber, IReadOnlyDictionary<long, string> damaged)
@@ -24,9 +24,9 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, HeldObjec
         {
             counts = index.Counts;
             scan = new(objectId, counts, damaged);
-            foreach (var _ in scan.Walk(index.Rows())) { }
+            foreach (var _ in scan.Scan(index.Rows())) { }
         }
-        foreach (var condemned in scan.Found)
+        foreach (var condemned in scan.BadRecords)
         {
             MoveToQuarantine(connection, objectId, condemned);
             quarantined.Add(new(objectId, condemned.Entry, condemned.Reason));
@@ -43,7 +43,7 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, HeldObjec
         return quarantined;
     }
 
-    private static void MoveToQuarantine(NpgsqlConnection connection, ContentHash objectId, IndexScan.Condemned condemned)
+    private static void MoveToQuarantine(NpgsqlConnection connection, ContentHash objectId, IndexScan.BadRecord condemned)
     {
         connection.Execute(
             """
@@ -58,22 +58,23 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, HeldObjec
     // A writer in this process notices the damage through its own reads.
     private void Recount(NpgsqlConnection connection, ContentHash objectId, long number, Epoch epoch, IndexScan scan, IndexCounts counts, bool anyQuarantined)
     {
-        bool isHeldHere = heldObjects.TryGetValue(objectId, out var held) && held.Epoch == epoch;
-        if (!isHeldHere) epoch = new((long)connection.Scalar("SELECT nextval('epoch')")!);
-        long from = RecordCode.Place(number, 0), to = RecordCode.Place(number + 1, 0);
+        bool isAcquiredLocally = acquiredObjects.TryGetValue(objectId, out var acquired) && acquired.Epoch == epoch;
+        if (!isAcquiredLocally) epoch = new((long)connection.Scalar("SELECT nextval('epoch')")!);
+        long from = RecordCodec.Place(number, 0), to = RecordCodec.Place(number + 1, 0);
         // The next arrival number never decreases, so that a new entry cannot be confused with a removed one.
         object? highest = connection.Scalar("SELECT max(place) FROM entry WHERE place >= $1 AND place < $2", from, to);
-        long last = highest is long place ? RecordCode.Number(place) + 1 : 0;
-        long next = Math.Max(Math.Max(counts.Next, last), isHeldHere ? held!.Next : 0);
+        long last = highest is long place ? RecordCodec.Number(place) + 1 : 0;
+        long next = Math.Max(Math.Max(counts.Next, last), isAcquiredLocally ? acquired!.Next : 0);
         long bytes = Sum(connection, $"length(prev) + length(tags) + {JournalEntry.OverheadBytes}", "entry", from, to)
             + Sum(connection, "length(body)", "payload", from, to);
         connection.Execute("UPDATE object SET epoch = $2, entries = $3, next = $4, frontier = $5, bytes = $6 WHERE id = $1",
-            number, epoch.Number, scan.Intact, next, FrontierCode.Write(objectId, scan.Intact, scan.Frontier), bytes);
-        if (!isHeldHere) return;
+            number, epoch.Number, scan.Intact, next, FrontierCodec.Write(objectId, scan.Intact, scan.Frontier), bytes);
+        if (!isAcquiredLocally) return;
         // If this transaction does not commit and the next arrival number differs, the next write of this journal is fenced.
-        heldObjects.TryUpdate(objectId, new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, held!.AnyQuarantined || anyQuarantined), held);
+        acquiredObjects.TryUpdate(objectId,
+            new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, acquired!.AnyQuarantined || anyQuarantined), acquired);
     }
 
-    private static long Sum(NpgsqlConnection connection, string what, string table, long from, long to) =>
-        (long)connection.Scalar($"SELECT coalesce(sum({what}), 0)::bigint FROM {table} WHERE place >= $1 AND place < $2", from, to)!;
+    private static long Sum(NpgsqlConnection connection, string expression, string table, long from, long to) =>
+        (long)connection.Scalar($"SELECT coalesce(sum({expression}), 0)::bigint FROM {table} WHERE place >= $1 AND place < $2", from, to)!;
 }

@@ -49,10 +49,10 @@ internal static class PostgresSchema
         // This lock serializes nodes that start at the same time.
         connection.Execute($"SELECT pg_advisory_xact_lock(hashtextextended('hhs-journal {schema}', 0))");
         if (Number(connection, $"SELECT count(*) FROM pg_namespace WHERE nspname = '{schema}'") == 0) connection.Execute($"CREATE SCHEMA {schema}");
-        bool ours = Number(connection, $"SELECT count(*) FROM pg_tables WHERE schemaname = '{schema}' AND tablename = 'hhs_journal'") > 0;
-        if (!ours && Number(connection, $"SELECT count(*) FROM pg_class WHERE relnamespace = '{schema}'::regnamespace") > 0)
+        bool isJournal = Number(connection, $"SELECT count(*) FROM pg_tables WHERE schemaname = '{schema}' AND tablename = 'hhs_journal'") > 0;
+        if (!isJournal && Number(connection, $"SELECT count(*) FROM pg_class WHERE relnamespace = '{schema}'::regnamespace") > 0)
             throw PostgresFaults.Of(JournalFault.ForeignSchema, store, "the schema holds tables that are not an Hhs store");
-        if (!ours) connection.Execute("CREATE TABLE hhs_journal (version int NOT NULL); INSERT INTO hhs_journal VALUES (0)");
+        if (!isJournal) connection.Execute("CREATE TABLE hhs_journal (version int NOT NULL); INSERT INTO hhs_journal VALUES (0)");
         long found = Number(connection, "SELECT max(version) FROM hhs_journal");
         if (found > Version) throw PostgresFaults.Of(JournalFault.NewerSchema, store, $"schema version {found}, this release knows up to {Version}");
         if (found == Version) return null;

@@ -22,38 +22,38 @@ public sealed partial record PostgresSettings
     {
         get
         {
-            if (Nonsense() is not null) return ConnectionString;   // Invalid settings are refused later, when they are used.
-            var text = ConnectionText.Read(ConnectionString);
-            text.MaxPoolSize = Math.Min(text.MaxPoolSize, ConnectionsMax);
-            text.MinPoolSize = Math.Min(text.MinPoolSize, text.MaxPoolSize);
-            text.TargetSessionAttributes = text.Host!.Contains(',', StringComparison.Ordinal) ? "primary" : null;
-            return text.ConnectionString;
+            if (Validate() is not null) return ConnectionString;   // Invalid settings are refused later, when they are used.
+            var builder = PostgresAddressParser.Read(ConnectionString);
+            builder.MaxPoolSize = Math.Min(builder.MaxPoolSize, ConnectionsMax);
+            builder.MinPoolSize = Math.Min(builder.MinPoolSize, builder.MaxPoolSize);
+            builder.TargetSessionAttributes = builder.Host!.Contains(',', StringComparison.Ordinal) ? "primary" : null;
+            return builder.ConnectionString;
         }
     }
 
     /// <summary>Returns the error in the schema name, or null. This is checked even if another store is used.</summary>
-    internal string? BadNames() =>
+    internal string? ValidateNames() =>
         SchemaName().IsMatch(Schema) ? null : $"schema: '{Schema}' must consist of lower-case letters, digits and underscores (at most 63, no digit first)";
 
     /// <summary>Returns the reason why these settings cannot be used, or null if they are valid.</summary>
-    internal string? Nonsense()
+    internal string? Validate()
     {
-        if (BadNames() is { } why) return why;
+        if (ValidateNames() is { } error) return error;
         try
         {
-            return ConnectionText.Read(ConnectionString).Host is { Length: > 0 } ? null : "connection-string: it names no Host";
+            return PostgresAddressParser.Read(ConnectionString).Host is { Length: > 0 } ? null : "connection-string: it names no Host";
         }
-        catch (ArgumentException wrong)
+        catch (ArgumentException invalid)
         {
-            return $"connection-string: {wrong.Message}";
+            return $"connection-string: {invalid.Message}";
         }
     }
 
     /// <summary>Returns the host, port, database and schema. The text contains no password.</summary>
     public override string ToString()
     {
-        if (Nonsense() is not null) return "postgresql (not set)";
-        var parts = ConnectionText.Read(ConnectionString);
+        if (Validate() is not null) return "postgresql (not set)";
+        var parts = PostgresAddressParser.Read(ConnectionString);
         return $"postgresql://{parts.Host}:{parts.Port}/{parts.Database ?? parts.Username}, schema {Schema}";
     }
 

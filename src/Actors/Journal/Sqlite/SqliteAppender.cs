@@ -70,14 +70,14 @@ internal sealed class SqliteAppender(
             heads?.Add(entry.Entry);
         }
         if (large is not null) o = large.Finish(o);
-        updated[batch.ObjectId] = o with { Frontier = heads is null ? null : FrontierCode.Bounded(heads) };
+        updated[batch.ObjectId] = o with { Frontier = heads is null ? null : FrontierCodec.Bounded(heads) };
     }
 
     // Moves the object's uncompacted rows into the first block of a large batch.
     // Returns null if the batch is small, or if those rows are too many, damaged or have gaps.
     private SqliteLargeBatch? TryBeginLargeBatch(SqliteObject o, IReadOnlyList<JournalEntry> entries)
     {
-        bool isAttachment = AttachmentPayloads.IsText(entries[0].Payload);
+        bool isAttachment = AttachmentPayloads.IsAttachmentJson(entries[0].Payload);
         bool isLarge = isAttachment || entries.Count * 2 >= options.BlockEntries;
         // The writer never reads an attachment's pages again, and they would fill its whole cache.
         if (isAttachment && o.Bytes > CachedAttachmentBytesMax) Writer.Execute("PRAGMA shrink_memory");
@@ -101,7 +101,7 @@ internal sealed class SqliteAppender(
             numbers[i] = locator.NumberOf(o, prevEntries[i]) ?? throw JournalException.MissingPredecessor(o.Hash, entry.Entry, prevEntries[i]);
             last = Math.Max(last, numbers[i]);
         }
-        prev = prev[..RecordCode.WritePrev(o.Next, numbers, prev)];
+        prev = prev[..RecordCodec.WritePrev(o.Next, numbers, prev)];
         return last;
     }
 
@@ -110,12 +110,12 @@ internal sealed class SqliteAppender(
         Span<byte> hash = stackalloc byte[ContentHash.SizeBytes], payloadHash = stackalloc byte[ContentHash.SizeBytes];
         entry.Entry.CopyTo(hash);
         entry.Header.PayloadHash.CopyTo(payloadHash);
-        long place = RecordCode.Place(o.Id, o.Next);
+        long place = RecordCodec.Place(o.Id, o.Next);
         Writer["INSERT INTO entry VALUES (?, ?, ?, ?, ?, ?)"].Bind(place).Bind(hash).Bind(payloadHash).Bind(prev).Bind(entry.Tags.Span)
-            .Bind(RecordCode.Checksum(o.Hash, place, hash, payloadHash, prev, entry.Tags.Span)).Run();
-        Writer["INSERT INTO entry_name VALUES (?, ?, ?)"].Bind(o.Id).Bind(RecordCode.Prefix(entry.Entry)).Bind(place).Run();
+            .Bind(RecordCodec.Checksum(o.Hash, place, hash, payloadHash, prev, entry.Tags.Span)).Run();
+        Writer["INSERT INTO entry_name VALUES (?, ?, ?)"].Bind(o.Id).Bind(RecordCodec.Prefix(entry.Entry)).Bind(place).Run();
         Writer["INSERT INTO payload VALUES (?, ?, ?)"].Bind(place).Bind(entry.Payload.Span)
-            .Bind(RecordCode.PayloadChecksum(place, hash, entry.Payload.Span)).Run();
+            .Bind(RecordCodec.PayloadChecksum(place, hash, entry.Payload.Span)).Run();
     }
 
     private const int CachedAttachmentBytesMax = 4 << 20;

@@ -16,7 +16,7 @@ internal static class SqliteBackup
         internal bool HasWholePhrase { get; init; }
 
         /// <summary>Whether an object in the backup may refer to attachments.</summary>
-        internal bool HasReferences { get; init; }
+        internal bool HasAttachmentReferences { get; init; }
     }
 
     /// <summary>Writes a consistent copy of the store. The file appears only when it is complete.</summary>
@@ -27,18 +27,18 @@ internal static class SqliteBackup
     /// <summary>Writes a copy, and passes the path of the complete temporary file to the check. If the check throws, the copy is deleted.</summary>
     internal static Report Write(string storePath, string file, Action<string>? check, CancellationToken cancel)
     {
-        LookAfterLog(storePath);
+        SetAsideForeignLog(storePath);
         using var store = Open(storePath, out int version);
         if (version == 0) throw JournalFaults.Of(JournalFault.NotADatabase, storePath, "nothing is stored there yet");
-        string draft = DraftFile.Beside(file);
+        string draft = TempFiles.PathNextTo(file);
         try
         {
             CreateDraft(draft, file);
             using (cancel.Register(store.Interrupt)) store["VACUUM INTO ?"].Bind(draft).Run();
             cancel.ThrowIfCancellationRequested();
-            LeaveOutPhrase(draft);
+            RemoveHalfOfPhrase(draft);
             Flush(draft);
-            var report = Count(draft);
+            var report = ReadReport(draft);
             check?.Invoke(draft);
             File.Move(draft, file);
             FolderFlush.FlushFolderOf(file);
@@ -62,7 +62,7 @@ internal static class SqliteBackup
     {
         try
         {
-            DraftFile.CreateForOwner(draft);
+            TempFiles.CreateForOwner(draft);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -75,17 +75,17 @@ internal static class SqliteBackup
     {
         try
         {
-            return Open(storePath, frozen: false, out version);
+            return Open(storePath, immutable: false, out version);
         }
         catch (JournalException e) when (e.Fault == JournalFault.Unwritable && !SqliteJournal.HasLog(storePath))
         {
-            return Open(storePath, frozen: true, out version);
+            return Open(storePath, immutable: true, out version);
         }
     }
 
-    private static SqliteSession Open(string storePath, bool frozen, out int version)
+    private static SqliteSession Open(string storePath, bool immutable, out int version)
     {
-        var store = new SqliteSession(storePath, frozen ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite, CacheKibibytes, frozen: frozen);
+        var store = new SqliteSession(storePath, immutable ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite, CacheKibibytes, immutable: immutable);
         try
         {
             version = SqliteSchema.VersionOf(store, storePath);
@@ -103,9 +103,9 @@ internal static class SqliteBackup
     /// Before the old store is touched, the backup is opened as a store, checked for integrity, and passed to <c>check</c>, which may throw.
     /// </remarks>
     /// <exception cref="JournalException">The store is in use, or the backup is unusable. The store is unchanged.</exception>
-    internal static (Report Report, string? Replaced) Restore(string file, string storePath, Action<string>? tell = null, Action<string>? check = null)
+    internal static (Report Report, string? Replaced) Restore(string file, string storePath, Action<string>? log = null, Action<string>? check = null)
     {
-        using var held = StoreLock.Take(storePath);
+        using var lockFile = StoreLock.Take(storePath);
         string draft = storePath + RestoringSuffix;
         DeleteAll(draft);
         try
@@ -113,12 +113,12 @@ internal static class SqliteBackup
             File.Copy(file, draft);
             // The backup has a write-ahead log if it comes from a plain copy of a data folder.
             if (File.Exists(file + "-wal")) File.Copy(file + "-wal", draft + "-wal");
-            if (WhyUnusable(draft, tell) is var (fault, why))
+            if (Validate(draft, log) is var (fault, why))
                 throw new JournalException(fault, $"{file} {why}: it was not restored, and the store is as it was");
             Flush(draft);
-            var report = Count(draft);
+            var report = ReadReport(draft);
             check?.Invoke(draft);
-            string? replaced = MoveAway(storePath);
+            string? replaced = MoveStoreAside(storePath);
             File.Move(draft, storePath);
             FolderFlush.FlushAllAbove(storePath);
             return (report, replaced);
@@ -129,16 +129,16 @@ internal static class SqliteBackup
         }
     }
 
-    private static (JournalFault Fault, string Why)? WhyUnusable(string draft, Action<string>? tell)
+    private static (JournalFault Fault, string Why)? Validate(string draft, Action<string>? log)
     {
         try
         {
             // Opening an empty file creates a new store in it, which shows as a migration from version 0.
-            using (var journal = SqliteJournal.Open(draft, new SqliteOptions { Tell = tell }))
+            using (var journal = SqliteJournal.Open(draft, new SqliteOptions { Log = log }))
             {
                 if (journal.Opening.MigratedFrom == 0) return (JournalFault.NotADatabase, "is empty");
             }
-            return SqliteLog.IsWhole(draft) ? null : (JournalFault.Corrupt, "is damaged");
+            return SqliteWal.IsIntact(draft) ? null : (JournalFault.Corrupt, "is damaged");
         }
         catch (JournalException e) when (e.Fault is JournalFault.Corrupt) { return (e.Fault, "is damaged"); }
         catch (JournalException e) when (e.Fault is JournalFault.ForeignSchema or JournalFault.NotADatabase) { return (e.Fault, "is not a backup of a store"); }
@@ -147,12 +147,12 @@ internal static class SqliteBackup
 
     // Sets aside a write-ahead log of another store, which SQLite would apply to this one.
     // The store is not opened as a journal for this, because that would migrate it, and an older release could not read the backup.
-    private static void LookAfterLog(string storePath)
+    private static void SetAsideForeignLog(string storePath)
     {
         try
         {
-            using var held = StoreLock.Take(storePath);
-            SqliteLog.SetAsideIfForeign(storePath);
+            using var lockFile = StoreLock.Take(storePath);
+            SqliteWal.SetAsideIfForeign(storePath);
         }
         catch (JournalException e) when (e.Fault == JournalFault.Locked)
         {
@@ -160,30 +160,31 @@ internal static class SqliteBackup
         }
     }
 
-    private static Report Count(string path)
+    private static Report ReadReport(string path)
     {
         using var session = new SqliteSession(path, SqliteOpenMode.ReadWrite, CacheKibibytes);
-        byte[]? person = PersonIn(session);
-        return new(session.Number("SELECT COUNT(*) FROM object WHERE entries > 0"), session.Number("SELECT COALESCE(SUM(entries), 0) FROM object"))
+        byte[]? person = ReadPersonSetting(session);
+        return new(session.QueryNumber("SELECT COUNT(*) FROM object WHERE entries > 0"), session.QueryNumber("SELECT COALESCE(SUM(entries), 0) FROM object"))
         {
-            IsPhraseUnwritten = PersonSetting.Parse(person) is { } kept && PersonSetting.HasPhrase(kept),
-            HasWholePhrase = person is not null && PersonSetting.ForBackup(person) is not null,
-            HasReferences = HasSettings(session) && session.Number($"SELECT COUNT(*) FROM setting WHERE name GLOB '{StoreKeys.AttachmentsIn}*'") > 0,
+            IsPhraseUnwritten = UserSetting.Parse(person) is { } setting && UserSetting.HasPhrase(setting),
+            HasWholePhrase = person is not null && UserSetting.ForBackup(person) is not null,
+            HasAttachmentReferences = HasSettings(session)
+                && session.QueryNumber($"SELECT COUNT(*) FROM setting WHERE name GLOB '{StoreKeys.AttachmentsIn}*'") > 0,
         };
     }
 
     // Removes half of the recovery phrase from the copy. A store contains the whole phrase until this release has opened it.
-    private static void LeaveOutPhrase(string draft)
+    private static void RemoveHalfOfPhrase(string draft)
     {
         using var session = new SqliteSession(draft, SqliteOpenMode.ReadWrite, CacheKibibytes);
-        if (PersonIn(session) is not { } person || PersonSetting.ForBackup(person) is not { } half) return;
+        if (ReadPersonSetting(session) is not { } person || UserSetting.ForBackup(person) is not { } half) return;
         session["UPDATE setting SET value = ? WHERE name = ?"].Bind(half).Bind(StoreKeys.Person).Run();
         session.Execute("VACUUM");
     }
 
-    private static bool HasSettings(SqliteSession session) => session.Number("SELECT COUNT(*) FROM sqlite_master WHERE name = 'setting'") > 0;
+    private static bool HasSettings(SqliteSession session) => session.QueryNumber("SELECT COUNT(*) FROM sqlite_master WHERE name = 'setting'") > 0;
 
-    private static byte[]? PersonIn(SqliteSession session)
+    private static byte[]? ReadPersonSetting(SqliteSession session)
     {
         if (!HasSettings(session)) return null;
         var row = session["SELECT value FROM setting WHERE name = ?"].Bind(StoreKeys.Person);
@@ -192,12 +193,12 @@ internal static class SqliteBackup
         return value;
     }
 
-    private static string? MoveAway(string storePath)
+    private static string? MoveStoreAside(string storePath)
     {
         string? aside = null;
         if (File.Exists(storePath))
         {
-            aside = SqliteLog.FreeName(storePath + ".replaced");
+            aside = SqliteWal.UnusedPath(storePath + ".replaced");
             if (File.Exists(storePath + "-wal")) File.Copy(storePath + "-wal", aside + "-wal");
             File.Move(storePath, aside);
         }

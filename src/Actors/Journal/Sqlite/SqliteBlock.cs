@@ -21,51 +21,51 @@ namespace Hhs.Actors.Journal;
 internal sealed class SqliteBlock
 {
     private readonly SqliteSession _session;
-    private readonly byte[] _names, _links, _texts;
-    private readonly int _textBytes;
-    private readonly bool _namesIntact, _linksIntact, _textsIntact;
+    private readonly byte[] _hashes, _links, _payloads;
+    private readonly int _payloadBytes;
+    private readonly bool _hashesIntact, _linksIntact, _payloadsIntact;
 
-    /// <summary>Reads the current row of a query that selects the columns <see cref="All"/>.</summary>
+    /// <summary>Reads the current row of a query that selects the columns <see cref="AllColumns"/>.</summary>
     private SqliteBlock(SqliteSession session, SqliteStatement row, ContentHash objectId)
     {
         (_session, Place) = (session, row.Integer(0));
         long bytes = row.Integer(1), textBytes = row.Integer(2);
-        (_names, _links, _texts) = (row.Blob(5).ToArray(), row.Blob(6).ToArray(), row.Blob(8).ToArray());
-        Count = _names.Length / ContentHash.SizeBytes;
-        _textBytes = (int)Math.Clamp(textBytes, 0, int.MaxValue);
-        _namesIntact = IsIntact(BlockPart.Names, _names, row.Integer(3));
+        (_hashes, _links, _payloads) = (row.Blob(5).ToArray(), row.Blob(6).ToArray(), row.Blob(8).ToArray());
+        Count = _hashes.Length / ContentHash.SizeBytes;
+        _payloadBytes = (int)Math.Clamp(textBytes, 0, int.MaxValue);
+        _hashesIntact = IsIntact(BlockPart.Names, _hashes, row.Integer(3));
         _linksIntact = IsIntact(BlockPart.Links, _links, row.Integer(4));
-        _textsIntact = IsIntact(BlockPart.Texts, _texts, row.Integer(7));
+        _payloadsIntact = IsIntact(BlockPart.Texts, _payloads, row.Integer(7));
 
         bool IsIntact(BlockPart part, ReadOnlySpan<byte> text, long checksum) =>
-            RecordCode.BlockChecksum(objectId, Place, (long)part, part == BlockPart.Texts ? textBytes : bytes, text) == checksum;
+            RecordCodec.BlockChecksum(objectId, Place, (long)part, part == BlockPart.Texts ? textBytes : bytes, text) == checksum;
     }
 
     internal long Place { get; }
 
     internal int Count { get; }
 
-    internal long Number => RecordCode.Number(Place);
+    internal long Number => RecordCodec.Number(Place);
 
     /// <summary>Whether every part matches its checksum.</summary>
-    internal bool IsIntact => _namesIntact && _linksIntact && _textsIntact;
+    internal bool IsIntact => _hashesIntact && _linksIntact && _payloadsIntact;
 
     /// <summary>Returns whether this block has the given entry at the given place.</summary>
-    internal bool Has(long place, ContentHash entry) => place >= Place && place < Place + Count && NameOf((int)(place - Place)) == entry;
+    internal bool Contains(long place, ContentHash entry) => place >= Place && place < Place + Count && HashAt((int)(place - Place)) == entry;
 
     /// <summary>Returns the blocks of an object that begin at or after an arrival number.</summary>
     internal static IEnumerable<SqliteBlock> Read(SqliteSession session, long objectNumber, ContentHash objectId, long from)
     {
-        var rows = session[$"SELECT {All} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
-            .Bind(RecordCode.Place(objectNumber, from)).Bind(RecordCode.Place(objectNumber + 1, 0));
+        var rows = session[$"SELECT {AllColumns} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
+            .Bind(RecordCodec.Place(objectNumber, from)).Bind(RecordCodec.Place(objectNumber + 1, 0));
         while (rows.Step()) yield return new(session, rows, objectId);
     }
 
     /// <summary>Returns the block that contains a place, or null if there is none.</summary>
     internal static SqliteBlock? At(SqliteSession session, ContentHash objectId, long place)
     {
-        var row = session[$"SELECT {All} FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
-            .Bind(place).Bind(place - RecordCode.Number(place));
+        var row = session[$"SELECT {AllColumns} FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
+            .Bind(place).Bind(place - RecordCodec.Number(place));
         if (!row.Step()) return null;
         // Check the range first, because the payloads are on separate pages, which need not be read for the wrong block.
         var block = row.Integer(0) + (row.Blob(5).Length / ContentHash.SizeBytes) > place ? new SqliteBlock(session, row, objectId) : null;
@@ -77,7 +77,7 @@ internal sealed class SqliteBlock
     internal static long? PlaceOf(SqliteSession session, long place)
     {
         var row = session["SELECT place, length(names) / 32 FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
-            .Bind(place).Bind(place - RecordCode.Number(place));
+            .Bind(place).Bind(place - RecordCodec.Number(place));
         if (!row.Step()) return null;
         long? found = row.Integer(0) + row.Integer(1) > place ? row.Integer(0) : null;
         row.Reset();
@@ -97,88 +97,88 @@ internal sealed class SqliteBlock
         SqliteSession session,
         ContentHash objectId,
         long place,
-        IReadOnlyList<LooseRecord> records,
+        IReadOnlyList<BlockRecordData> records,
         Func<ContentHash, int>? earlier = null)
     {
         int textBytes = records.Sum(r => r.Payload.Length), tagBytes = records.Sum(r => r.Tags.Length);
         long bytes = (long)textBytes + tagBytes + records.Sum(r => r.Prev.Length + JournalEntry.OverheadBytes);
-        byte[] names = new byte[records.Count * ContentHash.SizeBytes];
+        byte[] hashes = new byte[records.Count * ContentHash.SizeBytes];
         var links = new LinksWriter(tagBytes + (4 * records.Count));
-        var packer = new TextPacker(records.Count) { Earlier = earlier };
+        var packer = new TextPacker(records.Count) { FindEarlier = earlier };
         if (records.Count > 1) packer.Reserve(textBytes + records.Count);
         for (int i = 0; i < records.Count; i++)
         {
             var record = records[i];
-            record.Entry.CopyTo(names.AsSpan(i * ContentHash.SizeBytes));
+            record.Entry.CopyTo(hashes.AsSpan(i * ContentHash.SizeBytes));
             links.Add(record.Prev.Span, record.Tags.Span);
             packer.Add(record.Payload);
-            packer.Know(record.Entry);
+            packer.RegisterHash(record.Entry);
         }
-        byte[] linked = SqliteBlockCode.WriteLinks(links.Prev.Span, links.Tags.Span), texts = packer.ToArray();
+        byte[] linked = SqliteBlockCodec.WriteLinks(links.Prev.Span, links.Tags.Span), texts = packer.ToArray();
         session["INSERT INTO block VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)"].Bind(place).Bind(bytes).Bind(packer.TextBytes)
-            .Bind(Checksum(BlockPart.Names, names, bytes))
+            .Bind(Checksum(BlockPart.Names, hashes, bytes))
             .Bind(Checksum(BlockPart.Links, linked, bytes))
             .Bind(Checksum(BlockPart.Texts, texts, packer.TextBytes))
-            .Bind(names).Bind(linked).Bind(texts).Run();
+            .Bind(hashes).Bind(linked).Bind(texts).Run();
 
-        long Checksum(BlockPart part, ReadOnlySpan<byte> text, long size) => RecordCode.BlockChecksum(objectId, place, (long)part, size, text);
+        long Checksum(BlockPart part, ReadOnlySpan<byte> text, long size) => RecordCodec.BlockChecksum(objectId, place, (long)part, size, text);
     }
 
     /// <summary>Returns a query over the blocks of an object, without payloads. Pass each row to <see cref="ReadLog"/>.</summary>
     internal static SqliteStatement Rows(SqliteSession session, long objectNumber) =>
-        session[$"SELECT {Index} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
-            .Bind(RecordCode.Place(objectNumber, 0)).Bind(RecordCode.Place(objectNumber + 1, 0));
+        session[$"SELECT {IndexColumns} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
+            .Bind(RecordCodec.Place(objectNumber, 0)).Bind(RecordCodec.Place(objectNumber + 1, 0));
 
     /// <summary>Decodes the current row into the form of the in-memory log, without payloads. Returns null if the block is damaged.</summary>
-    internal static LogBlock? ReadLog(SqliteStatement row, ContentHash objectId, LogRoom room)
+    internal static LogBlock? ReadLog(SqliteStatement row, ContentHash objectId, LogReadBuffer buffer)
     {
         long place = row.Integer(0), bytes = row.Integer(1);
-        ReadOnlySpan<byte> names = row.Blob(5), links = row.Blob(6);
-        bool isIntact = names.Length % ContentHash.SizeBytes == 0
-            && RecordCode.BlockChecksum(objectId, place, (long)BlockPart.Names, bytes, names) == row.Integer(3)
-            && RecordCode.BlockChecksum(objectId, place, (long)BlockPart.Links, bytes, links) == row.Integer(4);
-        return isIntact && room.TryName(names) ? SqliteBlockCode.ReadBlock(names.Length / ContentHash.SizeBytes, links, room) : null;
+        ReadOnlySpan<byte> hashes = row.Blob(5), links = row.Blob(6);
+        bool isIntact = hashes.Length % ContentHash.SizeBytes == 0
+            && RecordCodec.BlockChecksum(objectId, place, (long)BlockPart.Names, bytes, hashes) == row.Integer(3)
+            && RecordCodec.BlockChecksum(objectId, place, (long)BlockPart.Links, bytes, links) == row.Integer(4);
+        return isIntact && buffer.TryAddHashes(hashes) ? SqliteBlockCodec.ReadBlock(hashes.Length / ContentHash.SizeBytes, links, buffer) : null;
     }
 
     /// <summary>Decompresses all payloads. Returns null if the block is damaged.</summary>
     internal UnpackedBlock? Unpack()
     {
-        if (!IsIntact || !TextUnpacker.TryOpen(_texts, _textBytes, out var texts, out _)) return null;
-        texts.Earlier = new SqliteMentions(_session, Place).NameOf;
+        if (!IsIntact || !TextUnpacker.TryOpen(_payloads, _payloadBytes, out var texts, out _)) return null;
+        texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
         // A single payload, such as a piece of an attachment, needs no copy.
-        if (Count == 1) return texts.TryNext(out var only, out _) ? new(Place, _names, only, [only.Length]) : null;
-        var all = new byte[_textBytes];
+        if (Count == 1) return texts.TryReadNext(out var only, out _) ? new(Place, _hashes, only, [only.Length]) : null;
+        var all = new byte[_payloadBytes];
         int[] ends = new int[Count];
         for (int i = 0, at = 0; i < Count; i++)
         {
-            if (!texts.TryNext(out var text, out _) || text.Length > all.Length - at) return null;
+            if (!texts.TryReadNext(out var text, out _) || text.Length > all.Length - at) return null;
             text.Span.CopyTo(all.AsSpan(at));
             ends[i] = at += text.Length;
-            texts.Know(NameOf(i));
+            texts.RegisterHash(HashAt(i));
         }
-        return new(Place, _names, all, ends);
+        return new(Place, _hashes, all, ends);
     }
 
     /// <summary>Returns the records with their payloads hashed again, so that a scan can find the intact ones in a damaged block.</summary>
     internal IEnumerable<Record> Records()
     {
-        var log = _linksIntact ? SqliteBlockCode.ReadBlock(Count, _links) : null;
+        var log = _linksIntact ? SqliteBlockCodec.ReadBlock(Count, _links) : null;
         (Range Prev, Range Tags)[]? split = null;
-        string? damage = log is null || !SqliteBlockCode.TrySplit(log, out split) ? "the predecessors in its block do not match their checksum" : null;
+        string? damage = log is null || !SqliteBlockCodec.TrySplit(log, out split) ? "the predecessors in its block do not match their checksum" : null;
         Reject why = default;
-        if (!TextUnpacker.TryOpen(_texts, _textBytes, out var texts, out _)) damage ??= "the payloads of its block cannot be read";
-        else texts.Earlier = new SqliteMentions(_session, Place).NameOf;
+        if (!TextUnpacker.TryOpen(_payloads, _payloadBytes, out var texts, out _)) damage ??= "the payloads of its block cannot be read";
+        else texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
         // If the hashes are damaged and too many, the extra records would overlap the next block.
-        int count = _textsIntact && texts is not null ? Math.Min(Count, texts.Count) : Count;
+        int count = _payloadsIntact && texts is not null ? Math.Min(Count, texts.Count) : Count;
         for (int i = 0; i < count; i++)
         {
             ReadOnlyMemory<byte> text = default;
-            if (texts is not null && !texts.TryNext(out text, out why))
+            if (texts is not null && !texts.TryReadNext(out text, out why))
             {
                 texts = null;   // After this error, the boundaries of the remaining payloads are unknown.
                 damage ??= $"the payload cannot be read ({why.Detail})";
             }
-            var record = new Record(Place + i, NameOf(i), damage)
+            var record = new Record(Place + i, HashAt(i), damage)
             {
                 Prev = split is null ? default : log!.Prev[split[i].Prev],
                 Tags = split is null ? default : log!.Tags[split[i].Tags],
@@ -186,11 +186,11 @@ internal sealed class SqliteBlock
             };
             if (texts is not null) record.HashPayload();
             yield return record;
-            texts?.Know(record.Entry);
+            texts?.RegisterHash(record.Entry);
         }
     }
 
-    private ContentHash NameOf(int index) => ContentHash.FromDigest(_names.AsSpan(index * ContentHash.SizeBytes, ContentHash.SizeBytes));
+    private ContentHash HashAt(int index) => ContentHash.FromDigest(_hashes.AsSpan(index * ContentHash.SizeBytes, ContentHash.SizeBytes));
 
     /// <summary>A record of a block, in the form that an index scan reads.</summary>
     internal sealed class Record(long place, ContentHash entry, string? damage) : IIndexRow
@@ -220,34 +220,34 @@ internal sealed class SqliteBlock
                 return;
             }
             _payloadHash = CanonicalJson.Hash(literal).ToBytes();
-            if (TwoTexts.Of(literal) != TextDifference.None) _otherPayloadHash = CanonicalJson.Hash(literal, Spelling.Rfc8785).ToBytes();
+            if (SpellingDifferences.Of(literal) != TextDifference.None) _otherPayloadHash = CanonicalJson.Hash(literal, Spelling.Rfc8785).ToBytes();
         }
     }
 
-    private const string Index = "place, bytes, text_bytes, names_checksum, links_checksum, names, links";
-    private const string All = Index + ", texts_checksum, texts";
+    private const string IndexColumns = "place, bytes, text_bytes, names_checksum, links_checksum, names, links";
+    private const string AllColumns = IndexColumns + ", texts_checksum, texts";
 }
 
 /// <summary>A record that is about to be written into a block.</summary>
 /// <param name="Entry">The entry's hash.</param>
-/// <param name="Prev">The entry's predecessors, as <see cref="RecordCode.WritePrev"/> encodes them.</param>
+/// <param name="Prev">The entry's predecessors, as <see cref="RecordCodec.WritePrev"/> encodes them.</param>
 /// <param name="Tags">The entry's encoded tags.</param>
 /// <param name="Payload">The entry's payload.</param>
-internal readonly record struct LooseRecord(ContentHash Entry, ReadOnlyMemory<byte> Prev, ReadOnlyMemory<byte> Tags, ReadOnlyMemory<byte> Payload);
+internal readonly record struct BlockRecordData(ContentHash Entry, ReadOnlyMemory<byte> Prev, ReadOnlyMemory<byte> Tags, ReadOnlyMemory<byte> Payload);
 
 /// <summary>The decompressed payloads of a block, concatenated.</summary>
-internal sealed class UnpackedBlock(long place, byte[] names, ReadOnlyMemory<byte> texts, int[] ends)
+internal sealed class UnpackedBlock(long place, byte[] hashes, ReadOnlyMemory<byte> texts, int[] ends)
 {
-    internal int Bytes => names.Length + texts.Length + (ends.Length * sizeof(int));
+    internal int Bytes => hashes.Length + texts.Length + (ends.Length * sizeof(int));
 
-    internal bool Has(long wanted) => wanted >= place && wanted < place + ends.Length;
+    internal bool Contains(long wanted) => wanted >= place && wanted < place + ends.Length;
 
     /// <summary>Returns the payload at a place in memory that it shares with no other payload. Returns false if another entry is at that place.</summary>
     internal bool TryRead(long wanted, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
         int index = (int)(wanted - place);
         payload = default;
-        if (ContentHash.FromDigest(names.AsSpan(index * ContentHash.SizeBytes, ContentHash.SizeBytes)) != entry) return false;
+        if (ContentHash.FromDigest(hashes.AsSpan(index * ContentHash.SizeBytes, ContentHash.SizeBytes)) != entry) return false;
         int from = index == 0 ? 0 : ends[index - 1];
         payload = ends.Length == 1 ? texts : texts[from..ends[index]].ToArray();
         return true;

@@ -45,7 +45,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
             // No caller can request an object whose id is not a valid hash. Its records stay, for salvage by hand.
             if (rows.Blob(1) is not { Length: ContentHash.SizeBytes } hash) continue;
             var id = ContentHash.FromDigest(hash);
-            bool trusted = FrontierCode.TryRead(id, rows.Integer(2), rows.Blob(4), out var frontier);
+            bool trusted = FrontierCodec.TryRead(id, rows.Integer(2), rows.Blob(4), out var frontier);
             var o = new SqliteObject(rows.Integer(0), id, rows.Integer(2), rows.Integer(3), frontier) { CompactedBelow = rows.Integer(5) };
             Put(o);
             if (!trusted) untrusted.Add(o);
@@ -58,7 +58,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
     /// <summary>Reads the sizes of the loaded objects. Older releases stored no sizes, so those are measured once and saved.</summary>
     internal void LoadSizes()
     {
-        _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.Number("SELECT COALESCE(MAX(id), 0) FROM object"));
+        _lastObjectNumber = Math.Max(_lastObjectNumber, Writer.QueryNumber("SELECT COALESCE(MAX(id), 0) FROM object"));
         var sizes = new Dictionary<long, long?>();
         var rows = Writer["SELECT id, bytes FROM object"];
         while (rows.Step()) sizes[rows.Integer(0)] = rows.IsNull(1) ? null : rows.Integer(1);
@@ -69,7 +69,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
             else unmeasured.Add(o);
         }
         if (unmeasured.Count == 0) return;
-        Writer.Transact(() =>
+        Writer.InTransaction(() =>
         {
             foreach (var o in unmeasured)
             {
@@ -88,7 +88,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
     internal bool IsContainedIn(SqliteSession session)
     {
         if (SqliteSchema.VersionOf(session, connections.Path) != SqliteSchema.Version) return false;
-        var names = new SqliteNames();
+        var names = new SqliteBlockIndex();
         foreach (var o in _objects.Values)
         {
             var row = session["SELECT id, entries FROM object WHERE hash = ?"].Bind(o.Hash.ToBytes());
@@ -116,7 +116,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         foreach (string table in new[] { "entry", "payload", "block" })
         {
             Writer[$"DELETE FROM {table} WHERE place >= ? AND place < ?"]
-                .Bind(RecordCode.Place(o.Id, 0)).Bind(RecordCode.Place(o.Id + 1, 0)).Run();
+                .Bind(RecordCodec.Place(o.Id, 0)).Bind(RecordCodec.Place(o.Id + 1, 0)).Run();
         }
         Writer["DELETE FROM entry_name WHERE object = ?"].Bind(o.Id).Run();
         Writer["DELETE FROM object WHERE id = ?"].Bind(o.Id).Run();
@@ -124,7 +124,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
 
     internal void WriteCounts(SqliteObject o) =>
         Writer["UPDATE object SET entries = ?, next = ?, frontier = ?, folded = ? WHERE id = ?"]
-            .Bind(o.Entries).Bind(o.Next).Bind(FrontierCode.Write(o.Hash, o.Entries, o.Frontier)).Bind(o.CompactedBelow).Bind(o.Id).Run();
+            .Bind(o.Entries).Bind(o.Next).Bind(FrontierCodec.Write(o.Hash, o.Entries, o.Frontier)).Bind(o.CompactedBelow).Bind(o.Id).Run();
 
     internal void WriteSize(SqliteObject o) => Writer["UPDATE object SET bytes = ? WHERE id = ?"].Bind(o.Bytes).Bind(o.Id).Run();
 
@@ -144,7 +144,7 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         foreach (var (expression, table) in sizes)
         {
             var row = Writer[$"SELECT COALESCE(SUM({expression}), 0) FROM {table} WHERE place >= ? AND place < ?"]
-                .Bind(RecordCode.Place(objectNumber, 0)).Bind(RecordCode.Place(objectNumber + 1, 0));
+                .Bind(RecordCodec.Place(objectNumber, 0)).Bind(RecordCodec.Place(objectNumber + 1, 0));
             bytes += row.First() ?? 0;
         }
         return bytes;

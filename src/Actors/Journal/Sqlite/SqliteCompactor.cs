@@ -66,7 +66,7 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
         if (objects.Length == 0) return;
         try
         {
-            connections.WithoutFlush(() => Writer.Transact(() =>
+            connections.WithoutFlush(() => Writer.InTransaction(() =>
             {
                 foreach (var o in objects) catalog.Put(CompactOldest(o!, allowPartial: true));
             }));
@@ -93,9 +93,9 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
     }
 
     /// <summary>Stores consecutive records as one block. The first has the arrival number <paramref name="first"/>.</summary>
-    internal void WriteBlock(SqliteObject o, long first, List<LooseRecord> records)
+    internal void WriteBlock(SqliteObject o, long first, List<BlockRecordData> records)
     {
-        SqliteBlock.Write(Writer, o.Hash, RecordCode.Place(o.Id, first), records, DistanceBeforeBlock);
+        SqliteBlock.Write(Writer, o.Hash, RecordCodec.Place(o.Id, first), records, DistanceBeforeBlock);
 
         int DistanceBeforeBlock(ContentHash mentioned)
         {
@@ -109,9 +109,9 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
     /// <param name="o">The object.</param>
     /// <param name="allowPartial">Whether to return rows that do not fill a block. If false, the result is then empty.</param>
     /// <param name="next">The arrival number after the returned rows and any skipped ones.</param>
-    internal List<LooseRecord> ReadRun(SqliteObject o, bool allowPartial, out long next)
+    internal List<BlockRecordData> ReadRun(SqliteObject o, bool allowPartial, out long next)
     {
-        var run = new List<LooseRecord>();
+        var run = new List<BlockRecordData>();
         next = o.CompactedBelow;
         int bytes = 0;
         bool isFull = false;
@@ -119,10 +119,10 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
             """
             SELECT e.place, e.hash, e.payload_hash, e.prev, e.tags, e.checksum, p.body, p.checksum FROM entry e LEFT JOIN payload p ON p.place = e.place
             WHERE e.place >= ? AND e.place < ? ORDER BY e.place
-            """].Bind(RecordCode.Place(o.Id, o.CompactedBelow)).Bind(RecordCode.Place(o.Id + 1, 0));
+            """].Bind(RecordCodec.Place(o.Id, o.CompactedBelow)).Bind(RecordCodec.Place(o.Id + 1, 0));
         while (!isFull && rows.Step())
         {
-            long number = RecordCode.Number(rows.Integer(0));
+            long number = RecordCodec.Number(rows.Integer(0));
             bool isIntact = IsIntact(rows, o.Hash);
             int size = rows.Blob(3).Length + rows.Blob(4).Length + rows.Blob(6).Length;
             if (run.Count > 0 && (number != next || !isIntact || bytes + size > options.BlockBytes))
@@ -144,13 +144,13 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
     }
 
     /// <summary>Deletes the rows of consecutive records. The first has the arrival number <paramref name="first"/>.</summary>
-    internal void DeleteRows(SqliteObject o, long first, List<LooseRecord> run)
+    internal void DeleteRows(SqliteObject o, long first, List<BlockRecordData> run)
     {
-        long place = RecordCode.Place(o.Id, first);
+        long place = RecordCodec.Place(o.Id, first);
         for (int i = 0; i < run.Count; i++)
         {
             Writer["DELETE FROM entry_name WHERE object = ? AND prefix = ? AND place = ?"]
-                .Bind(o.Id).Bind(RecordCode.Prefix(run[i].Entry)).Bind(place + i).Run();
+                .Bind(o.Id).Bind(RecordCodec.Prefix(run[i].Entry)).Bind(place + i).Run();
         }
         foreach (string table in RowTables)
         {
@@ -163,8 +163,8 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
         long place = row.Integer(0);
         var hash = row.Blob(1);
         if (hash.Length != ContentHash.SizeBytes || row.IsNull(6)) return false;
-        return RecordCode.Checksum(objectId, place, hash, row.Blob(2), row.Blob(3), row.Blob(4)) == row.Integer(5)
-            && RecordCode.PayloadChecksum(place, hash, row.Blob(6)) == row.Integer(7);
+        return RecordCodec.Checksum(objectId, place, hash, row.Blob(2), row.Blob(3), row.Blob(4)) == row.Integer(5)
+            && RecordCodec.PayloadChecksum(place, hash, row.Blob(6)) == row.Integer(7);
     }
 
     private static readonly string[] RowTables = ["entry", "payload"];

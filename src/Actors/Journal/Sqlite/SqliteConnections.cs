@@ -45,7 +45,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     {
         try
         {
-            Writer.Transact(work);
+            Writer.InTransaction(work);
         }
         catch (JournalException e) when (e.Fault == JournalFault.InputOutput)
         {
@@ -78,7 +78,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
             // If the files have changed, a new connection would read a different store.
             if (!_files.IsInPlace) throw _files.MissingError("it was deleted, moved or replaced");
             var mode = IsReadOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite;
-            session = new(path, mode, ReaderCacheKibibytes, frozen: IsReadOnly);
+            session = new(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly);
             if (NeedsOverlay) SqliteSchema.Overlay(session);
             session.Execute("PRAGMA query_only = 1");
         }
@@ -102,19 +102,19 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         try
         {
             _lockFile = StoreLock.Take(path);
-            if (!isSameFile) SqliteLog.SetAsideIfForeign(path);
+            if (!isSameFile) SqliteWal.SetAsideIfForeign(path);
             reopened = new(path, SqliteOpenMode.ReadWrite, WriterCacheKibibytes);
             bool isComplete = hasAllEntries(reopened);
             reopened.EndRead();
             if (!isComplete) throw _files.MissingError("it was replaced by another store, which lacks some of the stored entries");
             Prepare(reopened, path, bytesMax);
-            reopened.FoldLogAtClose();
+            reopened.EnableCheckpointOnClose();
         }
         catch (JournalException e)
         {
             reopened?.Dispose();
             _lockFile.Dispose();
-            throw e.MayPass ? e : new JournalException(e.Fault, e.Message, e) { MayPass = true };
+            throw e.IsTransient ? e : new JournalException(e.Fault, e.Message, e) { IsTransient = true };
         }
         Writer.Dispose();
         Writer = reopened;
@@ -149,17 +149,17 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     internal static int? Prepare(SqliteSession session, string path, long? bytesMax)
     {
         int? migratedFrom = SqliteSchema.Migrate(session, path);
-        session.Number("PRAGMA journal_mode = WAL");
+        session.QueryNumber("PRAGMA journal_mode = WAL");
         session.Execute("PRAGMA synchronous = FULL");
         session.Execute($"PRAGMA wal_autocheckpoint = {CheckpointPages}");
         session.Execute($"PRAGMA journal_size_limit = {WalBytesMax}");
-        long pageBytes = session.Number("PRAGMA page_size");
-        if (bytesMax is { } max) session.Number($"PRAGMA max_page_count = {Math.Max(1, max / pageBytes)}");
+        long pageBytes = session.QueryNumber("PRAGMA page_size");
+        if (bytesMax is { } max) session.QueryNumber($"PRAGMA max_page_count = {Math.Max(1, max / pageBytes)}");
 
         // After a checkpoint, the file must be as long as its header says. SQLite notices only when it reads a missing page.
         // Another reader of the file, or a full disk, can prevent the checkpoint. Then the lengths cannot be compared.
         if (!TryCheckpoint(session)) return migratedFrom;
-        long expected = session.Number("PRAGMA page_count") * pageBytes, length = new FileInfo(path).Length;
+        long expected = session.QueryNumber("PRAGMA page_count") * pageBytes, length = new FileInfo(path).Length;
         if (length < expected) throw JournalFaults.Of(JournalFault.Corrupt, path, $"the file was cut short: {length} bytes of {expected}");
         return migratedFrom;
     }
@@ -169,7 +169,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     {
         try
         {
-            return session.Number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+            return session.QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
         }
         catch (JournalException e) when (e.Fault == JournalFault.Full)
         {

@@ -12,20 +12,20 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
     private SqliteSession Writer => connections.Writer;
 
     /// <summary>Returns the bytes of the unused pages inside the file. Later writes reuse those pages.</summary>
-    internal long UnusedBytes() => Writer.Number("PRAGMA freelist_count") * Writer.Number("PRAGMA page_size");
+    internal long UnusedBytes() => Writer.QueryNumber("PRAGMA freelist_count") * Writer.QueryNumber("PRAGMA page_size");
 
     /// <summary>Shrinks a file that is at least half unused, if the rewrite is short enough and fits on the disk.</summary>
     internal void ShrinkIfMostlyUnused()
     {
-        long pageBytes = Writer.Number("PRAGMA page_size");
-        long free = Writer.Number("PRAGMA freelist_count") * pageBytes;
-        long all = Writer.Number("PRAGMA page_count") * pageBytes;
+        long pageBytes = Writer.QueryNumber("PRAGMA page_size");
+        long free = Writer.QueryNumber("PRAGMA freelist_count") * pageBytes;
+        long all = Writer.QueryNumber("PRAGMA page_count") * pageBytes;
         if (free < FreeBytesMin || free < all / 2) return;
         if (all - free > options.RewrittenBytesMax) return;
         long needed = 2 * (all - free);
-        if (JournalFaults.RoomBeside(connections.Path) is { } available && available < needed + FreeBytesMin)
+        if (JournalFaults.FreeDiskBytes(connections.Path) is { } available && available < needed + FreeBytesMin)
         {
-            options.Tell?.Invoke(string.Create(
+            options.Log?.Invoke(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{free >> 20} MiB of the store {connections.Path} are free. "
                     + $"To give them back, {(needed + FreeBytesMin) >> 20} MiB have to be free on the disk "
@@ -33,7 +33,7 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
             return;
         }
         if (all - free > LogAboveBytes)
-            options.Tell?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store gives {free >> 20} MiB back to the disk"));
+            options.Log?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store gives {free >> 20} MiB back to the disk"));
         Writer.Execute("VACUUM");
         SqliteConnections.TryCheckpoint(Writer);
     }
@@ -44,13 +44,13 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
     internal void EraseOldValues()
     {
         string path = connections.Path;
-        long used = (Writer.Number("PRAGMA page_count") - Writer.Number("PRAGMA freelist_count")) * Writer.Number("PRAGMA page_size");
-        if (JournalFaults.RoomBeside(path) < 2 * used)
+        long used = (Writer.QueryNumber("PRAGMA page_count") - Writer.QueryNumber("PRAGMA freelist_count")) * Writer.QueryNumber("PRAGMA page_size");
+        if (JournalFaults.FreeDiskBytes(path) < 2 * used)
             throw JournalFaults.Of(JournalFault.Full, path, $"it must be rewritten, which needs {(2 * used >> 20) + 1} MiB on its disk");
-        if (used > LogAboveBytes) options.Tell?.Invoke("The store is being rewritten once, to erase old copies of your recovery phrase");
+        if (used > LogAboveBytes) options.Log?.Invoke("The store is being rewritten once, to erase old copies of your recovery phrase");
         Writer.EndRead();
         Writer.Execute("VACUUM");
-        if (Writer.Number("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
+        if (Writer.QueryNumber("PRAGMA wal_checkpoint(TRUNCATE)") != 0)
             throw JournalFaults.Of(JournalFault.Locked, path, "its log cannot be emptied while somebody reads it");
     }
 

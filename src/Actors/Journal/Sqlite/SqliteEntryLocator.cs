@@ -9,7 +9,7 @@ namespace Hhs.Actors.Journal;
 /// </remarks>
 internal sealed class SqliteEntryLocator(SqliteConnections connections, SqliteCatalog catalog)
 {
-    private SqliteNames _blockIndex = new();
+    private SqliteBlockIndex _blockIndex = new();
 
     // Most predecessors are recent entries, so this cache saves a query for each. It includes the entries of the open transaction.
     private readonly Dictionary<(long Object, ContentHash Entry), long> _recent = [];
@@ -19,7 +19,7 @@ internal sealed class SqliteEntryLocator(SqliteConnections connections, SqliteCa
         Contains(session, _blockIndex, objectNumber, entry);
 
     /// <summary>Returns whether the connection sees the entry, as a row or through the given index of blocks.</summary>
-    internal static bool Contains(SqliteSession session, SqliteNames blockIndex, long objectNumber, ContentHash entry) =>
+    internal static bool Contains(SqliteSession session, SqliteBlockIndex blockIndex, long objectNumber, ContentHash entry) =>
         (FindInRows(session, objectNumber, entry) ?? blockIndex.Find(session, objectNumber, entry)) is not null;
 
     /// <summary>Returns the arrival number of the entry, or null if the connection sees it in no block.</summary>
@@ -83,8 +83,8 @@ internal sealed class SqliteEntryLocator(SqliteConnections connections, SqliteCa
         Span<byte> hash = stackalloc byte[ContentHash.SizeBytes];
         entry.CopyTo(hash);
         var row = session["SELECT e.place FROM entry_name n JOIN entry e ON e.place = n.place WHERE n.object = ? AND n.prefix = ? AND e.hash = ?"]
-            .Bind(objectNumber).Bind(RecordCode.Prefix(entry)).Bind(hash);
-        return row.First() is { } place ? RecordCode.Number(place) : null;
+            .Bind(objectNumber).Bind(RecordCodec.Prefix(entry)).Bind(hash);
+        return row.First() is { } place ? RecordCodec.Number(place) : null;
     }
 
     // Blocks of the open transaction must not get into the shared index, because they may be rolled back. Their entries are in the cache.

@@ -8,20 +8,20 @@ namespace Hhs.Actors.Journal;
 internal sealed class SqliteIndex(SqliteSession session, long objectNumber, ContentHash objectId)
 {
     /// <summary>The payload of the record that was returned last, if that came from a block and so was already hashed. Null for a row.</summary>
-    internal ReadOnlyMemory<byte>? Payload { get; private set; }
+    internal ReadOnlyMemory<byte>? LastPayload { get; private set; }
 
     /// <summary>The places of the blocks read so far that have a bad checksum, even if their records were intact.</summary>
-    internal List<long> Damaged { get; } = [];
+    internal List<long> DamagedBlocks { get; } = [];
 
     /// <summary>Creates an integrity scan for the object's records.</summary>
-    internal IndexScan Scan(IReadOnlyDictionary<long, string> damaged, EntryNames? before = null) =>
-        new(objectId, Counts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true), damaged, before);
+    internal IndexScan Scan(IReadOnlyDictionary<long, string> damaged, EntryHashIndex? before = null) =>
+        new(objectId, ReadCounts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true), damaged, before);
 
     /// <summary>Creates an integrity scan that ignores the stored heads, which an old or damaged store may lack.</summary>
     internal IndexScan SalvageScan() =>
-        new(objectId, Counts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false), new Dictionary<long, string>());
+        new(objectId, ReadCounts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false), new Dictionary<long, string>());
 
-    private IndexCounts Counts(string query, bool hasFrontier)
+    private IndexCounts ReadCounts(string query, bool hasFrontier)
     {
         var row = session[query].Bind(objectNumber);
         IndexCounts counts = default;
@@ -36,13 +36,13 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         using var blocks = SqliteBlock.Read(session, objectNumber, objectId, from).GetEnumerator();
         var block = blocks.MoveNext() ? blocks.Current : null;
         var rows = session[$"{Columns} WHERE place >= ? AND place < ? ORDER BY place"]
-            .Bind(RecordCode.Place(objectNumber, from)).Bind(RecordCode.Place(objectNumber + 1, 0));
+            .Bind(RecordCodec.Place(objectNumber, from)).Bind(RecordCodec.Place(objectNumber + 1, 0));
         var row = new Row(rows);
         for (bool more = rows.Step(); more || block is not null;)
         {
             if (block is null || (more && row.Place < block.Place))
             {
-                Payload = null;
+                LastPayload = null;
                 yield return row;
                 more = rows.Step();
                 continue;
@@ -55,25 +55,25 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
     /// <summary>Returns the records in arrival order, and skips those on unreadable pages.</summary>
     internal IEnumerable<IIndexRow> RowsSkippingBadPages(bool hasBlocks)
     {
-        long next = Counts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false).Next;
+        long next = ReadCounts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false).Next;
         for (long number = 0; number < next; number++)
         {
-            long place = RecordCode.Place(objectNumber, number);
+            long place = RecordCodec.Place(objectNumber, number);
             var row = session[$"{Columns} WHERE place = ?"].Bind(place);
-            if (IsRead(row.Step))
+            if (TryRead(row.Step))
             {
-                Payload = null;
+                LastPayload = null;
                 yield return new Row(row);
                 continue;
             }
             SqliteBlock? block = null;
-            if (!hasBlocks || !IsRead(() => (block = SqliteBlock.At(session, objectId, place)) is not null)) continue;
+            if (!hasBlocks || !TryRead(() => (block = SqliteBlock.At(session, objectId, place)) is not null)) continue;
             foreach (var record in RecordsOf(block!)) if (record.Place >= place) yield return record;
             number = block!.Number + block.Count - 1;
         }
     }
 
-    private static bool IsRead(Func<bool> read)
+    private static bool TryRead(Func<bool> read)
     {
         try
         {
@@ -87,10 +87,10 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
 
     private IEnumerable<SqliteBlock.Record> RecordsOf(SqliteBlock block)
     {
-        if (!block.IsIntact) Damaged.Add(block.Place);
+        if (!block.IsIntact) DamagedBlocks.Add(block.Place);
         foreach (var record in block.Records())
         {
-            Payload = record.Payload;
+            LastPayload = record.Payload;
             yield return record;
         }
     }
@@ -98,22 +98,22 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
     /// <summary>Reads the log without hashing the entries of blocks again. Returns null if the object needs a repair.</summary>
     internal StoredLog? ReadLog()
     {
-        var counts = Counts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true);
+        var counts = ReadCounts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true);
         if (!counts.Trusted || counts.Entries > Array.MaxLength) return null;   // Without a trusted entry count, the buffer cannot be sized.
-        var room = new LogRoom((int)counts.Entries);
-        var names = new EntryNames(room.Names);
-        var numbers = new DenseNumbers();
+        var buffer = new LogReadBuffer((int)counts.Entries);
+        var names = new EntryHashIndex(buffer.Hashes);
+        var numbers = new LogRenumbering();
         var logs = new List<LogBlock>();
         var rows = SqliteBlock.Rows(session, objectNumber);
         while (rows.Step())
         {
-            int first = (int)RecordCode.Number(rows.Integer(0));
-            if (first > names.Count && RowsAsBlock(names.Count, first, room) is { } between && !TryTake(names.Count, between)) return null;
-            if (SqliteBlock.ReadLog(rows, objectId, room) is not { } log || !TryTake(first, log)) return null;
+            int first = (int)RecordCodec.Number(rows.Integer(0));
+            if (first > names.Count && RowsAsBlock(names.Count, first, buffer) is { } between && !TryTake(names.Count, between)) return null;
+            if (SqliteBlock.ReadLog(rows, objectId, buffer) is not { } log || !TryTake(first, log)) return null;
         }
         var scan = Scan(new Dictionary<long, string>(), names);
-        IndexedEntry[] rest = [.. scan.Walk(Rows(names.Count)).Select(found => found.Entry)];
-        return scan.NeedsRepair || Damaged.Count > 0 ? null : new(new(room.Names, logs), rest);
+        IndexedEntry[] rest = [.. scan.Scan(Rows(names.Count)).Select(found => found.Entry)];
+        return scan.NeedsRepair || DamagedBlocks.Count > 0 ? null : new(new(buffer.Hashes, logs), rest);
 
         bool TryTake(int first, LogBlock log)
         {
@@ -125,24 +125,24 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
 
     // Reads the rows in a gap between blocks. Such rows were damaged during compaction, and may be intact now.
     // Returns null unless the whole range consists of intact rows.
-    private LogBlock? RowsAsBlock(long from, long to, LogRoom room)
+    private LogBlock? RowsAsBlock(long from, long to, LogReadBuffer buffer)
     {
-        if (to - from > SqliteBlockCode.EntriesMax) return null;
+        if (to - from > SqliteBlockCodec.EntriesMax) return null;
         var links = new LinksWriter();
         byte[] names = new byte[(to - from) * ContentHash.SizeBytes];
         long number = from;
         var rows = session[$"{Columns} WHERE place >= ? AND place < ? ORDER BY place /* between blocks */"]
-            .Bind(RecordCode.Place(objectNumber, from)).Bind(RecordCode.Place(objectNumber, to));
+            .Bind(RecordCodec.Place(objectNumber, from)).Bind(RecordCodec.Place(objectNumber, to));
         var row = new Row(rows);
         while (rows.Step())
         {
-            if (row.Place != RecordCode.Place(objectNumber, number) || !row.IsIntact(objectId)) break;
+            if (row.Place != RecordCodec.Place(objectNumber, number) || !row.IsIntact(objectId)) break;
             row.Hash.CopyTo(names.AsSpan((int)(number - from) * ContentHash.SizeBytes));
             links.Add(row.Prev, row.Tags);
             number++;
         }
         rows.Reset();
-        return number == to && room.TryName(names) ? new((int)(to - from), links.Prev, links.Tags) : null;
+        return number == to && buffer.TryAddHashes(names) ? new((int)(to - from), links.Prev, links.Tags) : null;
     }
 
     private sealed class Row(SqliteStatement row) : IIndexRow
@@ -157,7 +157,7 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         internal bool IsIntact(ContentHash objectId) =>
             Hash.Length == ContentHash.SizeBytes
             && PayloadHash.Length == ContentHash.SizeBytes
-            && RecordCode.Checksum(objectId, Place, Hash, PayloadHash, Prev, Tags) == Checksum;
+            && RecordCodec.Checksum(objectId, Place, Hash, PayloadHash, Prev, Tags) == Checksum;
     }
 
     private const string Columns = "SELECT place, hash, payload_hash, prev, tags, checksum FROM entry";

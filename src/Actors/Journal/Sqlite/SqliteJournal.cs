@@ -27,7 +27,7 @@ namespace Hhs.Actors.Journal;
 /// </para>
 /// </remarks>
 [EditorBrowsable(Never)]
-public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, ICountsQuarantine, IFoldsWhenIdle, IKeepsPhrase
+public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineAppender, ICountsQuarantine, ICompactingJournal, IRecoveryPhraseStore
 {
     private readonly Lock _writeLock = new();
     private readonly UnpackedBlockCache _blockCache = new();
@@ -76,17 +76,17 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
         {
             if (NetworkDrive.Of(path + StoreLock.Suffix) is { } kind)
             {
-                options.Tell?.Invoke(
+                options.Log?.Invoke(
                     $"The store {path} is on a network drive ({kind}). If another machine opens it at the same time, both damage it: "
                     + "use it from only one machine, or keep it on a local disk");
             }
-            if (options.RefusesEmpty) EmptyStore.BeforeOpening(path);
-            string? logSetAside = SqliteLog.SetAsideIfForeign(path);
+            if (options.RefusesEmpty) EmptyStoreGuard.BeforeOpening(path);
+            string? logSetAside = SqliteWal.SetAsideIfForeign(path);
             writer = new(path, SqliteOpenMode.ReadWriteCreate, SqliteConnections.WriterCacheKibibytes);
             int? migratedFrom = SqliteConnections.Prepare(writer, path, options.BytesMax);
-            if (options.RefusesEmpty) EmptyStore.AfterOpening(path);
+            if (options.RefusesEmpty) EmptyStoreGuard.AfterOpening(path);
             if (migratedFrom == 0) FolderFlush.FlushAllAbove(path);
-            writer.FoldLogAtClose();
+            writer.EnableCheckpointOnClose();
             return new(new SqliteConnections(path, lockFile, writer), migratedFrom, logSetAside, options);
         }
         catch (JournalException e) when (e.Fault == JournalFault.Unwritable && File.Exists(path) && !HasLog(path))
@@ -170,7 +170,7 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
     /// Waking another thread costs as much as the write. The actor is still needed while another thread writes or compaction is pending,
     /// and after a slow or failed commit. An error is not reported here, because the actor's attempt reports it.
     /// </remarks>
-    internal bool TryAppendAlone(ObjectBatch batch)
+    internal bool TryAppendInline(ObjectBatch batch)
     {
         if (!_appender.WasLastCommitFast || !_writeLock.TryEnter()) return false;
         try
@@ -191,7 +191,7 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
         }
     }
 
-    bool IAppendsAlone.TryAppendAlone(ObjectBatch batch) => TryAppendAlone(batch);
+    bool IInlineAppender.TryAppendInline(ObjectBatch batch) => TryAppendInline(batch);
 
     // Reading entries
 
@@ -204,8 +204,8 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
         {
             var index = new SqliteIndex(reader.Session, o.Id, o.Hash);
             var scan = index.Scan(SqliteRepair.NoKnownDamage);
-            foreach (var (_, entry) in scan.Walk(index.Rows())) yield return entry;
-            needsRepair = scan.NeedsRepair || index.Damaged.Count > 0;
+            foreach (var (_, entry) in scan.Scan(index.Rows())) yield return entry;
+            needsRepair = scan.NeedsRepair || index.DamagedBlocks.Count > 0;
         }
         if (needsRepair) Repair(o, SqliteRepair.NoKnownDamage);
     }
@@ -223,7 +223,7 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
             Repair(o, SqliteRepair.NoKnownDamage);
         }
         // The log is still damaged after several repairs. Reading it entry by entry returns only the intact entries.
-        return new(LogStart.Empty, ReadIndex(objectId));
+        return new(StoredLogData.Empty, ReadIndex(objectId));
     }
 
     /// <inheritdoc/>
@@ -264,16 +264,16 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
             {
                 var index = new SqliteIndex(reader.Session, o.Id, o.Hash);
                 var scan = index.Scan(SqliteRepair.NoKnownDamage);
-                foreach (var (place, entry) in scan.Walk(index.Rows()))
+                foreach (var (place, entry) in scan.Scan(index.Rows()))
                 {
                     if (++seen % 1000 == 0) progress?.Report(seen);
-                    int length = index.Payload?.Length ?? 0;
+                    int length = index.LastPayload?.Length ?? 0;
                     // The scan has already hashed the payloads in blocks.
-                    if (index.Payload is null && SqlitePayloadReader.VerifyRow(reader.Session, o.Id, place, entry, out length) is { } fault)
+                    if (index.LastPayload is null && SqlitePayloadReader.VerifyRow(reader.Session, o.Id, place, entry, out length) is { } fault)
                         damaged[place] = fault;
                     bytes += length;
                 }
-                needsRepair = scan.NeedsRepair || damaged.Count > 0 || index.Damaged.Count > 0;
+                needsRepair = scan.NeedsRepair || damaged.Count > 0 || index.DamagedBlocks.Count > 0;
             }
             if (!needsRepair) continue;
             quarantined.AddRange(Repair(o, damaged));
@@ -339,13 +339,13 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
         }
     }
 
-    IKeyFile? IKeepsPhrase.RecoveryKey
+    IKeyFile? IRecoveryPhraseStore.RecoveryKey
     {
-        get => field ??= KeyFile.Beside(_connections.Path);
+        get => field ??= KeyFile.ForStore(_connections.Path);
         set;
     }
 
-    void IKeepsPhrase.EraseOldValues()
+    void IRecoveryPhraseStore.EraseOldValues()
     {
         lock (_writeLock)
         {
@@ -357,7 +357,7 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
     // Maintenance
 
     /// <summary>Compacts one block. Returns false if no object is waiting for compaction.</summary>
-    internal bool Fold()
+    internal bool CompactOneBlock()
     {
         lock (_writeLock)
         {
@@ -369,21 +369,21 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
         }
     }
 
-    bool IFoldsWhenIdle.Fold() => Fold();
+    bool ICompactingJournal.CompactOneBlock() => CompactOneBlock();
 
-    bool IFoldsWhenIdle.FoldsLate => _compactor.IsBehind;
+    bool ICompactingJournal.IsCompactionBehind => _compactor.IsBehind;
 
     /// <summary>The free bytes on the disk plus the unused bytes in the file, which does not shrink when an object is dropped. Null if unknown.</summary>
     internal long? FreeBytes
     {
         get
         {
-            if (JournalFaults.RoomBeside(_connections.Path) is not { } onDisk) return null;
+            if (JournalFaults.FreeDiskBytes(_connections.Path) is not { } onDisk) return null;
             lock (_writeLock) return onDisk + _diskSpace.UnusedBytes();
         }
     }
 
-    void ILookedAfter.Look(bool write)
+    void IMonitoredJournal.CheckHealth(bool write)
     {
         lock (_writeLock)
         {
@@ -405,7 +405,7 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
         SqliteSession? reader = null;
         try
         {
-            reader = new(path, SqliteOpenMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, frozen: true);
+            reader = new(path, SqliteOpenMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, immutable: true);
             // A read-only store cannot be migrated. Temporary tables make the last version without blocks readable.
             bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;
             if (predatesBlocks) SqliteSchema.Overlay(reader);
@@ -438,9 +438,9 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
             if (uncompacted.Count > 0) new SqliteMigration(_connections, _catalog, _compactor, _options).CompactAll(uncompacted);
             _diskSpace.ShrinkIfMostlyUnused();
         }
-        catch (JournalException e) when (e.MayPass && e.Fault != JournalFault.InputOutput)
+        catch (JournalException e) when (e.IsTransient && e.Fault != JournalFault.InputOutput)
         {
-            _options.Tell?.Invoke($"The store could not be made smaller, and is used as it is. {e.Message}");
+            _options.Log?.Invoke($"The store could not be made smaller, and is used as it is. {e.Message}");
         }
     }
 
@@ -474,7 +474,7 @@ public sealed class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, 
             _locator.ClearRecent();
             _blockCache.Clear();
             _catalog.Put(repaired);
-            QuarantineSummary.Log(quarantined, _options.Tell);
+            QuarantineSummary.Log(quarantined, _options.Log);
             return quarantined;
         }
     }

@@ -5,7 +5,7 @@ namespace Hhs.Actors.Journal;
 internal sealed class SqliteLargeBatch
 {
     private readonly SqliteCompactor _compactor;
-    private readonly List<LooseRecord> _records;
+    private readonly List<BlockRecordData> _records;
     private readonly int _blockBytes;
 
     // The entries are spread evenly over the blocks, so that the last block is not tiny.
@@ -13,7 +13,7 @@ internal sealed class SqliteLargeBatch
     private int _bytes;
 
     /// <summary>Begins a batch of <paramref name="entries"/> new entries. The object's former rows, <paramref name="tail"/>, precede them.</summary>
-    internal SqliteLargeBatch(SqliteCompactor compactor, SqliteOptions options, List<LooseRecord> tail, int entries)
+    internal SqliteLargeBatch(SqliteCompactor compactor, SqliteOptions options, List<BlockRecordData> tail, int entries)
     {
         (_compactor, _records, _blockBytes) = (compactor, tail, options.BlockBytes);
         int blocks = (tail.Count + entries + options.BlockEntries - 1) / options.BlockEntries;
@@ -24,7 +24,7 @@ internal sealed class SqliteLargeBatch
     /// <summary>Adds an entry, after writing the current block if that is full.</summary>
     internal void Add(SqliteObject o, JournalEntry entry, ReadOnlySpan<byte> prev)
     {
-        var record = new LooseRecord(entry.Entry, prev.ToArray(), entry.Tags, entry.Payload);
+        var record = new BlockRecordData(entry.Entry, prev.ToArray(), entry.Tags, entry.Payload);
         bool isFull = _records.Count >= _entriesPerBlock || (_records.Count > 0 && _bytes + Size(record) > _blockBytes);
         if (isFull) WriteBlock(o);
         _records.Add(record);
@@ -45,5 +45,5 @@ internal sealed class SqliteLargeBatch
         _bytes = 0;
     }
 
-    private static int Size(LooseRecord record) => record.Prev.Length + record.Tags.Length + record.Payload.Length;
+    private static int Size(BlockRecordData record) => record.Prev.Length + record.Tags.Length + record.Payload.Length;
 }

@@ -24,8 +24,8 @@ internal sealed class SqliteMigration(SqliteConnections connections, SqliteCatal
                     before = o.CompactedBelow;
                     o = CommitBlocks(o);
                     catalog.Put(o);
-                    if (sinceReport.Elapsed < options.TellEvery) continue;
-                    options.Tell?.Invoke(string.Create(
+                    if (sinceReport.Elapsed < options.ProgressInterval) continue;
+                    options.Log?.Invoke(string.Create(
                         CultureInfo.InvariantCulture,
                         $"The store is from an older release and is being made smaller: {100 * (done + o.CompactedBelow) / total} %"));
                     sinceReport.Restart();
@@ -35,13 +35,13 @@ internal sealed class SqliteMigration(SqliteConnections connections, SqliteCatal
             }
         });
         connections.Writer["UPDATE object SET folded = 0 WHERE folded IS NULL"].Run();
-        if (hasReported) options.Tell?.Invoke("The store has been made smaller");
+        if (hasReported) options.Log?.Invoke("The store has been made smaller");
     }
 
     // Compacts several blocks in one transaction, and returns the updated object.
     private SqliteObject CommitBlocks(SqliteObject o)
     {
-        connections.Writer.Transact(() =>
+        connections.Writer.InTransaction(() =>
         {
             for (int i = 0; i < BlocksPerCommit && HasFullBlock(o); i++) o = compactor.CompactOldest(o, allowPartial: false);
         });

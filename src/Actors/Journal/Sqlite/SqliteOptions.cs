@@ -19,8 +19,8 @@ internal sealed record SqliteOptions
     internal bool RefusesEmpty { get; init; }
 
     /// <summary>Receives log messages about slow operations, damage and other warnings.</summary>
-    internal Action<string>? Tell { get; init; }
+    internal Action<string>? Log { get; init; }
 
     /// <summary>The interval between two progress messages.</summary>
-    internal TimeSpan TellEvery { get; init; } = TimeSpan.FromSeconds(2);
+    internal TimeSpan ProgressInterval { get; init; } = TimeSpan.FromSeconds(2);
 }

@@ -22,7 +22,7 @@ internal sealed class SqlitePayloadReader(
     /// <exception cref="JournalException">The payload is damaged.</exception>
     internal bool TryRead(SqliteObject o, ContentHash entry, long hint, out ReadOnlyMemory<byte> payload)
     {
-        if (hint is < 0 or >= RecordCode.NumbersMax) hint = 0;
+        if (hint is < 0 or >= RecordCodec.NumbersMax) hint = 0;
         connections.ThrowIfClosed();
         if (cache.TryRead(o.Id, hint, entry, out payload))
         {
@@ -59,7 +59,7 @@ internal sealed class SqlitePayloadReader(
             {
                 if (!TryFindPayload(reader.Session, o, entry, hint, out place, out payload, out damage)) return false;
             }
-            number = RecordCode.Number(place);
+            number = RecordCodec.Number(place);
             if (damage is null) return true;
             payload = default;
             // Only the repair finds out which records of a damaged block are affected. If none are, the read is tried once more.
@@ -79,7 +79,7 @@ internal sealed class SqlitePayloadReader(
         out string? damage)
     {
         bool isHintInBlock = hint < o.CompactedBelow;
-        bool isAtHint = isHintInBlock && SqliteNames.IsAt(session, o.Id, hint, entry);
+        bool isAtHint = isHintInBlock && SqliteBlockIndex.IsAt(session, o.Id, hint, entry);
         if (isAtHint && TryReadBlock(session, o, entry, hint, out place, out payload, out damage)) return true;
         if (TryFindRow(session, o.Id, entry, out place, out payload, out damage)) return true;
         if (locator.FindInBlocks(session, o.Id, entry) is not { } number)
@@ -87,7 +87,7 @@ internal sealed class SqlitePayloadReader(
             // The entry may be in the hinted block, with its stored hash damaged.
             return isHintInBlock && TryReadBlock(session, o, entry, hint, out place, out payload, out damage);
         }
-        place = RecordCode.Place(o.Id, number);
+        place = RecordCodec.Place(o.Id, number);
         return cache.TryRead(o.Id, number, entry, out payload) || TryReadBlock(session, o, entry, number, out place, out payload, out damage);
     }
 
@@ -101,9 +101,9 @@ internal sealed class SqlitePayloadReader(
         out ReadOnlyMemory<byte> payload,
         out string? damage)
     {
-        (place, payload, damage) = (RecordCode.Place(o.Id, number), default, null);
+        (place, payload, damage) = (RecordCodec.Place(o.Id, number), default, null);
         long generation = cache.Generation;
-        if (SqliteBlock.At(session, o.Hash, place) is not { } block || (block.IsIntact && !block.Has(place, entry))) return false;
+        if (SqliteBlock.At(session, o.Hash, place) is not { } block || (block.IsIntact && !block.Contains(place, entry))) return false;
         if (block.Unpack() is not { } unpacked)
         {
             damage = BlockDamage;
@@ -111,7 +111,7 @@ internal sealed class SqlitePayloadReader(
         }
         if (!unpacked.TryRead(place, entry, out payload)) return false;
         // Do not cache the pieces of an attachment, because they would evict all other blocks.
-        if (block.Count == 1 && AttachmentPayloads.IsText(payload)) return true;
+        if (block.Count == 1 && AttachmentPayloads.IsAttachmentJson(payload)) return true;
         cache.Add(unpacked, generation);
         return true;
     }
@@ -131,14 +131,14 @@ internal sealed class SqlitePayloadReader(
             """
             SELECT e.place, p.body, p.checksum FROM entry_name n JOIN entry e ON e.place = n.place LEFT JOIN payload p ON p.place = n.place
             WHERE n.object = ? AND n.prefix = ? AND e.hash = ?
-            """].Bind(objectNumber).Bind(RecordCode.Prefix(entry)).Bind(hash);
+            """].Bind(objectNumber).Bind(RecordCodec.Prefix(entry)).Bind(hash);
         if (!row.Step()) return false;
         place = row.Integer(0);
         if (row.IsNull(1)) damage = "the payload is missing";
         else
         {
             var body = row.Blob(1);
-            if (RecordCode.PayloadChecksum(place, hash, body) != row.Integer(2)) damage = "the payload does not match its checksum";
+            if (RecordCodec.PayloadChecksum(place, hash, body) != row.Integer(2)) damage = "the payload does not match its checksum";
             payload = body.ToArray();
         }
         row.Reset();

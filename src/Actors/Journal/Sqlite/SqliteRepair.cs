@@ -81,7 +81,7 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
     {
         if (objects.Count == 0) return;
         var quarantined = new List<QuarantinedRecord>();
-        Writer.Transact(() =>
+        Writer.InTransaction(() =>
         {
             foreach (var o in objects)
             {
@@ -103,16 +103,16 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
     {
         var index = new SqliteIndex(Writer, o.Id, o.Hash);
         var scan = index.Scan(damaged);
-        foreach (var _ in scan.Walk(index.Rows())) { }
+        foreach (var _ in scan.Scan(index.Rows())) { }
         var reasons = new Dictionary<long, string>();
-        foreach (var condemned in scan.Found)
+        foreach (var condemned in scan.BadRecords)
         {
             reasons[condemned.Place] = condemned.Reason;
-            if (SqliteBlock.PlaceOf(Writer, condemned.Place) is { } block) index.Damaged.Add(block);
+            if (SqliteBlock.PlaceOf(Writer, condemned.Place) is { } block) index.DamagedBlocks.Add(block);
             else MoveToQuarantine(o, condemned);
             quarantined.Add(new(o.Hash, condemned.Entry, condemned.Reason));
         }
-        foreach (long block in index.Damaged.Distinct()) Repack(o, block, reasons);
+        foreach (long block in index.DamagedBlocks.Distinct()) Repack(o, block, reasons);
         if (scan.Missing > 0)
         {
             string reason = $"{scan.Missing} records are missing";
@@ -122,7 +122,7 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
         return Recount(o, scan.Intact, scan.Frontier);
     }
 
-    private void MoveToQuarantine(SqliteObject o, IndexScan.Condemned condemned)
+    private void MoveToQuarantine(SqliteObject o, IndexScan.BadRecord condemned)
     {
         Writer[
             """
@@ -142,11 +142,11 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
         var records = block.Records()
             .Select(r => (
                 r.Place,
-                Loose: new LooseRecord(r.Entry, r.Prev, r.Tags, (r.Payload ?? default).ToArray()),
+                Loose: new BlockRecordData(r.Entry, r.Prev, r.Tags, (r.Payload ?? default).ToArray()),
                 PayloadHash: r.PayloadHash.ToArray()))
             .ToArray();
         Writer["DELETE FROM block WHERE place = ?"].Bind(block.Place).Run();
-        var intact = new List<LooseRecord>();
+        var intact = new List<BlockRecordData>();
         foreach (var (at, record, payloadHash) in records)
         {
             if (!condemned.TryGetValue(at, out string? reason))
@@ -169,9 +169,9 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
             """
             SELECT MAX(last) FROM (SELECT MAX(place) AS last FROM entry WHERE place >= ?1 AND place < ?2
                 UNION ALL SELECT MAX(place + length(names) / 32 - 1) FROM block WHERE place >= ?1 AND place < ?2)
-            """].Bind(RecordCode.Place(o.Id, 0)).Bind(RecordCode.Place(o.Id + 1, 0));
+            """].Bind(RecordCodec.Place(o.Id, 0)).Bind(RecordCodec.Place(o.Id + 1, 0));
         last.Step();
-        long next = last.IsNull(0) ? 0 : RecordCode.Number(last.Integer(0)) + 1;
+        long next = last.IsNull(0) ? 0 : RecordCodec.Number(last.Integer(0)) + 1;
         last.Reset();
         var current = catalog.TryGet(o.Hash, out var known) ? known : o;
         // The next arrival number never decreases, so that a new entry cannot be confused with a removed one.

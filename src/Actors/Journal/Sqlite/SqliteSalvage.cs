@@ -23,17 +23,17 @@ namespace Hhs.Actors.Journal;
     {
         damagedPath = Path.GetFullPath(damagedPath);
         if (File.Exists(freshPath)) throw new ArgumentException($"{freshPath} exists already; salvage writes a new file", nameof(freshPath));
-        using var held = StoreLock.Take(damagedPath);
-        SqliteLog.SetAsideIfForeign(damagedPath);
+        using var lockFile = StoreLock.Take(damagedPath);
+        SqliteWal.SetAsideIfForeign(damagedPath);
         using var old = new SqliteSession(damagedPath, SqliteOpenMode.ReadWrite, CacheKibibytes, salvage: true);
         old.Execute("PRAGMA query_only = 1");
-        if (old.Number("PRAGMA application_id") != SqliteSchema.ApplicationId)
+        if (old.QueryNumber("PRAGMA application_id") != SqliteSchema.ApplicationId)
             throw JournalFaults.Of(JournalFault.ForeignSchema, damagedPath, "the database is not an Hhs store");
 
         var objects = ObjectsOf(old);
-        bool hasBlocks = old.Number("PRAGMA user_version") >= SqliteSchema.BlocksSince;
+        bool hasBlocks = old.QueryNumber("PRAGMA user_version") >= SqliteSchema.BlocksSince;
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(freshPath))!);
-        DraftFile.CreateForOwner(freshPath);
+        TempFiles.CreateForOwner(freshPath);
         using var fresh = SqliteJournal.Open(freshPath);
         long lost = CountQuarantined(old);
         foreach (var (id, hash, counted) in objects) lost += Math.Max(0, counted - CopyObject(old, id, hash, hasBlocks, fresh));
@@ -57,7 +57,7 @@ namespace Hhs.Actors.Journal;
     {
         try
         {
-            return old.Number("SELECT COUNT(*) FROM quarantine");
+            return old.QueryNumber("SELECT COUNT(*) FROM quarantine");
         }
         catch (JournalException e) when (e.Fault == JournalFault.Corrupt)
         {
@@ -70,9 +70,9 @@ namespace Hhs.Actors.Journal;
         var index = new SqliteIndex(old, id, hash);
         var scan = index.SalvageScan();
         var batch = new List<JournalEntry>();
-        foreach (var (place, entry) in scan.Walk(index.RowsSkippingBadPages(hasBlocks)))
+        foreach (var (place, entry) in scan.Scan(index.RowsSkippingBadPages(hasBlocks)))
         {
-            if ((index.Payload?.ToArray() ?? PayloadAt(old, place, entry.Header.Hash)) is not { } payload)
+            if ((index.LastPayload?.ToArray() ?? PayloadAt(old, place, entry.Header.Hash)) is not { } payload)
             {
                 scan.Withdraw(place);
                 continue;
@@ -98,7 +98,7 @@ namespace Hhs.Actors.Journal;
             return null;
         }
         var body = row.Blob(0);
-        return RecordCode.PayloadChecksum(place, entry.ToBytes(), body) == row.Integer(1) ? body.ToArray() : null;
+        return RecordCodec.PayloadChecksum(place, entry.ToBytes(), body) == row.Integer(1) ? body.ToArray() : null;
     }
 
     private static void CopySettings(SqliteSession old, SqliteJournal fresh)

@@ -52,8 +52,8 @@ internal static class SqliteSchema
     /// <summary>Returns the schema version, or 0 for a new store. Throws for another program's database, a newer version or an inconsistent one.</summary>
     internal static int VersionOf(SqliteSession session, string path)
     {
-        long owner = session.Number("PRAGMA application_id"), found = session.Number("PRAGMA user_version");
-        bool empty = session.Number("SELECT COUNT(*) FROM sqlite_master") == 0;
+        long owner = session.QueryNumber("PRAGMA application_id"), found = session.QueryNumber("PRAGMA user_version");
+        bool empty = session.QueryNumber("SELECT COUNT(*) FROM sqlite_master") == 0;
         if (owner != ApplicationId && !(owner == 0 && empty)) throw JournalFaults.Of(JournalFault.ForeignSchema, path, "the database is not an Hhs store");
         if (found > Version) throw JournalFaults.Of(JournalFault.NewerSchema, path, $"schema version {found}, this release knows up to {Version}");
         if (found < 0 || (found == 0) != empty) throw JournalFaults.Of(JournalFault.Corrupt, path, $"schema version {found} does not match its tables");
@@ -66,7 +66,7 @@ internal static class SqliteSchema
     {
         int found = VersionOf(session, path);
         if (found == Version) return null;
-        session.Transact(() =>
+        session.InTransaction(() =>
         {
             for (int version = found; version < Version; version++) session.Execute(Steps[version]);
             session.Execute($"PRAGMA application_id = {ApplicationId}");

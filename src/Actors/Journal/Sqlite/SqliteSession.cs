@@ -6,7 +6,7 @@ namespace Hhs.Actors.Journal;
 /// <summary>One SQLite connection with its prepared statements. It throws every SQLite error as a <see cref="JournalException"/>.</summary>
 /// <remarks>
 /// It calls SQLite's C interface directly, so binding a span does not allocate or box, and start-up does not load ADO.NET.
-/// Closing leaves the write-ahead log unchanged, unless <see cref="FoldLogAtClose"/> was called.
+/// Closing leaves the write-ahead log unchanged, unless <see cref="EnableCheckpointOnClose"/> was called.
 /// </remarks>
 internal sealed class SqliteSession : IDisposable
 {
@@ -14,7 +14,7 @@ internal sealed class SqliteSession : IDisposable
     private readonly Dictionary<string, SqliteStatement> _prepared = new(StringComparer.Ordinal);
     private readonly string _path;
 
-    internal SqliteSession(string path, SqliteOpenMode mode, int cacheKibibytes, bool salvage = false, bool frozen = false)
+    internal SqliteSession(string path, SqliteOpenMode mode, int cacheKibibytes, bool salvage = false, bool immutable = false)
     {
         _path = path;
         int flags = mode switch
@@ -24,7 +24,7 @@ internal sealed class SqliteSession : IDisposable
             _ => raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE,
         };
         // In WAL mode, SQLite must create files beside the database, unless it is opened as immutable.
-        int code = frozen
+        int code = immutable
             ? raw.sqlite3_open_v2($"{new Uri(path).AbsoluteUri}?immutable=1", out _handle, flags | raw.SQLITE_OPEN_URI, null)
             : raw.sqlite3_open_v2(path, out _handle, flags, null);
         try
@@ -65,7 +65,7 @@ internal sealed class SqliteSession : IDisposable
     }
 
     /// <summary>Enables the checkpoint when the last connection closes. Call it only after checking that the log belongs to this database.</summary>
-    internal void FoldLogAtClose() => Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, out _));
+    internal void EnableCheckpointOnClose() => Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, out _));
 
     /// <summary>Aborts the running statement. Another thread may call this.</summary>
     internal void Interrupt() => raw.sqlite3_interrupt(Handle);
@@ -74,10 +74,10 @@ internal sealed class SqliteSession : IDisposable
     internal void Execute(string sql) => Check(raw.sqlite3_exec(Handle, sql));
 
     /// <summary>Returns the first column of the first row as a number, or 0 if there is no row.</summary>
-    internal long Number(string sql) => this[sql].First() ?? 0;
+    internal long QueryNumber(string sql) => this[sql].First() ?? 0;
 
     /// <summary>Runs the work as one transaction. It is committed when this returns, and rolled back after an exception.</summary>
-    internal void Transact(Action work)
+    internal void InTransaction(Action work)
     {
         this["BEGIN IMMEDIATE"].Run();
         try

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Journal;
 /// </remarks>
 internal sealed class StoreFileIdentity(string path)
 {
-    private FileNumber?[] _numbers = [];
+    private FileIdentity?[] _numbers = [];
 
     /// <summary>Whether the database, its log, its shared memory and its lock are still the recorded files.</summary>
     internal bool IsInPlace
@@ -16,24 +16,24 @@ internal sealed class StoreFileIdentity(string path)
         {
             for (int i = 0; i < _numbers.Length; i++)
             {
-                if (FileNumber.Of(path + Suffixes[i]) != _numbers[i]) return false;
+                if (FileIdentity.Of(path + Suffixes[i]) != _numbers[i]) return false;
             }
             return true;
         }
     }
 
     /// <summary>Whether the database file itself is still the recorded file.</summary>
-    internal bool IsSameDatabase => FileNumber.Of(path) == _numbers[0];
+    internal bool IsSameDatabase => FileIdentity.Of(path) == _numbers[0];
 
     /// <summary>Records which files the paths lead to now.</summary>
-    internal void Record() => _numbers = Array.ConvertAll(Suffixes, suffix => FileNumber.Of(path + suffix));
+    internal void Record() => _numbers = Array.ConvertAll(Suffixes, suffix => FileIdentity.Of(path + suffix));
 
     /// <summary>Creates the error for a store whose files are missing. It is transient, because they may be put back.</summary>
     internal JournalException MissingError(string reason)
     {
         string message = $"The journal {path}: {reason}. Nothing more is stored until it is back: "
             + "put the folder back as it was, or restart the node to use what is there.";
-        return new(JournalFault.Unwritable, message) { MayPass = true };
+        return new(JournalFault.Unwritable, message) { IsTransient = true };
     }
 
     private static readonly string[] Suffixes = ["", "-wal", "-shm", StoreLock.Suffix];

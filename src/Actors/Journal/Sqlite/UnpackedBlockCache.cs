@@ -21,11 +21,11 @@ internal sealed class UnpackedBlockCache
     /// <summary>Reads a payload from a cached block. Returns false if no such block is cached, or another entry has that arrival number.</summary>
     internal bool TryRead(long objectNumber, long number, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
-        long place = RecordCode.Place(objectNumber, number);
+        long place = RecordCodec.Place(objectNumber, number);
         payload = default;
         lock (_blocks)
         {
-            int at = _blocks.FindIndex(u => u.Has(place));
+            int at = _blocks.FindIndex(u => u.Contains(place));
             if (at < 0) return false;
             var found = _blocks[at];
             if (at > 0)

@@ -14,7 +14,7 @@ internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : 
     public override string TypeId => AttachmentType.Id;
 
     /// <summary>The number of pieces in the complete attachment.</summary>
-    public int Pieces => _hashes.Length / ContentHash.SizeBytes;
+    public int PieceCount => _hashes.Length / ContentHash.SizeBytes;
 
     /// <summary>Returns the payload hash of a piece. Any thread may call it.</summary>
     public ContentHash HashOf(int piece) => ContentHash.FromDigest(_hashes.AsSpan(piece * ContentHash.SizeBytes, ContentHash.SizeBytes));
@@ -29,20 +29,20 @@ internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : 
     /// <inheritdoc/>
     public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) => [];
 
-    internal override bool TellsState => false;
+    internal override bool SupportsSnapshots => false;
 
     internal override Verdict CheckEntry(Entry entry, DagVersion at) => Check(entry.Payload, entry.Header.PayloadHash, entry.Header.PrevEntryHashes.Count, at);
 
     /// <inheritdoc/>
-    protected override IEnumerable<Tag> DescribeCreate() => [AttachmentType.Mark];
+    protected override IEnumerable<Tag> DescribeCreate() => [AttachmentType.MarkerTag];
 
     private Verdict Check(Literal payload, ContentHash hash, int predecessors, DagVersion at)
     {
         if (predecessors != 1) return Invalid("a piece of an attachment has one predecessor");
         int piece = at.Tips[0];
-        if (piece >= Pieces) return Invalid($"the attachment has {Pieces} pieces, and nothing can be added to it");
+        if (piece >= PieceCount) return Invalid($"the attachment has {PieceCount} pieces, and nothing can be added to it");
         if (hash != HashOf(piece)) return Invalid($"this is not piece {piece} of the attachment");
         if (AttachmentPayloads.IsPiece(payload)) return Verdict.Valid;
-        return Invalid($"a piece of an attachment has at most {Attachments.Pieces.SealedBytes:N0} bytes in 'bytes', and nothing else");
+        return Invalid($"a piece of an attachment has at most {Attachments.PieceCodec.EncryptedBytes:N0} bytes in 'bytes', and nothing else");
     }
 }

@@ -14,45 +14,47 @@ internal static class AttachmentPayloads
         Literal.Map.Of(("action", "create"), ("pieces", Convert.ToBase64String(hashes)), ("type", AttachmentType.Id));
 
     /// <summary>Returns the payload for an encrypted piece. The array is not copied, so do not change it afterwards.</summary>
-    public static Literal.Map Piece(byte[] box) => Literal.Map.Of(("action", "piece"), ("bytes", new Literal.String(box)));
+    public static Literal.Map Piece(byte[] ciphertext) => Literal.Map.Of(("action", "piece"), ("bytes", new Literal.String(ciphertext)));
 
     /// <summary>Returns the number of pieces in a create payload, or null if it is not a valid create payload of an attachment.</summary>
-    public static int? PiecesOf(Literal create)
+    public static int? PieceCountOf(Literal create)
     {
         if (create is not Literal.Map { Count: 3 } map || map.Text("action") != "create" || map.Text("type") != AttachmentType.Id) return null;
-        if (BytesIn(map.Text("pieces")) is not { } bytes || bytes % ContentHash.SizeBytes != 0) return null;
-        return bytes / ContentHash.SizeBytes is var count and <= Pieces.CountMax ? count : null;
+        if (DecodedLength(map.Text("pieces")) is not { } bytes || bytes % ContentHash.SizeBytes != 0) return null;
+        return bytes / ContentHash.SizeBytes is var count and <= PieceCodec.CountMax ? count : null;
     }
 
     /// <summary>Returns true if the payload has the format of a piece.</summary>
-    public static bool IsPiece(Literal payload) => BytesOf(payload) is { } text && (text.Bytes?.Length ?? BytesIn(text.Value)) is > 0 and <= Pieces.SealedBytes;
+    public static bool IsPiece(Literal payload) =>
+        BytesOf(payload) is { } text && (text.Bytes?.Length ?? DecodedLength(text.Value)) is > 0 and <= PieceCodec.EncryptedBytes;
 
     /// <summary>Returns true if stored JSON starts like one of an attachment's payloads.</summary>
-    public static bool IsText(ReadOnlyMemory<byte> json) =>
-        PieceJson.BoxOf(json) is not null || json.Span.StartsWith(PieceJson.Opening) || json.Span.StartsWith(CreateOpening);
+    public static bool IsAttachmentJson(ReadOnlyMemory<byte> json) =>
+        PieceJson.CiphertextOf(json) is not null || json.Span.StartsWith(PieceJson.Opening) || json.Span.StartsWith(CreateOpening);
 
     /// <summary>Extracts the encrypted piece from stored JSON. Returns false unless <see cref="PieceJson"/> would reproduce exactly the same text.</summary>
-    public static bool TryReadPiece(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out byte[]? box)
+    public static bool TryReadPiece(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out byte[]? ciphertext)
     {
-        box = PieceJson.BoxOf(json) is { Length: > 0 and <= Pieces.SealedBytes } held ? held : null;
-        if (box is not null) return true;
+        ciphertext = PieceJson.CiphertextOf(json) is { Length: > 0 and <= PieceCodec.EncryptedBytes } existing ? existing : null;
+        if (ciphertext is not null) return true;
         if (!json.Span.StartsWith(PieceJson.Opening) || !json.Span[PieceJson.Opening.Length..].EndsWith(PieceJson.Closing)) return false;
         var text = json.Span[PieceJson.Opening.Length..^PieceJson.Closing.Length];
         int length = (text.Length / 4 * 3) - (text.Length - text.TrimEnd((byte)'=').Length);
-        if (text.Length % 4 != 0 || length is <= 0 or > Pieces.SealedBytes) return false;
+        if (text.Length % 4 != 0 || length is <= 0 or > PieceCodec.EncryptedBytes) return false;
         var bytes = new byte[length];
         if (Base64.DecodeFromUtf8(text, bytes, out _, out int written) != OperationStatus.Done || written != length) return false;
-        if (Base64Spelling.IsCanonical(text, bytes)) box = bytes;
-        return box is not null;
+        if (CanonicalBase64.IsCanonical(text, bytes)) ciphertext = bytes;
+        return ciphertext is not null;
     }
 
     /// <summary>Returns the JSON of any payload. For a payload from <see cref="Piece"/>, the text is a lazily written <see cref="PieceJson"/>.</summary>
-    public static ReadOnlyMemory<byte> TextOf(Literal payload) => BytesOf(payload)?.Bytes is { } box ? PieceJson.Of(box) : JsonText.Write(payload);
+    public static ReadOnlyMemory<byte> TextOf(Literal payload) =>
+        BytesOf(payload)?.Bytes is { } ciphertext ? PieceJson.Of(ciphertext) : JsonText.Write(payload);
 
     /// <summary>
     /// Returns the decoded length of Base64 text, or null if the text is not canonical. A store can replace canonical text with its bytes without loss.
     /// </summary>
-    public static int? BytesIn(string? text) =>
+    public static int? DecodedLength(string? text) =>
         text is not null && Base64.IsValid(text, out int bytes) && Base64.GetMaxEncodedToUtf8Length(bytes) == text.Length ? bytes : null;
 
     private static Literal.String? BytesOf(Literal payload) =>

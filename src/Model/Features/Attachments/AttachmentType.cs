@@ -8,7 +8,7 @@ internal sealed class AttachmentType : IReplicatedType
     public const string Id = "hhs-actors/attachment_v1";
 
     /// <summary>The tag on the create entry that identifies an attachment without reading its long create payload.</summary>
-    public static readonly Tag Mark = new("attachment", "t");
+    public static readonly Tag MarkerTag = new("attachment", "t");
 
     /// <inheritdoc/>
     public string TypeId => Id;
@@ -17,8 +17,8 @@ internal sealed class AttachmentType : IReplicatedType
     public bool CanBeNested => false;
 
     /// <inheritdoc/>
-    public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) => AttachmentPayloads.PiecesOf(create) is null
-        ? new(RejectCode.InvalidOperation, $"an attachment is created with the hashes of at most {Pieces.CountMax:N0} pieces in 'pieces', and nothing else")
+    public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) => AttachmentPayloads.PieceCountOf(create) is null
+        ? new(RejectCode.InvalidOperation, $"an attachment is created with the hashes of at most {PieceCodec.CountMax:N0} pieces in 'pieces', and nothing else")
         : null;
 
     /// <inheritdoc/>

@@ -15,29 +15,29 @@ internal sealed class BoxChains(SealedObject obj, Keyring keys, IReadOnlySet<Con
     /// <param name="epochs">An epoch, and the newer epochs that carry its seed.</param>
     /// <param name="readers">The readers to which trusted authors have sent the key.</param>
     /// <param name="at">The version whose entries are searched.</param>
-    public HashSet<ContentHash> Unbroken(IEnumerable<ContentHash> epochs, HashSet<ContentHash> readers, DagVersion at)
+    public HashSet<ContentHash> ReadersWithIntactChain(IEnumerable<ContentHash> epochs, HashSet<ContentHash> readers, DagVersion at)
     {
         var all = obj.Scope.Log.EntriesBetween(DagVersion.Empty, at, TagFilter.OfKeys(obj.Scope.Tag(SealedTags.Epoch, "").Key));
-        int[] givings = [.. all.Where(entry => trusted.Contains(AuthorOf(entry)))];
-        if (givings.Length == all.Count) return readers;
+        int[] trustedEntries = [.. all.Where(entry => trusted.Contains(AuthorOf(entry)))];
+        if (trustedEntries.Length == all.Count) return readers;
         var unbroken = new HashSet<ContentHash>();
         // Maps each epoch to the readers whose chains lead to it.
-        var sought = epochs.Distinct().ToDictionary(epoch => epoch, _ => readers.ToHashSet());
-        for (int i = givings.Length - 1; i >= 0 && unbroken.Count < readers.Count; i--) Follow(givings[i], sought, unbroken);
+        var pendingByEpoch = epochs.Distinct().ToDictionary(epoch => epoch, _ => readers.ToHashSet());
+        for (int i = trustedEntries.Length - 1; i >= 0 && unbroken.Count < readers.Count; i--) FollowEntry(trustedEntries[i], pendingByEpoch, unbroken);
         return unbroken;
     }
 
-    private void Follow(int entry, Dictionary<ContentHash, HashSet<ContentHash>> sought, HashSet<ContentHash> unbroken)
+    private void FollowEntry(int entry, Dictionary<ContentHash, HashSet<ContentHash>> pendingByEpoch, HashSet<ContentHash> unbroken)
     {
-        var given = obj.EntryAt(entry).Keys!;
-        if (!sought.TryGetValue(given.Epoch, out var readers)) return;
-        var byLength = given.Boxes.SelectMany(box => obj.NamedBy(box.Hint).Where(readers.Contains), (box, reader) => (box.IsShort, Reader: reader))
+        var epochKeys = obj.EntryAt(entry).Keys!;
+        if (!pendingByEpoch.TryGetValue(epochKeys.Epoch, out var readers)) return;
+        var byBoxKind = epochKeys.Boxes.SelectMany(box => obj.KeyIdsWithHint(box.Hint).Where(readers.Contains), (box, reader) => (box.IsShort, Reader: reader))
             .ToLookup(box => box.IsShort, box => box.Reader);
-        unbroken.UnionWith(byLength[false]);
-        if (given.After is { } after && !sought.TryAdd(after, [.. byLength[true]])) sought[after].UnionWith(byLength[true]);
-        if (keys.MakerOf(given.Epoch) != entry) return;
+        unbroken.UnionWith(byBoxKind[false]);
+        if (epochKeys.After is { } after && !pendingByEpoch.TryAdd(after, [.. byBoxKind[true]])) pendingByEpoch[after].UnionWith(byBoxKind[true]);
+        if (keys.CreationEntryOf(epochKeys.Epoch) != entry) return;
         if (readers.Contains(AuthorOf(entry))) unbroken.Add(AuthorOf(entry));
-        sought.Remove(given.Epoch);
+        pendingByEpoch.Remove(epochKeys.Epoch);
     }
 
     private ContentHash AuthorOf(int entry) => ContentHash.Parse(obj.AuthorOf(entry));

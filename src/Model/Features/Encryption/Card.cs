@@ -16,31 +16,32 @@ internal sealed class Card
 
     public BoxKeys Boxes { get; }
 
-    public static Card Make(MemberSecret person, MemberSecret device)
+    public static Card Create(MemberSecret person, MemberSecret device)
     {
-        var said = Literal.Map.Of(("boxes", device.Boxes.ToString()), ("device", device.Signing.PublicKey.ToBase64()),
+        var statement = Literal.Map.Of(("boxes", device.Boxes.ToString()), ("device", device.Signing.PublicKey.ToBase64()),
             ("person", person.Signing.PublicKey.ToBase64()));
-        var signed = said.With("byDevice", Statement.Sign(said, Protocol, device.Signing)).With("byPerson", Statement.Sign(said, Protocol, person.Signing));
+        var signed = statement.With("byDevice", SignedStatement.Sign(statement, Protocol, device.Signing))
+            .With("byPerson", SignedStatement.Sign(statement, Protocol, person.Signing));
         return new(signed, person.Signing.PublicKey, device.Signing.PublicKey, device.Boxes);
     }
 
     /// <summary>Parses a signed statement that a peer sent. Returns null if it is malformed or a signature is invalid.</summary>
     /// <param name="literal">The received value.</param>
-    /// <param name="isJudged">True if the value is already in the log, so that its signatures need no second check.</param>
-    public static Card? Read(Literal? literal, bool isJudged = false)
+    /// <param name="isVerified">True if the value is already in the log, so that its signatures need no second check.</param>
+    public static Card? Read(Literal? literal, bool isVerified = false)
     {
         if (literal is not Literal.Map { Count: 5 } map || BoxKeys.Read(map.Text("boxes")) is not { } boxes) return null;
-        if (Statement.ReadKey(map.Text("person")) is not { } person || Statement.ReadKey(map.Text("device")) is not { } device
+        if (SignedStatement.ReadKey(map.Text("person")) is not { } person || SignedStatement.ReadKey(map.Text("device")) is not { } device
             || person.Equals(device)) return null;
         var card = new Card(map, person, device, boxes);
-        return isJudged || card.IsSigned() ? card : null;
+        return isVerified || card.IsSigned() ? card : null;
     }
 
     private bool IsSigned()
     {
-        var said = Map.Without("byDevice").Without("byPerson");
-        return said.Count == 3 && Statement.IsSigned(said, Protocol, Map.Text("byPerson"), Person)
-            && Statement.IsSigned(said, Protocol, Map.Text("byDevice"), Device);
+        var statement = Map.Without("byDevice").Without("byPerson");
+        return statement.Count == 3 && SignedStatement.IsSigned(statement, Protocol, Map.Text("byPerson"), Person)
+            && SignedStatement.IsSigned(statement, Protocol, Map.Text("byDevice"), Device);
     }
 
     private const string Protocol = "hhs-actors/card/v1";
@@ -51,18 +52,18 @@ internal sealed class Card
 /// </summary>
 internal sealed record Owner(PublicKey Person, BoxKeys Boxes)
 {
-    public static Literal.Map Make(MemberSecret person)
+    public static Literal.Map Create(MemberSecret person)
     {
-        var said = Literal.Map.Of(("boxes", person.Boxes.ToString()), ("person", person.Signing.PublicKey.ToBase64()));
-        return said.With("byPerson", Statement.Sign(said, Protocol, person.Signing));
+        var statement = Literal.Map.Of(("boxes", person.Boxes.ToString()), ("person", person.Signing.PublicKey.ToBase64()));
+        return statement.With("byPerson", SignedStatement.Sign(statement, Protocol, person.Signing));
     }
 
     /// <inheritdoc cref="Card.Read"/>
-    public static Owner? Read(Literal? literal, bool isJudged = false)
+    public static Owner? Read(Literal? literal, bool isVerified = false)
     {
         if (literal is not Literal.Map { Count: 3 } map || BoxKeys.Read(map.Text("boxes")) is not { } boxes
-            || Statement.ReadKey(map.Text("person")) is not { } person) return null;
-        return isJudged || Statement.IsSigned(map.Without("byPerson"), Protocol, map.Text("byPerson"), person) ? new(person, boxes) : null;
+            || SignedStatement.ReadKey(map.Text("person")) is not { } person) return null;
+        return isVerified || SignedStatement.IsSigned(map.Without("byPerson"), Protocol, map.Text("byPerson"), person) ? new(person, boxes) : null;
     }
 
     private const string Protocol = "hhs-actors/owner/v1";

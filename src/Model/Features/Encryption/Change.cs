@@ -9,19 +9,19 @@ internal abstract record Change
     private Change() { }   // The constructor is private, so the nested records are the only cases.
 
     /// <summary>Adds a device by its card.</summary>
-    public sealed record Brings(Card Card) : Change;
+    public sealed record AddDevice(Card Card) : Change;
 
     /// <summary>Closes an invitation link.</summary>
     public sealed record Closes(string Link) : Change;
 
     /// <summary>Gives a person a right, and all lower rights.</summary>
-    public sealed record Gives(string Person, Right Right) : Change;
+    public sealed record GrantRight(string Person, Right Right) : Change;
 
     /// <summary>Adds a person who has no access yet, through an invitation link.</summary>
     public sealed record Joins(string Link, Card Card, string ByLink, Right Right) : Change;
 
     /// <summary>Opens an invitation link, through which other people can join.</summary>
-    public sealed record Opens(PublicKey Link, BoxKeys Boxes, Right Right, int Uses, string ByLink) : Change
+    public sealed record OpenLink(PublicKey Link, BoxKeys Boxes, Right Right, int Uses, string ByLink) : Change
     {
         public string Id { get; } = Link.KeyId.ToString();
     }
@@ -33,75 +33,77 @@ internal abstract record Change
     public sealed record Takes(string Person, Right Right) : Change;
 
     /// <summary>Cancels the changes that an earlier entry made to rights and links.</summary>
-    public sealed record Undoes(ContentHash Entry) : Change;
+    public sealed record UndoEntry(ContentHash Entry) : Change;
 
     /// <summary>Parses a change that a peer sent. Returns null if it is invalid.</summary>
-    public static Change? Read(Literal literal, bool isJudged) => literal is Literal.Map { Count: > 0 } map ? ReadMap(map, isJudged) : null;
+    public static Change? Read(Literal literal, bool isVerified) => literal is Literal.Map { Count: > 0 } map ? ReadMap(map, isVerified) : null;
 
     // The kind of change follows from the number of fields and the name of the first field.
-    private static Change? ReadMap(Literal.Map map, bool isJudged) => (map.Count, map.Entries[0].Key) switch
+    private static Change? ReadMap(Literal.Map map, bool isVerified) => (map.Count, map.Entries[0].Key) switch
     {
-        (1, "card") => Card.Read(map["card"], isJudged) is { } card ? new Brings(card) : null,
+        (1, "card") => Card.Read(map["card"], isVerified) is { } card ? new AddDevice(card) : null,
         (1, "close") => IdIn(map, "close") is { } id ? new Closes(id) : null,
-        (1, "strike") => DeviceRevocation.Read(map["strike"], isJudged) is { } strike ? new Strikes(strike) : null,
-        (2, "gives") => IdIn(map, "person") is { } id && RightIn(map, "gives") is { } right ? new Gives(id, right) : null,
+        (1, "strike") => DeviceRevocation.Read(map["strike"], isVerified) is { } strike ? new Strikes(strike) : null,
+        (2, "gives") => IdIn(map, "person") is { } id && RightIn(map, "gives") is { } right ? new GrantRight(id, right) : null,
         (2, "person") => IdIn(map, "person") is { } id && RightIn(map, "takes") is { } right ? new Takes(id, right) : null,
-        (4, "byLink") => ReadJoins(map, isJudged),
-        (1, "undo") => ContentHash.TryParse(map.Text("undo"), out var entry) ? new Undoes(entry) : null,
-        (5, "boxes") => ReadOpens(map),
+        (4, "byLink") => ReadJoin(map, isVerified),
+        (1, "undo") => ContentHash.TryParse(map.Text("undo"), out var entry) ? new UndoEntry(entry) : null,
+        (5, "boxes") => ReadOpenLink(map),
         _ => null,
     };
 
-    private static Joins? ReadJoins(Literal.Map map, bool isJudged)
+    private static Joins? ReadJoin(Literal.Map map, bool isVerified)
     {
         if (IdIn(map, "join") is not { } id) return null;
-        if (Card.Read(map["card"], isJudged) is not { } card) return null;
-        if (map.Text("byLink") is not { Length: <= SignatureUnitsMax } by) return null;
+        if (Card.Read(map["card"], isVerified) is not { } card) return null;
+        if (map.Text("byLink") is not { Length: <= SignatureUnitsMax } linkSignature) return null;
         if (RightIn(map, "right") is not { } right || right >= Right.Manage) return null;
-        return new(id, card, by, right);
+        return new(id, card, linkSignature, right);
     }
 
-    private static Opens? ReadOpens(Literal.Map map)
+    private static OpenLink? ReadOpenLink(Literal.Map map)
     {
-        if (Statement.ReadKey(map.Text("link")) is not { } link) return null;
+        if (SignedStatement.ReadKey(map.Text("link")) is not { } link) return null;
         if (BoxKeys.Read(map.Text("boxes")) is not { } boxes) return null;
         if (RightIn(map, "right") is not { } right || right >= Right.Manage) return null;
-        if (map["uses"] is not { } uses || !PayloadValue.TryReadWhole(uses, 1, UsesMax, out int count)) return null;
-        if (map.Text("byLink") is not { Length: <= SignatureUnitsMax } by) return null;
-        return new(link, boxes, right, count, by);
+        if (map["uses"] is not { } uses || !PayloadValue.TryReadInteger(uses, 1, UsesMax, out int count)) return null;
+        if (map.Text("byLink") is not { Length: <= SignatureUnitsMax } linkSignature) return null;
+        return new(link, boxes, right, count, linkSignature);
     }
 
     /// <summary>Returns the change in its payload format.</summary>
     public Literal.Map ToLiteral() => this switch
     {
-        Brings(var card) => Literal.Map.Of(("card", card.Map)),
+        AddDevice(var card) => Literal.Map.Of(("card", card.Map)),
         Closes(var link) => Literal.Map.Of(("close", link)),
-        Gives(var person, var right) => Literal.Map.Of(("person", person), ("gives", NameOf(right))),
-        Joins(var link, var card, var by, var right) => Literal.Map.Of(("join", link), ("card", card.Map), ("byLink", by), ("right", NameOf(right))),
-        Opens opens => Literal.Map.Of(("link", opens.Link.ToBase64()), ("boxes", opens.Boxes.ToString()), ("right", NameOf(opens.Right)), ("uses", opens.Uses),
+        GrantRight(var person, var right) => Literal.Map.Of(("person", person), ("gives", NameOf(right))),
+        Joins(var link, var card, var linkSignature, var right) =>
+            Literal.Map.Of(("join", link), ("card", card.Map), ("byLink", linkSignature), ("right", NameOf(right))),
+        OpenLink opens =>
+            Literal.Map.Of(("link", opens.Link.ToBase64()), ("boxes", opens.Boxes.ToString()), ("right", NameOf(opens.Right)), ("uses", opens.Uses),
             ("byLink", opens.ByLink)),
         Strikes(var strike) => Literal.Map.Of(("strike", strike.Map)),
         Takes(var person, var right) => Literal.Map.Of(("person", person), ("takes", NameOf(right))),
-        Undoes(var entry) => Literal.Map.Of(("undo", entry.ToString())),
+        UndoEntry(var entry) => Literal.Map.Of(("undo", entry.ToString())),
         _ => throw new System.Diagnostics.UnreachableException(GetType().Name),
     };
 
     /// <summary>
     /// Returns the statement that a link's key signs when the link is opened. The signature prevents opening a link with somebody else's key.
     /// </summary>
-    public static Literal.Map OpeningText(ContentHash objectId, Right right, int uses) =>
+    public static Literal.Map OpeningStatement(ContentHash objectId, Right right, int uses) =>
         Literal.Map.Of(("object", objectId.ToString()), ("right", NameOf(right)), ("uses", uses));
 
-    /// <summary>Name of the protocol under which a link signs <see cref="OpeningText"/>.</summary>
+    /// <summary>Name of the protocol under which a link signs <see cref="OpeningStatement"/>.</summary>
     public const string OpeningProtocol = "hhs-actors/link/v1";
 
     /// <summary>
     /// Returns the statement that a link's key signs for a joining device. The signature is valid only for that device, object and position.
     /// </summary>
-    public static Literal.Map JoinText(string device, ContentHash objectId, Position prevEntryHashes) =>
+    public static Literal.Map JoinStatement(string device, ContentHash objectId, Position prevEntryHashes) =>
         Literal.Map.Of(("device", device), ("object", objectId.ToString()), ("prevEntryHashes", prevEntryHashes.ToLiteral()));
 
-    /// <summary>Name of the protocol under which a link signs <see cref="JoinText"/>.</summary>
+    /// <summary>Name of the protocol under which a link signs <see cref="JoinStatement"/>.</summary>
     public const string JoinProtocol = "hhs-actors/join/v1";
 
     /// <summary>The maximum number of joins through one link.</summary>

@@ -14,18 +14,20 @@ internal sealed class DeviceRevocation
     /// <summary>The device's key id.</summary>
     public string Device { get; }
 
-    public static DeviceRevocation Make(MemberSecret person, string device)
+    public static DeviceRevocation Create(MemberSecret person, string device)
     {
-        var said = Literal.Map.Of(("device", device), ("person", person.Signing.PublicKey.ToBase64()));
-        return new(said.With("byPerson", Statement.Sign(said, Protocol, person.Signing)), person.Signing.PublicKey, device);
+        var statement = Literal.Map.Of(("device", device), ("person", person.Signing.PublicKey.ToBase64()));
+        return new(statement.With("byPerson", SignedStatement.Sign(statement, Protocol, person.Signing)), person.Signing.PublicKey, device);
     }
 
     /// <inheritdoc cref="Card.Read"/>
-    public static DeviceRevocation? Read(Literal? literal, bool isJudged = false)
+    public static DeviceRevocation? Read(Literal? literal, bool isVerified = false)
     {
-        if (literal is not Literal.Map { Count: 3 } map || Statement.ReadKey(map.Text("person")) is not { } person
+        if (literal is not Literal.Map { Count: 3 } map || SignedStatement.ReadKey(map.Text("person")) is not { } person
             || !KeyId.TryParse(map.Text("device"), out var device)) return null;
-        return isJudged || Statement.IsSigned(map.Without("byPerson"), Protocol, map.Text("byPerson"), person) ? new(map, person, device.ToString()) : null;
+        return isVerified || SignedStatement.IsSigned(map.Without("byPerson"), Protocol, map.Text("byPerson"), person)
+            ? new(map, person, device.ToString())
+            : null;
     }
 
     private const string Protocol = "hhs-actors/strike/v1";

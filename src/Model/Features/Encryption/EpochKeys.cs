@@ -13,21 +13,21 @@ internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentH
     /// <summary>
     /// Returns true if the literal has the right format. The contents of the boxes are not checked, because only their recipients can open them.
     /// </summary>
-    public static bool IsOne(Literal literal) => Format.Accepts(literal) && literal is Literal.Map map && map.Has("after") == map.Has("short");
+    public static bool IsWellFormed(Literal literal) => Format.Accepts(literal) && literal is Literal.Map map && map.Has("after") == map.Has("short");
 
-    /// <summary>Parses a map that has passed <see cref="IsOne"/>.</summary>
-    public static EpochKeys Of(Literal.Map map) => new(
+    /// <summary>Parses a map that has passed <see cref="IsWellFormed"/>.</summary>
+    public static EpochKeys Parse(Literal.Map map) => new(
         ContentHash.Parse(map.Text("epoch")),
         (map["carries"] as Literal.Map)?.Entries.ToArray()
-            .ToDictionary(one => ContentHash.Parse(one.Key), one => ContentHash.Parse(((Literal.String)one.Value).Value)),
+            .ToDictionary(pair => ContentHash.Parse(pair.Key), pair => ContentHash.Parse(((Literal.String)pair.Value).Value)),
         map.Text("after") is { } after ? ContentHash.Parse(after) : null, BytesIn(map, "short"), BytesIn(map, "long"));
 
     /// <summary>Returns the keys in their payload format.</summary>
     public Literal.Map ToLiteral()
     {
         var map = Literal.Map.Of(("epoch", Epoch.ToString()));
-        if (Carries is not null) map = map.With("carries", Literal.Map.FromPairs([.. Carries.Select(one =>
-            KeyValuePair.Create(one.Key.ToString(), (Literal)one.Value.ToString()))]));
+        if (Carries is not null) map = map.With("carries", Literal.Map.FromPairs([.. Carries.Select(pair =>
+            KeyValuePair.Create(pair.Key.ToString(), (Literal)pair.Value.ToString()))]));
         if (After is { } after) map = map.With("after", after.ToString()).With("short", Convert.ToBase64String(Short));
         return Long.Length > 0 ? map.With("long", Convert.ToBase64String(Long)) : map;
     }
@@ -44,16 +44,16 @@ internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentH
 
     private static byte[] BytesIn(Literal.Map map, string field) => map.Text(field) is { } text ? Convert.FromBase64String(text) : [];
 
-    private static Func<Literal, bool> BytesOf(int head, int each) => literal =>
+    private static Func<Literal, bool> BoxesFormat(int headerBytes, int boxBytes) => literal =>
     {
         if (literal is not Literal.String { Value.Length: <= UnitsMax } text) return false;
         var bytes = new byte[text.Value.Length / 4 * 3];
-        if (!Convert.TryFromBase64String(text.Value, bytes, out int length) || length <= head || (length - head) % each != 0) return false;
+        if (!Convert.TryFromBase64String(text.Value, bytes, out int length) || length <= headerBytes || (length - headerBytes) % boxBytes != 0) return false;
         return BoundSignature.IsCanonicalBase64(text.Value, bytes.AsSpan(0, length));
     };
 
     private static bool IsCarried(Literal literal) => PayloadFormat.MapOf(PayloadFormat.Hash, CarriedMax)(literal)
-        && ((Literal.Map)literal).Entries.ToArray().All(one => ContentHash.TryParse(one.Key, out _));
+        && ((Literal.Map)literal).Entries.ToArray().All(pair => ContentHash.TryParse(pair.Key, out _));
 
     /// <summary>The maximum number of older epochs whose seeds a new epoch carries.</summary>
     public const int CarriedMax = 1_024;
@@ -62,5 +62,5 @@ internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentH
 
     private static readonly PayloadFormat Format = new(
         ("epoch", true, PayloadFormat.Hash), ("carries", false, IsCarried), ("after", false, PayloadFormat.Hash),
-        ("short", false, BytesOf(KeyBox.SharedBytes, KeyBox.ShortBytes)), ("long", false, BytesOf(0, KeyBox.LongBytes)));
+        ("short", false, BoxesFormat(KeyBox.SharedBytes, KeyBox.ShortBytes)), ("long", false, BoxesFormat(0, KeyBox.LongBytes)));
 }

@@ -6,11 +6,11 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecret> secrets)
 {
     private readonly Dictionary<ContentHash, byte[]> _seeds = [];
-    private readonly Dictionary<ContentHash, int> _makers = [];
+    private readonly Dictionary<ContentHash, int> _creationEntries = [];
     private readonly HashSet<ContentHash> _carried = [];
-    private readonly List<int> _shut = [];   // The entries whose short boxes need an earlier key that has not arrived yet.
+    private readonly List<int> _pendingEntries = [];   // The entries whose short boxes need an earlier key that has not arrived yet.
     private IReadOnlyList<MemberSecret> _secrets = secrets;
-    private int _read;
+    private int _nextEntry;
 
     /// <summary>Returns the seed of an epoch, or null if this device lacks it.</summary>
     public byte[]? SeedOf(ContentHash epoch) => _seeds.GetValueOrDefault(epoch);
@@ -21,10 +21,10 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
     /// <summary>
     /// Returns the entry that created an epoch, or null without the epoch's key. Any entry can claim an epoch, and only the key proves the claim.
     /// </summary>
-    public int? MakerOf(ContentHash epoch) => _makers.TryGetValue(epoch, out int entry) ? entry : null;
+    public int? CreationEntryOf(ContentHash epoch) => _creationEntries.TryGetValue(epoch, out int entry) ? entry : null;
 
     /// <summary>The known epochs that no other known epoch carries.</summary>
-    public IEnumerable<ContentHash> Loose => _seeds.Keys.Where(epoch => !_carried.Contains(epoch));
+    public IEnumerable<ContentHash> UncarriedEpochs => _seeds.Keys.Where(epoch => !_carried.Contains(epoch));
 
     /// <summary>Adds further secrets. If one of them is new, the next update scans the whole log again.</summary>
     public void Add(IEnumerable<MemberSecret> more)
@@ -32,65 +32,66 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         MemberSecret[] added = [.. more.ExceptBy(_secrets.Select(secret => secret.Id), secret => secret.Id)];
         if (added.Length == 0) return;
         _secrets = [.. _secrets, .. added];
-        _shut.Clear();
-        _read = 0;
+        _pendingEntries.Clear();
+        _nextEntry = 0;
     }
 
     /// <summary>Opens the key boxes of the entries that arrived since the last call.</summary>
-    public void Follow()
+    public void CatchUp()
     {
-        for (; _read < obj.Scope.Log.Count; _read++) if (obj.Scope.TagsOf(_read, SealedTags.Epoch).Any() && !TryOpen(_read)) _shut.Add(_read);
-        for (int before = -1; before != _seeds.Count && _shut.Count > 0;)
+        for (; _nextEntry < obj.Scope.Log.Count; _nextEntry++)
+            if (obj.Scope.TagsOf(_nextEntry, SealedTags.Epoch).Any() && !TryOpen(_nextEntry)) _pendingEntries.Add(_nextEntry);
+        for (int before = -1; before != _seeds.Count && _pendingEntries.Count > 0;)
         {
             before = _seeds.Count;
-            _shut.RemoveAll(TryOpen);
+            _pendingEntries.RemoveAll(TryOpen);
         }
     }
 
     /// <summary>Derives from an epoch's seed the key that encrypts its contents.</summary>
-    public static byte[] KeyOf(byte[] seed) => Derivation.Of(seed, "key");
+    public static byte[] KeyOf(byte[] seed) => KeyDerivation.Derive(seed, "key");
 
     /// <summary>Derives an epoch's name. With the name, a recipient verifies that a seed is the right one, and which author created it.</summary>
     public static ContentHash NameOf(byte[] seed, string author, ContentHash salt) =>
-        ContentHash.FromDigest(Derivation.Of(KeyOf(seed), "name", ContentHash.Parse(author).ToBytes(), salt.ToBytes()));
+        ContentHash.FromDigest(KeyDerivation.Derive(KeyOf(seed), "name", ContentHash.Parse(author).ToBytes(), salt.ToBytes()));
 
     /// <summary>Derives the mask that encrypts an older epoch's seed inside the epoch that carries it.</summary>
-    public static byte[] Hider(byte[] seed, ContentHash older) => Derivation.Of(seed, "back", older.ToBytes());
+    public static byte[] CarryMask(byte[] seed, ContentHash older) => KeyDerivation.Derive(seed, "back", older.ToBytes());
 
     // Returns false if the entry must be tried again, because one of its short boxes needs a key that is still missing.
     private bool TryOpen(int entry)
     {
-        var said = obj.EntryAt(entry);
-        var keys = said.Keys!;
-        bool isLeft = false;
+        var parsed = obj.EntryAt(entry);
+        var keys = parsed.Keys!;
+        bool needsEarlierKey = false;
         foreach (var secret in _secrets.Where(_ => SeedOf(keys.Epoch) is null))
         {
-            if (keys.Carries is not null && said.Author == secret.Id) Take(keys.Epoch, secret.Derive("seed", said.Salt.ToBytes()));
+            if (keys.Carries is not null && parsed.Author == secret.Id) AddVerifiedSeed(keys.Epoch, secret.Derive("seed", parsed.Salt.ToBytes()));
             uint hint = KeyBox.HintIn(ContentHash.Parse(secret.Id).ToBytes());
-            foreach (var (_, isShort, from) in keys.Boxes.Where(box => box.Hint == hint))
+            foreach (var (_, isShort, offset) in keys.Boxes.Where(box => box.Hint == hint))
             {
                 byte[]? before = isShort && keys.After is { } after ? SeedOf(after) : null;
-                if (isShort && before is null) isLeft = true;
-                else if (KeyBox.Open(secret, keys, isShort, from, entry == 0 ? default : obj.Id, before) is { } found) Take(keys.Epoch, found);
+                if (isShort && before is null) needsEarlierKey = true;
+                else if (KeyBox.Open(secret, keys, isShort, offset, entry == 0 ? default : obj.Id, before) is { } found) AddVerifiedSeed(keys.Epoch, found);
             }
         }
-        return SeedOf(keys.Epoch) is not null || !isLeft;
+        return SeedOf(keys.Epoch) is not null || !needsEarlierKey;
     }
 
     // Stores a seed only if it matches the epoch's name, because the sender may have been wrong or may have lied.
-    private void Take(ContentHash epoch, byte[] seed)
+    private void AddVerifiedSeed(ContentHash epoch, byte[] seed)
     {
         if (_seeds.ContainsKey(epoch)) return;
-        foreach (int maker in obj.Within(obj.Scope.Log.FrontierVersion, SealedTags.Epoch, epoch.ToString()))
+        foreach (int creationEntry in obj.EntriesTagged(obj.Scope.Log.FrontierVersion, SealedTags.Epoch, epoch.ToString()))
         {
-            var said = obj.EntryAt(maker);
-            if (said.Keys!.Carries is not { } carried || NameOf(seed, said.Author, said.Salt) != epoch) continue;
+            var parsed = obj.EntryAt(creationEntry);
+            if (parsed.Keys!.Carries is not { } carried || NameOf(seed, parsed.Author, parsed.Salt) != epoch) continue;
             _seeds.Add(epoch, seed);
-            _makers.Add(epoch, maker);
-            foreach (var (older, hidden) in carried)
+            _creationEntries.Add(epoch, creationEntry);
+            foreach (var (older, masked) in carried)
             {
-                byte[] found = Derivation.Xor(hidden.ToBytes(), Hider(seed, older));
-                Take(older, found);
+                byte[] found = KeyDerivation.Xor(masked.ToBytes(), CarryMask(seed, older));
+                AddVerifiedSeed(older, found);
                 // A false value does not count as carried, because recipients of the newer epoch would lack the older one.
                 if (SeedOf(older) is { } known && known.AsSpan().SequenceEqual(found)) _carried.Add(older);
             }

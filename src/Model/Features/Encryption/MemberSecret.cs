@@ -25,7 +25,7 @@ internal sealed class MemberSecret
     public BoxKeys Boxes { get; }
 
     /// <summary>Derives a key for one purpose from the secret.</summary>
-    public byte[] Derive(string label, params ReadOnlySpan<byte[]> data) => Derivation.Of(_secret, label, data);
+    public byte[] Derive(string label, params ReadOnlySpan<byte[]> data) => KeyDerivation.Derive(_secret, label, data);
 
     /// <summary>Derives an entry's salt. Different entries get different salts, even if the random bytes repeat.</summary>
     public ContentHash SaltOf(ReadOnlySpan<byte> random, ReadOnlySpan<byte> entry) =>

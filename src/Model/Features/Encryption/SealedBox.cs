@@ -16,8 +16,8 @@ internal abstract class SealedBox : IDisposable
     public const int Overhead = 16;
 
     /// <summary>Creates a cipher for the key, with the best implementation that this system has.</summary>
-    public static SealedBox Under(byte[] key) =>
-        ChaCha20Poly1305.IsSupported ? new OfTheSystem(key) : HostCrypto.Installed is { } host ? new OfTheHost(host, key) : new OfBouncyCastle(key);
+    public static SealedBox Create(byte[] key) =>
+        ChaCha20Poly1305.IsSupported ? new SystemCipher(key) : HostCrypto.Installed is { } host ? new HostCipher(host, key) : new BouncyCastleCipher(key);
 
     /// <summary>Encrypts a message into a box, which must be <see cref="Overhead"/> bytes longer. Never use a nonce twice.</summary>
     public abstract void Seal(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box);
@@ -29,7 +29,7 @@ internal abstract class SealedBox : IDisposable
     {
     }
 
-    internal sealed class OfTheSystem(byte[] key) : SealedBox
+    internal sealed class SystemCipher(byte[] key) : SealedBox
     {
         private readonly ChaCha20Poly1305 _cipher = new(key);
 
@@ -46,28 +46,28 @@ internal abstract class SealedBox : IDisposable
         public override void Dispose() => _cipher.Dispose();
     }
 
-    internal sealed class OfTheHost(HostCrypto host, byte[] key) : SealedBox
+    internal sealed class HostCipher(HostCrypto host, byte[] key) : SealedBox
     {
         private readonly byte[] _key = [.. key];
 
-        private OfBouncyCastle Short => field ??= new(_key);
+        private BouncyCastleCipher SmallMessageCipher => field ??= new(_key);
 
         public override void Seal(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box)
         {
-            if (message.Length < HostCrypto.BytesMin) Short.Seal(nonce, message, box);
-            else host.Seal(_key, nonce, message, box);
+            if (message.Length < HostCrypto.BytesMin) SmallMessageCipher.Seal(nonce, message, box);
+            else host.Encrypt(_key, nonce, message, box);
         }
 
         public override bool TryOpen(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message)
         {
-            if (message.Length < HostCrypto.BytesMin) return Short.TryOpen(nonce, box, message);
-            if (host.TryOpen(_key, nonce, box, message)) return true;
+            if (message.Length < HostCrypto.BytesMin) return SmallMessageCipher.TryOpen(nonce, box, message);
+            if (host.TryDecrypt(_key, nonce, box, message)) return true;
             message.Clear();
             return false;
         }
     }
 
-    internal sealed class OfBouncyCastle(byte[] key) : SealedBox
+    internal sealed class BouncyCastleCipher(byte[] key) : SealedBox
     {
         private readonly Managed _cipher = new();
         private readonly KeyParameter _key = new(key);

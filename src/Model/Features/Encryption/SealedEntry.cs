@@ -14,18 +14,18 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
 {
     /// <summary>Parses a payload that a peer sent. Returns null if it is invalid.</summary>
     /// <param name="payload">The payload.</param>
-    /// <param name="isJudged">True if the payload is already in the log, so that its format and inner signatures need no second check.</param>
+    /// <param name="isVerified">True if the payload is already in the log, so that its format and inner signatures need no second check.</param>
     /// <param name="why">The reason, if the result is null.</param>
-    public static SealedEntry? Read(Literal.Map payload, bool isJudged, out Reject why)
+    public static SealedEntry? Read(Literal.Map payload, bool isVerified, out Reject why)
     {
         var format = payload.Text("action") == "create" ? CreateFormat : Format;
-        why = isJudged || format.Accepts(payload) ? default
-            : new(RejectCode.InvalidOperation, format.Refusal(payload, "a field is missing, unknown or out of bounds"));
+        why = isVerified || format.Accepts(payload) ? default
+            : new(RejectCode.InvalidOperation, format.ErrorMessage(payload, "a field is missing, unknown or out of bounds"));
         if (why != default) return null;
         var changes = new List<Change>();
-        foreach (var said in payload["change"] is Literal.Array all ? all.Items : [])
+        foreach (var literal in payload["change"] is Literal.Array all ? all.Items : [])
         {
-            if (Change.Read(said, isJudged) is { } change)
+            if (Change.Read(literal, isVerified) is { } change)
             {
                 changes.Add(change);
                 continue;
@@ -33,8 +33,10 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
             why = new(RejectCode.InvalidOperation, $"change {changes.Count + 1} is malformed, or lacks a valid signature");
             return null;
         }
-        var keys = payload["keys"] is Literal.Map given ? EpochKeys.Of(given) : null;
-        var content = payload["content"] is Literal.Map hidden ? new SealedContent(ContentHash.Parse(hidden.Text("epoch")), hidden.Text("text")!) : null;
+        var keys = payload["keys"] is Literal.Map keysMap ? EpochKeys.Parse(keysMap) : null;
+        var content = payload["content"] is Literal.Map contentMap
+            ? new SealedContent(ContentHash.Parse(contentMap.Text("epoch")), contentMap.Text("text")!)
+            : null;
         return new(payload.Text(SignedPayload.Author)!, ContentHash.Parse(payload.Text("salt")), changes, keys,
             [.. PayloadFormat.Texts(payload["need"]).Select(need => ContentHash.Parse(need))], content);
     }
@@ -52,7 +54,7 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
 
     private static readonly PayloadFormat ContentFormat = new(("epoch", true, PayloadFormat.Hash), ("text", true, PayloadFormat.Text(TextUnitsMax)));
 
-    private static readonly (string, bool, Func<Literal, bool>)[] OfAll =
+    private static readonly (string, bool, Func<Literal, bool>)[] CommonFields =
     [
         (SignedPayload.Author, true, literal => literal is Literal.String id && KeyId.TryParse(id.Value, out _)),
         ("salt", true, PayloadFormat.Hash),
@@ -61,16 +63,16 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
 
     private static readonly PayloadFormat Format = new(
     [
-        ("action", true, PayloadFormat.Constant("seal")), .. OfAll,
-        ("change", false, PayloadFormat.ArrayOf(PayloadFormat.Anything, ChangesMax)), ("keys", false, EpochKeys.IsOne),
+        ("action", true, PayloadFormat.Constant("seal")), .. CommonFields,
+        ("change", false, PayloadFormat.ArrayOf(PayloadFormat.Anything, ChangesMax)), ("keys", false, EpochKeys.IsWellFormed),
         ("need", false, PayloadFormat.ArrayOf(PayloadFormat.Hash, NeedsMax)), ("content", false, ContentFormat.Accepts),
     ]);
 
     private static readonly PayloadFormat CreateFormat = new(
     [
-        ("action", true, PayloadFormat.Constant("create")), ("type", true, PayloadFormat.Constant(SealedType.Id)), .. OfAll,
+        ("action", true, PayloadFormat.Constant("create")), ("type", true, PayloadFormat.Constant(SealedType.Id)), .. CommonFields,
         ("owners", true, PayloadFormat.ArrayOf(PayloadFormat.Anything, OwnersMax)), ("change", false, PayloadFormat.ArrayOf(PayloadFormat.Anything, 1)),
-        ("keys", true, EpochKeys.IsOne), ("content", true, ContentFormat.Accepts),
+        ("keys", true, EpochKeys.IsWellFormed), ("content", true, ContentFormat.Accepts),
     ]);
 }
 

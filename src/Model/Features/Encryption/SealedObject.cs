@@ -14,10 +14,10 @@ internal sealed class SealedObject : ReplicatedObject
     private readonly Literal.Map _create;
     private readonly List<RightsJudge> _judges = [];
     private readonly Dictionary<int, SealedEntry> _entries = [];
-    private readonly Dictionary<uint, HashSet<ContentHash>> _named = [];
-    private (int Count, DagVersion Version) _namedUpTo = (0, DagVersion.Empty);
+    private readonly Dictionary<uint, HashSet<ContentHash>> _keyIdsByHint = [];
+    private (int Count, DagVersion Version) _hintsIndexedUpTo = (0, DagVersion.Empty);
 
-    internal SealedObject(ObjectScope scope, Literal.Map create) : base(scope) => (_create, Owners) = (create, OwnersIn(create, isJudged: true)!);
+    internal SealedObject(ObjectScope scope, Literal.Map create) : base(scope) => (_create, Owners) = (create, OwnersIn(create, isVerified: true)!);
 
     /// <inheritdoc/>
     public override string TypeId => SealedType.Id;
@@ -25,7 +25,7 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>The owners by key id.</summary>
     public IReadOnlyDictionary<string, Owner> Owners { get; }
 
-    internal override bool TellsState => false;   // A state hash would leak the contents, because a small state can be guessed.
+    internal override bool SupportsSnapshots => false;   // A state hash would leak the contents, because a small state can be guessed.
 
     /// <inheritdoc/>
     public override Verdict Check(Literal payload, DagVersion at)
@@ -33,31 +33,31 @@ internal sealed class SealedObject : ReplicatedObject
         if (payload is not Literal.Map map || map.Text("action") != "seal") return Invalid("an entry of a private object must have the action 'seal'");
         if (at.Tips.Length == 0 || Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length)
             return Invalid("the entry has no predecessors, or one is an ancestor of another");
-        if (SealedEntry.Read(map, isJudged: false, out var why) is not { } entry) return why;
+        if (SealedEntry.Read(map, isVerified: false, out var why) is not { } entry) return why;
         if (KeyOf(entry, at) is not { } key) return Invalid($"author '{entry.Author}' is unknown in this object");
         if (!BoundSignature.TryVerify(map, key, Scope, TypeId, Scope.Log.PositionOf(at), out why)) return why;
-        return new ChangeRules(this, at).WhyNot(entry) is { } refusal ? Invalid(refusal) : Verdict.Valid;
+        return new AccessChangeRules(this, at).Validate(entry) is { } refusal ? Invalid(refusal) : Verdict.Valid;
     }
 
     /// <summary>Returns the reason why a create payload is invalid, or null if it is valid.</summary>
     internal static Reject? CheckCreate(Literal literal)
     {
         if (literal is not Literal.Map create || create.Text("action") != "create") return Invalid("an object begins with its create payload");
-        if (SealedEntry.Read(create, isJudged: false, out var why) is not { } entry) return why;
-        if (OwnersIn(create, isJudged: false) is not { Count: > 0 } owners)
+        if (SealedEntry.Read(create, isVerified: false, out var why) is not { } entry) return why;
+        if (OwnersIn(create, isVerified: false) is not { Count: > 0 } owners)
             return Invalid("the list of owners is empty, or an owner is invalid or listed twice");
         var author = owners.GetValueOrDefault(entry.Author)?.Person;
-        if (entry.Changes is [Change.Brings(var card)] && author is null && owners.ContainsKey(card.Person.KeyId.ToString())
+        if (entry.Changes is [Change.AddDevice(var card)] && author is null && owners.ContainsKey(card.Person.KeyId.ToString())
             && card.Device.KeyId.ToString() == entry.Author) author = card.Device;
         if (author is null || (entry.Changes.Count > 0 && owners.ContainsKey(entry.Author))
             || entry.Keys?.Epoch != entry.Content?.Epoch) return Invalid("an owner must write the create entry, with the keys of its content");
         Span<byte> signature = stackalloc byte[BoundSignature.SignatureBytes];
         if (!BoundSignature.TryReadSignature(create, signature)) return new(RejectCode.Malformed, "the signature is not 64 bytes in canonical Base64");
-        return author.TryVerify(TextOfCreate(create), signature, out why) ? null : why;
+        return author.TryVerify(SignedBytesOfCreate(create), signature, out why) ? null : why;
     }
 
     /// <summary>Returns the bytes that the author of a create payload signs. The object id in them is empty, because the object has no id yet.</summary>
-    internal static byte[] TextOfCreate(Literal.Map create) => CanonicalJson.Write(Literal.Map.Of(
+    internal static byte[] SignedBytesOfCreate(Literal.Map create) => CanonicalJson.Write(Literal.Map.Of(
         ("object", ""), ("payload", create.Without(SignedPayload.Signature)), ("prevEntryHashes", Literal.Map.Empty), ("protocol", "hhs-actors/v1"),
             ("type", SealedType.Id)));
 
@@ -77,17 +77,17 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>Returns the parsed entry with the given number. Its content stays encrypted.</summary>
     public SealedEntry EntryAt(int entry)
     {
-        if (_entries.TryGetValue(entry, out var said)) return said;
-        if (_entries.Count == EntriesHeldMax) _entries.Clear();
-        return _entries[entry] = SealedEntry.Read(Scope.PayloadOf(entry), isJudged: true, out var why) ?? throw new InvalidDataException(why.Detail);
+        if (_entries.TryGetValue(entry, out var parsed)) return parsed;
+        if (_entries.Count == CachedEntriesMax) _entries.Clear();
+        return _entries[entry] = SealedEntry.Read(Scope.PayloadOf(entry), isVerified: true, out var why) ?? throw new InvalidDataException(why.Detail);
     }
 
     /// <summary>Returns the key id of an entry's author.</summary>
     public string AuthorOf(int entry) => Scope.TagsOf(entry, SealedTags.Author).First().Value;
 
     /// <summary>Returns true if the device was ever added or has ever joined. No other device can belong to a member.</summary>
-    public bool Knows(string device) =>
-        ((string[])[SealedTags.Device, SealedTags.Guest]).Any(key => Within(Scope.Log.FrontierVersion, key, device).Count > 0);
+    public bool HasDevice(string device) =>
+        ((string[])[SealedTags.Device, SealedTags.Guest]).Any(key => EntriesTagged(Scope.Log.FrontierVersion, key, device).Count > 0);
 
     /// <summary>Returns the join in an entry, or null if the entry is not a join.</summary>
     public Change.Joins? JoinIn(int entry) => Scope.TagsOf(entry, SealedTags.Guest).Any() ? (Change.Joins)EntryAt(entry).Changes[0] : null;
@@ -96,39 +96,39 @@ internal sealed class SealedObject : ReplicatedObject
     public IEnumerable<Card> CardsIn(int entry) => EntryAt(entry).Changes.Select(CardIn).OfType<Card>();
 
     /// <summary>Returns a device's card in the history of a version, or null if there is none.</summary>
-    public Card? CardOf(string device, DagVersion at) => Within(at, SealedTags.Device, device).Concat(Within(at, SealedTags.Guest, device))
+    public Card? CardOf(string device, DagVersion at) => EntriesTagged(at, SealedTags.Device, device).Concat(EntriesTagged(at, SealedTags.Guest, device))
         .SelectMany(CardsIn).FirstOrDefault(card => card.Device.KeyId.ToString() == device);
 
     /// <summary>Returns the change in an entry that opens the given link, or null if there is none.</summary>
-    public Change.Opens? OpeningIn(int entry, string id) => EntryAt(entry).Changes.OfType<Change.Opens>().FirstOrDefault(link => link.Id == id);
+    public Change.OpenLink? OpeningIn(int entry, string id) => EntryAt(entry).Changes.OfType<Change.OpenLink>().FirstOrDefault(link => link.Id == id);
 
     /// <summary>Returns the key ids in the log that begin with a box's four-byte hint. Usually there is one.</summary>
-    public IEnumerable<ContentHash> NamedBy(uint hint)
+    public IEnumerable<ContentHash> KeyIdsWithHint(uint hint)
     {
-        if (_namedUpTo.Count != Scope.Log.Count) NameNewKeys();
-        return _named.GetValueOrDefault(hint) ?? [];
+        if (_hintsIndexedUpTo.Count != Scope.Log.Count) IndexNewKeyIds();
+        return _keyIdsByHint.GetValueOrDefault(hint) ?? [];
     }
 
     /// <summary>Returns the devices on a person's cards in the history of a version, including devices that no longer belong to the person.</summary>
-    public IEnumerable<string> DevicesNamedBy(string person, DagVersion at) => Within(at, SealedTags.Person, person).SelectMany(CardsIn)
+    public IEnumerable<string> DevicesNamedBy(string person, DagVersion at) => EntriesTagged(at, SealedTags.Person, person).SelectMany(CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct();
 
     /// <summary>Reduces a version that has more heads than an entry may name as predecessors.</summary>
     /// <remarks>Entries that take rights away come first, then the author's last entry, then heads that are not void.</remarks>
     /// <param name="at">The version.</param>
-    /// <param name="most">The maximum number of heads in the result.</param>
-    /// <param name="own">The number of the author's last entry.</param>
-    public DagVersion Fewer(DagVersion at, int most, int own)
+    /// <param name="maxHeads">The maximum number of heads in the result.</param>
+    /// <param name="ownEntry">The number of the author's last entry.</param>
+    public DagVersion LimitHeads(DagVersion at, int maxHeads, int ownEntry)
     {
         var judge = JudgeFrom(at);
-        var takings = Scope.Log.MinimalVersionOf(
-            RightsJudge.Takings.SelectMany(key => Scope.Log.Cover(at, TagFilter.OfKeys(Scope.Tag(key, "").Key), judge.Counts)));
-        var tips = at.Tips.ToArray().OrderByDescending(tip => tip == own).ThenByDescending(judge.Counts);
-        return Scope.Log.MinimalVersionOf(takings.Tips.ToArray().Take(most / 2).Concat(tips).Distinct().Take(most));
+        var revocations = Scope.Log.MinimalVersionOf(
+            RightsJudge.RevocationTags.SelectMany(key => Scope.Log.Cover(at, TagFilter.OfKeys(Scope.Tag(key, "").Key), judge.Counts)));
+        var tips = at.Tips.ToArray().OrderByDescending(tip => tip == ownEntry).ThenByDescending(judge.Counts);
+        return Scope.Log.MinimalVersionOf(revocations.Tips.ToArray().Take(maxHeads / 2).Concat(tips).Distinct().Take(maxHeads));
     }
 
     /// <summary>Returns the entries in the history of a version that have the given tag, in topological order.</summary>
-    public IReadOnlyList<int> Within(DagVersion at, string key, string value) =>
+    public IReadOnlyList<int> EntriesTagged(DagVersion at, string key, string value) =>
         Scope.Log.EntriesBetween(DagVersion.Empty, at, TagFilter.Of(Scope.Tag(key, value)));
 
     /// <inheritdoc/>
@@ -137,12 +137,12 @@ internal sealed class SealedObject : ReplicatedObject
     /// <inheritdoc/>
     public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
     {
-        var said = SealedEntry.Read(payload, isJudged: true, out _)!;
-        yield return new(SealedTags.Author, said.Author);
-        if (said.Changes.Count + said.Needs.Count > 0 || said.Keys is not null) yield return SealedTags.Plain;
-        foreach (var tag in said.Changes.SelectMany(Describe)) yield return tag;
-        foreach (var need in said.Needs) yield return new(SealedTags.Needed, need.ToString());
-        if (said.Keys is { } keys) yield return new(SealedTags.Epoch, keys.Epoch);
+        var parsed = SealedEntry.Read(payload, isVerified: true, out _)!;
+        yield return new(SealedTags.Author, parsed.Author);
+        if (parsed.Changes.Count + parsed.Needs.Count > 0 || parsed.Keys is not null) yield return SealedTags.Plain;
+        foreach (var tag in parsed.Changes.SelectMany(Describe)) yield return tag;
+        foreach (var need in parsed.Needs) yield return new(SealedTags.RequestedEpoch, need.ToString());
+        if (parsed.Keys is { } keys) yield return new(SealedTags.Epoch, keys.Epoch);
     }
 
     /// <inheritdoc/>
@@ -151,30 +151,30 @@ internal sealed class SealedObject : ReplicatedObject
 
     private IEnumerable<Tag> Describe(Change change) => change switch
     {
-        Change.Brings(var card) => [new(SealedTags.Device, card.Device.KeyId.ToString()), new(SealedTags.Person, card.Person.KeyId.ToString()),
-            new(SealedTags.Brought, card.Person.KeyId.ToString())],
+        Change.AddDevice(var card) => [new(SealedTags.Device, card.Device.KeyId.ToString()), new(SealedTags.Person, card.Person.KeyId.ToString()),
+            new(SealedTags.CardPerson, card.Person.KeyId.ToString())],
         Change.Closes(var link) => [new(SealedTags.Closed, link)],
-        Change.Gives(var person, var right) => RightsUpTo(right, person),
+        Change.GrantRight(var person, var right) => RightsUpTo(right, person),
         Change.Joins(var link, var card, _, var right) => RightsUpTo(right, card.Person.KeyId.ToString())
             .Concat([new(SealedTags.Joined, link), new(SealedTags.Guest, card.Device.KeyId.ToString()), new(SealedTags.Person, card.Person.KeyId.ToString())]),
-        Change.Opens opens => [new(SealedTags.Link, opens.Id)],
-        Change.Strikes(var strike) => [new(SealedTags.Struck, SealedTags.StruckBy(strike.Device, strike.Person.KeyId.ToString()))],
+        Change.OpenLink opens => [new(SealedTags.Link, opens.Id)],
+        Change.Strikes(var strike) => [new(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(strike.Device, strike.Person.KeyId.ToString()))],
         Change.Takes(var person, var right) => Enumerable.Range((int)right, Right.Manage - right + 1)
             .SelectMany(each => new Tag[] { new(SealedTags.RightOf((Right)each), person), new(SealedTags.TakenOf((Right)each), person) }),
-        Change.Undoes(var undone) => [new(SealedTags.Undone, undone.ToString())],
+        Change.UndoEntry(var undone) => [new(SealedTags.Undone, undone.ToString())],
         _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
 
-    private void NameNewKeys()
+    private void IndexNewKeyIds()
     {
-        var (log, known) = (Scope.Log, _namedUpTo.Version);
+        var (log, known) = (Scope.Log, _hintsIndexedUpTo.Version);
         var ids = ((string[])[SealedTags.Device, SealedTags.Guest, SealedTags.Link]).SelectMany(NewValuesOf).Concat(Owners.Keys);
         foreach (var id in ids.Select(id => ContentHash.Parse(id)))
         {
             uint hint = KeyBox.HintIn(id.ToBytes());
-            if (!_named.TryAdd(hint, [id])) _named[hint].Add(id);
+            if (!_keyIdsByHint.TryAdd(hint, [id])) _keyIdsByHint[hint].Add(id);
         }
-        _namedUpTo = (log.Count, log.FrontierVersion);
+        _hintsIndexedUpTo = (log.Count, log.FrontierVersion);
 
         IEnumerable<string> NewValuesOf(string key) => log.EntriesBetween(known, log.FrontierVersion, TagFilter.OfKeys(Scope.Tag(key, "").Key))
             .SelectMany(entry => Scope.TagsOf(entry, key)).Select(tag => tag.Value);
@@ -185,23 +185,23 @@ internal sealed class SealedObject : ReplicatedObject
 
     // Returns the author's public key. The author can be an owner, or the device or person on a card in the history or in this entry.
     private PublicKey? KeyOf(SealedEntry entry, DagVersion at) => Owners.GetValueOrDefault(entry.Author)?.Person ?? CardOf(entry.Author, at)?.Device
-        ?? Within(at, SealedTags.Person, entry.Author).Take(1).SelectMany(CardsIn).Concat(entry.Changes.Select(CardIn).OfType<Card>())
+        ?? EntriesTagged(at, SealedTags.Person, entry.Author).Take(1).SelectMany(CardsIn).Concat(entry.Changes.Select(CardIn).OfType<Card>())
             .SelectMany(card => new[] { card.Device, card.Person }).FirstOrDefault(key => key.KeyId.ToString() == entry.Author);
 
-    private static Card? CardIn(Change change) => change is Change.Brings(var card) ? card : (change as Change.Joins)?.Card;
+    private static Card? CardIn(Change change) => change is Change.AddDevice(var card) ? card : (change as Change.Joins)?.Card;
 
     private TagFilter PlainEntries => TagFilter.Of(Scope.Tag(SealedTags.Plain.Key, SealedTags.Plain.Value));
 
-    private static Dictionary<string, Owner>? OwnersIn(Literal.Map create, bool isJudged)
+    private static Dictionary<string, Owner>? OwnersIn(Literal.Map create, bool isVerified)
     {
         var owners = new Dictionary<string, Owner>(StringComparer.Ordinal);
         foreach (var each in ((Literal.Array)create["owners"]!).Items)
         {
-            if (Owner.Read(each, isJudged) is not { } owner || !owners.TryAdd(owner.Person.KeyId.ToString(), owner)) return null;
+            if (Owner.Read(each, isVerified) is not { } owner || !owners.TryAdd(owner.Person.KeyId.ToString(), owner)) return null;
         }
         return owners;
     }
 
-    private const int EntriesHeldMax = 1_024;
+    private const int CachedEntriesMax = 1_024;
     private const int JudgesMax = 4;
 }

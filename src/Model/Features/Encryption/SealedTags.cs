@@ -16,10 +16,10 @@ internal static class SealedTags
     public const string Person = "person";
 
     /// <summary>The key of the tag that names the person on a card that is not part of a join.</summary>
-    public const string Brought = "brought";
+    public const string CardPerson = "brought";
 
-    /// <summary>The key of the tag that names a revoked device. <see cref="StruckBy"/> gives its value.</summary>
-    public const string Struck = "struck";
+    /// <summary>The key of the tag that names a revoked device. <see cref="RevokedDeviceValue"/> gives its value.</summary>
+    public const string RevokedDevice = "struck";
 
     /// <summary>The key of the tag that names an entry whose changes are undone.</summary>
     public const string Undone = "undone";
@@ -37,7 +37,7 @@ internal static class SealedTags
     public const string Epoch = "epoch";
 
     /// <summary>The key of the tag that names an epoch whose key the author requests.</summary>
-    public const string Needed = "needed";
+    public const string RequestedEpoch = "needed";
 
     /// <summary>The tag of every entry that has changes of rights, key boxes or key requests.</summary>
     public static readonly Tag Plain = new("plain", "t");
@@ -45,7 +45,7 @@ internal static class SealedTags
     /// <summary>
     /// Returns the tag value for a revoked device. It includes the revoking person, because anybody can revoke a device that is not theirs.
     /// </summary>
-    public static string StruckBy(string device, string person) => $"{device} {person}";
+    public static string RevokedDeviceValue(string device, string person) => $"{device} {person}";
 
     /// <summary>Returns the key of the tag that names a person who gains or loses the right.</summary>
     public static string RightOf(Right right) => Change.NameOf(right);

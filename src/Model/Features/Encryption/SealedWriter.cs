@@ -8,12 +8,12 @@ namespace Hhs.Model.Types.Sealed;
 /// <param name="contents">The object's decrypted contents on this device.</param>
 /// <param name="keys">Chooses the epoch to encrypt with.</param>
 /// <param name="own">The author's secret.</param>
-internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeeper keys, MemberSecret own)
+internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents, KeyRotation keys, MemberSecret own)
 {
     /// <summary>Builds the signed create payload of a private object.</summary>
     /// <param name="inner">The create payload of the inner object, which only members see.</param>
     /// <param name="own">The secret of the author, which is an owner or an owner's device.</param>
-    /// <param name="owners">The owners, each as returned by <see cref="Owner.Make"/>.</param>
+    /// <param name="owners">The owners, each as returned by <see cref="Owner.Create"/>.</param>
     /// <param name="card">The device's card, or null if the author is an owner's own key.</param>
     /// <param name="random">32 cryptographically random bytes.</param>
     public static Literal.Map Create(Literal.Map inner, MemberSecret own, IReadOnlyList<Literal.Map> owners, Card? card, ReadOnlySpan<byte> random)
@@ -22,22 +22,22 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
         var salt = own.SaltOf(random, [.. text, .. CanonicalJson.Write(new Literal.Array([.. owners]))]);
         byte[] seed = own.Derive("seed", salt.ToBytes());
         var name = Keyring.NameOf(seed, own.Id, salt);
-        byte[] boxes = [.. owners.Select(owner => Owner.Read(owner, isJudged: true)!).Where(owner => owner.Person.KeyId.ToString() != own.Id)
-            .SelectMany(owner => KeyBox.Long(own, salt, new(ContentHash.Parse(owner.Person.KeyId.ToString()), owner.Boxes), seed, name, default))];
+        byte[] boxes = [.. owners.Select(owner => Owner.Read(owner, isVerified: true)!).Where(owner => owner.Person.KeyId.ToString() != own.Id)
+            .SelectMany(owner => KeyBox.CreateLong(own, salt, new(ContentHash.Parse(owner.Person.KeyId.ToString()), owner.Boxes), seed, name, default))];
         var payload = Literal.Map.Of(
             ("action", "create"), ("type", SealedType.Id), ("owners", new Literal.Array([.. owners])), ("salt", salt.ToString()),
                 (SignedPayload.Author, own.Id),
             ("keys", new EpochKeys(name, new Dictionary<ContentHash, ContentHash>(), null, [], boxes).ToLiteral()),
             ("content", ContentOf(text, name, seed, default, own.Id, salt)));
-        if (card is not null) payload = payload.With("change", new Literal.Array(new Change.Brings(card).ToLiteral()));
-        return payload.With(SignedPayload.Signature, Convert.ToBase64String(own.Signing.Sign(SealedObject.TextOfCreate(payload))));
+        if (card is not null) payload = payload.With("change", new Literal.Array(new Change.AddDevice(card).ToLiteral()));
+        return payload.With(SignedPayload.Signature, Convert.ToBase64String(own.Signing.Sign(SealedObject.SignedBytesOfCreate(payload))));
     }
 
     /// <summary>Returns true if this member should distribute keys, because a reader lacks the current key or the key must be rotated.</summary>
-    public bool IsToHandOut(DagVersion at)
+    public bool ShouldDistributeKeys(DagVersion at)
     {
         if (contents.Object is null || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return false;
-        var (epoch, missing) = keys.At(Known);
+        var (epoch, missing) = keys.At(LatestVersion);
         return epoch is null || missing.Count > 0;
     }
 
@@ -54,7 +54,7 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
         if (operation is null) return Seal(null, changes, at, random);
         var text = Literal.Map.Of(("do", operation));
         // If some entries could not be decrypted, name the inner entries that the operation is based on.
-        if (!contents.IsWhole(at)) text = text.With("on", contents.Log.PositionOf(contents.At(at)).ToLiteral());
+        if (!contents.IsFullyDecrypted(at)) text = text.With("on", contents.Log.PositionOf(contents.At(at)).ToLiteral());
         return Seal(text, changes, at, random);
     }
 
@@ -63,39 +63,39 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
         Seal(Literal.Map.Of(("moved", to.ToString())), [], at, random);
 
     /// <summary>Builds the payload that requests the keys of the given epochs.</summary>
-    public Literal.Map Ask(IReadOnlyList<ContentHash> epochs, DagVersion at, ReadOnlySpan<byte> random)
+    public Literal.Map RequestKeys(IReadOnlyList<ContentHash> epochs, DagVersion at, ReadOnlySpan<byte> random)
     {
         var need = new Literal.Array([.. epochs.Select(epoch => (Literal)epoch.ToString())]);
-        return Sign(Begin(CanonicalJson.Write(need), at, random, out _).With("need", need), at);
+        return Sign(StartPayload(CanonicalJson.Write(need), at, random, out _).With("need", need), at);
     }
 
     /// <summary>Builds the payload that sends an epoch's key to readers that lack it.</summary>
-    public Literal.Map Give(ContentHash epoch, IReadOnlyList<Reader> to, DagVersion at, ReadOnlySpan<byte> random) =>
-        Sign(Begin(epoch.ToBytes(), at, random, out var salt).With("keys", keys.Give(epoch, to, salt).ToLiteral()), at);
+    public Literal.Map SendKey(ContentHash epoch, IReadOnlyList<KeyRecipient> to, DagVersion at, ReadOnlySpan<byte> random) =>
+        Sign(StartPayload(epoch.ToBytes(), at, random, out var salt).With("keys", keys.CreateBoxes(epoch, to, salt).ToLiteral()), at);
 
     // Keys are always chosen at the latest version. So a write on an earlier version stays hidden from members who were removed since.
-    private DagVersion Known => obj.Scope.Log.FrontierVersion;
+    private DagVersion LatestVersion => obj.Scope.Log.FrontierVersion;
 
     private (Literal.Map Payload, bool IsSaid) Seal(Literal.Map? text, IReadOnlyList<Change> changes, DagVersion at, ReadOnlySpan<byte> random)
     {
         byte[] plain = JsonText.Write(text ?? Literal.Map.Empty);
-        var said = new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())]);
-        var payload = Begin([.. plain, .. CanonicalJson.Write(said)], at, random, out var salt);
-        if (changes.Count > 0) payload = payload.With("change", said);
-        bool isSaid = changes.Count > 0;
-        if (!isSaid)
+        var changeList = new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())]);
+        var payload = StartPayload([.. plain, .. CanonicalJson.Write(changeList)], at, random, out var salt);
+        if (changes.Count > 0) payload = payload.With("change", changeList);
+        bool isComplete = changes.Count > 0;
+        if (!isComplete)
         {
-            var handed = keys.HandOut(Known, salt, out var epoch, out byte[] seed);
-            if (handed is not null) payload = payload.With("keys", handed.ToLiteral());
-            isSaid = handed is null || handed.Boxes.Count() >= keys.At(Known).Missing.Count;
-            if (isSaid && text is not null) payload = payload.With("content", ContentOf(plain, epoch, seed, obj.Id, own.Id, salt));
+            var distributed = keys.DistributeKeys(LatestVersion, salt, out var epoch, out byte[] seed);
+            if (distributed is not null) payload = payload.With("keys", distributed.ToLiteral());
+            isComplete = distributed is null || distributed.Boxes.Count() >= keys.At(LatestVersion).Missing.Count;
+            if (isComplete && text is not null) payload = payload.With("content", ContentOf(plain, epoch, seed, obj.Id, own.Id, salt));
         }
-        return (Sign(payload, at), isSaid);
+        return (Sign(payload, at), isComplete);
     }
 
-    private Literal.Map Begin(byte[] said, DagVersion at, ReadOnlySpan<byte> random, out ContentHash salt)
+    private Literal.Map StartPayload(byte[] body, DagVersion at, ReadOnlySpan<byte> random, out ContentHash salt)
     {
-        salt = own.SaltOf(random, [.. said, .. CanonicalJson.Write(obj.Scope.Log.PositionOf(at).ToLiteral())]);
+        salt = own.SaltOf(random, [.. body, .. CanonicalJson.Write(obj.Scope.Log.PositionOf(at).ToLiteral())]);
         return Literal.Map.Of(("action", "seal"), ("salt", salt.ToString()));
     }
 
@@ -103,5 +103,5 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
         BoundSignature.Sign(payload, own.Signing, obj.Scope, obj.TypeId, obj.Scope.Log.PositionOf(at));
 
     private static Literal.Map ContentOf(byte[] text, ContentHash epoch, byte[] seed, ContentHash objectId, string author, ContentHash salt) =>
-        Literal.Map.Of(("epoch", epoch.ToString()), ("text", Plaintext.Seal(text, seed, objectId, author, salt)));
+        Literal.Map.Of(("epoch", epoch.ToString()), ("text", ContentCipher.Encrypt(text, seed, objectId, author, salt)));
 }

@@ -39,22 +39,22 @@ internal static class XWing
     {
         ciphertext = new byte[CiphertextBytes];
         secret = [];
-        var own = publicKey[LatticeKeyBytes..];
+        var recipientKey = publicKey[LatticeKeyBytes..];
         Span<byte> inner = stackalloc byte[SecretBytes], agreed = stackalloc byte[SecretBytes];
-        if (!X25519.TryAgree(random[SecretBytes..], own, agreed)) return false;
+        if (!X25519.TryAgree(random[SecretBytes..], recipientKey, agreed)) return false;
         X25519.PublicKeyOf(random[SecretBytes..]).CopyTo(ciphertext, LatticeCiphertextBytes);
         try
         {
             var kem = new MLKemEncapsulator(MLKemParameters.ml_kem_768);
             kem.Init(new ParametersWithRandom(MLKemPublicKeyParameters.FromEncoding(MLKemParameters.ml_kem_768, publicKey[..LatticeKeyBytes].ToArray()),
-                new SecureRandom(new Given(random[..SecretBytes].ToArray()), 0)));
+                new SecureRandom(new FixedRandom(random[..SecretBytes].ToArray()), 0)));
             kem.Encapsulate(ciphertext.AsSpan(0, LatticeCiphertextBytes), inner);
         }
         catch (ArgumentException)   // The coefficients of the ML-KEM key are out of range.
         {
             return false;
         }
-        secret = Combine(inner, agreed, ciphertext.AsSpan(LatticeCiphertextBytes), own);
+        secret = Combine(inner, agreed, ciphertext.AsSpan(LatticeCiphertextBytes), recipientKey);
         return true;
     }
 
@@ -97,7 +97,7 @@ internal static class XWing
     private static readonly byte[] Label = [0x5c, 0x2e, 0x2f, 0x2f, 0x5e, 0x5c];
 
     /// <summary>A random generator that returns the caller's bytes, which makes encapsulation deterministic.</summary>
-    private sealed class Given(byte[] bytes) : IRandomGenerator
+    private sealed class FixedRandom(byte[] bytes) : IRandomGenerator
     {
         private int _used;
 

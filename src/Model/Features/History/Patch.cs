@@ -13,7 +13,7 @@ internal sealed class Patch
     private readonly DagLog _log;
     private readonly DagVersion _from, _to;
     private readonly HashSet<int>? _undone;
-    private bool _hasPassedOver;
+    private bool _hasSkipped;
 
     private Patch(DagLog log, DagVersion from, DagVersion to, DagVersion now, HashSet<int>? undone) =>
         (_log, _from, _to, Now, _undone) = (log, from, to, now, undone);
@@ -41,7 +41,7 @@ internal sealed class Patch
     public static bool Differs(ReplicatedObject target, DagVersion version, DagVersion now)
     {
         var back = new Patch(target.Scope.Log, now, version, now, null) { IsLenient = true };
-        return back.For(target).Any() || back._hasPassedOver;
+        return back.OperationsFor(target).Any() || back._hasSkipped;
     }
 
     /// <summary>The version on top of which the operations will be written.</summary>
@@ -63,27 +63,27 @@ internal sealed class Patch
     /// <summary>Returns the patch's operations for an object. They are unsigned, and most have no nonce.</summary>
     /// <remarks>Each operation is valid at <see cref="Now"/>, and also after the other operations.</remarks>
     /// <exception cref="ArgumentException">The object, or a changed object inside it, does not support undo.</exception>
-    public IEnumerable<Literal.Map> For(ReplicatedObject target)
+    public IEnumerable<Literal.Map> OperationsFor(ReplicatedObject target)
     {
         if (target.Description?.Patch is { } patch) return patch(target, this);
-        PassOver(target.Description?.Title ?? $"a {Reject.Excerpt(target.TypeId)}");
+        ReportUnsupported(target.Description?.Title ?? $"a {Reject.Excerpt(target.TypeId)}");
         return [];
     }
 
     /// <summary>Returns the patch's operations for a nested object. Returns none if the only change is the nested object's creation.</summary>
-    public IEnumerable<Literal.Map> ForNested(ReplicatedObject child, IEnumerable<int> changed) =>
-        changed.Any(entry => _log.HashOf(entry) != child.Id) ? For(child) : [];
+    public IEnumerable<Literal.Map> OperationsForNested(ReplicatedObject child, IEnumerable<int> changed) =>
+        changed.Any(entry => _log.HashOf(entry) != child.Id) ? OperationsFor(child) : [];
 
     /// <summary>Returns true if the winning write at <c>from</c> is not being undone, so that its value must stay.</summary>
     /// <remarks>Without this check, undoing a concurrent write could revive an older write, which might then win.</remarks>
-    public bool Spares(ConflictCandidate? shown) => shown is not null && _log.TryIndex(shown.Entry, out int entry) && _undone?.Contains(entry) == false;
+    public bool Preserves(ConflictCandidate? winner) => winner is not null && _log.TryIndex(winner.Entry, out int entry) && _undone?.Contains(entry) == false;
 
     /// <summary>Reports a change that cannot be undone. A lenient patch skips the change.</summary>
     /// <exception cref="ArgumentException">The patch is a revert or restore, which must be complete.</exception>
-    public void PassOver(string title)
+    public void ReportUnsupported(string title)
     {
         if (!IsLenient) throw new ArgumentException($"{title} has no undo: it cannot be restored or reverted");
-        _hasPassedOver = true;
+        _hasSkipped = true;
     }
 
     /// <summary>Returns the patch's three versions for one object. The target version always includes the object's creation.</summary>
@@ -91,28 +91,28 @@ internal sealed class Patch
     /// An entry that is now ignored, for example after a revoked permission, needs no undo.
     /// A restore writes its data again if the restored version showed it.
     /// </remarks>
-    public (Sight From, Sight To, Sight Now) Sights(ObjectScope scope, ObjectAuthority? authority)
+    public (PatchVersion From, PatchVersion To, PatchVersion Now) VersionsFor(ObjectScope scope, ObjectAuthority? authority)
     {
-        _log.TryIndex(scope.Id, out int made);
-        var counts = scope.Counting(authority, Now);
-        Sight from = new(_log, _from, Now, counts), now = new(_log, Now, Now, counts);
-        if (_undone is not null) return (from, new(_log, _to, Now, IsLeft), now);
-        var to = _log.Includes(_to, made) ? _to : _log.MinimalVersionOf([.. _to.Tips, made]);
-        return (from, new(_log, to, to, scope.Counting(authority, to)), now);
+        _log.TryIndex(scope.Id, out int createEntry);
+        var counts = scope.EffectiveEntries(authority, Now);
+        PatchVersion from = new(_log, _from, Now, counts), now = new(_log, Now, Now, counts);
+        if (_undone is not null) return (from, new(_log, _to, Now, IsRemaining), now);
+        var to = _log.Includes(_to, createEntry) ? _to : _log.MinimalVersionOf([.. _to.Tips, createEntry]);
+        return (from, new(_log, to, to, scope.EffectiveEntries(authority, to)), now);
 
-        bool IsLeft(int entry) => entry == made || (!_undone.Contains(entry) && counts?.Invoke(entry) != false);
+        bool IsRemaining(int entry) => entry == createEntry || (!_undone.Contains(entry) && counts?.Invoke(entry) != false);
     }
 
     /// <summary>Returns the object's entries with the tag key that take effect in only one of <c>from</c> and <c>to</c>, in ascending order.</summary>
-    public IEnumerable<int> Changed(ObjectScope scope, ObjectAuthority? authority, string key)
+    public IEnumerable<int> ChangedEntries(ObjectScope scope, ObjectAuthority? authority, string key)
     {
-        var (from, to, _) = Sights(scope, authority);
+        var (from, to, _) = VersionsFor(scope, authority);
         var entries = IsRestore ? scope.EntriesSince(authority, to.At, Now, key) : UndoneByKey[scope.Tag(key, "").Key];
         return entries.Where(entry => from.Has(entry) != to.Has(entry));
     }
 
     /// <summary>Returns the object's entries with the tag key that are in <c>now</c> but not in <c>from</c>, in ascending order.</summary>
-    public IReadOnlyList<int> Later(ObjectScope scope, string key) => _log.EntriesBetween(_from, Now, TagFilter.OfKeys(scope.Tag(key, "").Key));
+    public IReadOnlyList<int> LaterEntries(ObjectScope scope, string key) => _log.EntriesBetween(_from, Now, TagFilter.OfKeys(scope.Tag(key, "").Key));
 
     /// <summary>
     /// The maximum total size of the values in one operation, in bytes. An operation of this size still fits into an entry after encryption.
@@ -125,7 +125,7 @@ internal sealed class Patch
 /// <param name="At">The version whose data is read.</param>
 /// <param name="JudgedFrom">The version from which permissions are evaluated.</param>
 /// <param name="Counts">Returns true for the entries that take effect. Null means all entries.</param>
-internal sealed record Sight(DagLog Log, DagVersion At, DagVersion JudgedFrom, Func<int, bool>? Counts)
+internal sealed record PatchVersion(DagLog Log, DagVersion At, DagVersion JudgedFrom, Func<int, bool>? Counts)
 {
     /// <summary>Returns true if the entry is in the version's history and takes effect.</summary>
     public bool Has(int entry) => Log.Includes(At, entry) && Counts?.Invoke(entry) != false;

@@ -13,14 +13,14 @@ namespace Hhs.Model.Types;
 /// </remarks>
 /// <param name="Time">The Unix time in milliseconds, or 0 if the time is not recorded.</param>
 /// <param name="Mark">Six random bytes in Base64, which make equal operations distinct. Null until they are generated.</param>
-/// <param name="Name">The author's name as returned by <see cref="Clean"/>, or null for no name.</param>
+/// <param name="Name">The author's name as returned by <see cref="NormalizeName"/>, or null for no name.</param>
 internal readonly record struct Stamp(long Time, string? Mark, string? Name)
 {
     /// <summary>An optional text, without <c>~</c>, by which the writer can find the entry again. The name is shortened so that the prefix fits.</summary>
     public string? Prefix { get; init; }
 
     /// <summary>True if a revert or restore wrote the operation.</summary>
-    public bool IsOfUndo => Mark?.StartsWith(UndoMark, StringComparison.Ordinal) == true;
+    public bool IsUndo => Mark?.StartsWith(UndoMark, StringComparison.Ordinal) == true;
 
     /// <summary>
     /// The stamp of an insert that restores deleted data. It is the same for all writers, so two users who restore from the same version produce one entry.
@@ -36,7 +36,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         Span<byte> time = stackalloc byte[sizeof(long)];
         time.Clear();
         Convert.TryFromBase64Chars(nonce.AsSpan(start, PartUnits), time[^PartBytes..], out _);
-        return new(BinaryPrimitives.ReadInt64BigEndian(time), nonce[(end - PartUnits)..end], Clean(nonce[(end + 1)..]))
+        return new(BinaryPrimitives.ReadInt64BigEndian(time), nonce[(end - PartUnits)..end], NormalizeName(nonce[(end + 1)..]))
         {
             Prefix = start > 0 ? nonce[..start] : null,
         };
@@ -67,11 +67,11 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
     /// <summary>
     /// Normalizes an author name to one line without invisible characters, and shortens it at a character boundary. Returns null if the result is empty.
     /// </summary>
-    public static string? Clean(string? name)
+    public static string? NormalizeName(string? name)
     {
         if (name is null) return null;
         bool isPlain = name.Length <= NameUnitsMax && !name.AsSpan().ContainsAnyExceptInRange(' ', '~');
-        string clean = (isPlain ? name : Cut(Visible(name).Trim(), NameUnitsMax)).Trim();
+        string clean = (isPlain ? name : Truncate(RemoveInvisible(name).Trim(), NameUnitsMax)).Trim();
         return clean.Length > 0 ? clean : null;
     }
 
@@ -82,11 +82,11 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         BinaryPrimitives.WriteInt64BigEndian(time, Time is > 0 and <= TimeMax ? Time : 0);
         Span<char> digits = stackalloc char[PartUnits];
         Convert.TryToBase64Chars(time[^PartBytes..], digits, out _);
-        return $"{Prefix}{digits}{Mark}{Separator}{(Prefix is null ? Name : Cut(Name ?? "", NameUnitsMax - Prefix.Length))}";
+        return $"{Prefix}{digits}{Mark}{Separator}{(Prefix is null ? Name : Truncate(Name ?? "", NameUnitsMax - Prefix.Length))}";
     }
 
     // Removes invisible characters, except the two zero-width joiners that Persian words and emoji need. A lone surrogate becomes U+FFFD.
-    private static string Visible(string name)
+    private static string RemoveInvisible(string name)
     {
         var visible = new StringBuilder();
         foreach (var rune in name.EnumerateRunes())
@@ -99,7 +99,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
 
     private static bool IsInvisible(Rune rune) => Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format;
 
-    private static string Cut(string name, int unitsMax)
+    private static string Truncate(string name, int unitsMax)
     {
         if (name.Length <= unitsMax) return name;
         int end = 0;

@@ -7,31 +7,31 @@ namespace Hhs.Model.Parts;
 internal static class RunEdits
 {
     /// <summary>Returns the operations that turn the current list into the items of a snapshot range.</summary>
-    public static IReadOnlyList<Literal.Map> Of(ReplicatedSequence list, HeldRange now)
+    public static IReadOnlyList<Literal.Map> Of(ReplicatedSequence list, SnapshotRange now)
     {
         var view = list.View(list.Scope.Log.FrontierVersion);
-        Literal[] old = [.. view.Items()], items = [.. now.Items.Select(item => ((Literal.Array)HeldRange.ValueOf(item)).Items[2])];
-        var (start, removed, added) = Between(old.Length, items.Length, (i, j) => old[i].Equals(items[j]));
+        Literal[] old = [.. view.Items()], items = [.. now.Items.Select(item => ((Literal.Array)SnapshotRange.ValueOf(item)).Items[2])];
+        var (start, removed, added) = DifferingRange(old.Length, items.Length, (i, j) => old[i].Equals(items[j]));
         var deletes = removed > 0 ? SequencePayloads.Delete(view, start, removed) : [];
-        var inserts = items[start..(start + added)].Chunk(SequencePayloads.ItemsMax).Reverse().Select(some => SequencePayloads.Insert(view, start, some));
+        var inserts = items[start..(start + added)].Chunk(SequencePayloads.ItemsMax).Reverse().Select(batch => SequencePayloads.Insert(view, start, batch));
         return [.. deletes, .. inserts];
     }
 
     /// <summary>Returns the operations that turn the current text into the text of a snapshot range.</summary>
-    public static IReadOnlyList<Literal.Map> Of(ReplicatedText text, HeldRange wanted)
+    public static IReadOnlyList<Literal.Map> Of(ReplicatedText text, SnapshotRange target)
     {
         var view = text.View(text.Scope.Log.FrontierVersion);
-        string old = view.Text, now = string.Concat(wanted.Items.Select(item => ((Literal.String)((Literal.Array)HeldRange.ValueOf(item)).Items[2]).Value));
-        var (start, removed, added) = Between(old, now);
+        string old = view.Text, now = string.Concat(target.Items.Select(item => ((Literal.String)((Literal.Array)SnapshotRange.ValueOf(item)).Items[2]).Value));
+        var (start, removed, added) = DifferingRange(old, now);
         var operations = new List<Literal.Map>(removed > 0 ? TextPayloads.Delete(view, start, removed) : []);
         if (added > 0) operations.Add(TextPayloads.Insert(view, start, now.Substring(start, added)));
         return operations;
     }
 
     /// <summary>Returns the start of the range in which two strings differ, and its length in each string. The range never splits a surrogate pair.</summary>
-    public static (int Start, int Removed, int Added) Between(string old, string now)
+    public static (int Start, int Removed, int Added) DifferingRange(string old, string now)
     {
-        var (start, removed, added) = Between(old.Length, now.Length, (i, j) => old[i] == now[j]);
+        var (start, removed, added) = DifferingRange(old.Length, now.Length, (i, j) => old[i] == now[j]);
         if (start > 0 && char.IsHighSurrogate(now.Length > start - 1 ? now[start - 1] : old[start - 1]))
             (start, removed, added) = (start - 1, removed + 1, added + 1);
         bool endsWithin = IsWithinPair(old, start + removed) || IsWithinPair(now, start + added);
@@ -41,7 +41,7 @@ internal static class RunEdits
     }
 
     // Returns the range that remains of two sequences after removing their common prefix and suffix.
-    private static (int Start, int Removed, int Added) Between(int old, int now, Func<int, int, bool> isSame)
+    private static (int Start, int Removed, int Added) DifferingRange(int old, int now, Func<int, int, bool> isSame)
     {
         int start = 0, end = 0;
         while (start < old && start < now && isSame(start, start)) start++;

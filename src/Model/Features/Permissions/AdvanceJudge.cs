@@ -16,7 +16,7 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
     private readonly ObjectScope _scope = authority.Scope;
     private readonly Dictionary<int, bool> _live = [];
     private readonly Dictionary<int, DagVersion> _imported = [];
-    private Stack<int>? _open;   // The ref-advances that need a verdict. The one that imports the most is on top.
+    private Stack<int>? _undecided;   // The ref-advances that need a verdict. The one that imports the most is on top.
 
     /// <summary>Returns the version of the capability object by which an entry is judged.</summary>
     public DagVersion VersionFor(int entry)
@@ -31,12 +31,12 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
     {
         if (_scope.IsLive?.Invoke(advance) == false) return false;
         if (_live.TryGetValue(advance, out bool known)) return known;
-        if (IsSureToBeLive(advance)) return true;
+        if (IsAlwaysLive(advance)) return true;
         // Fast path: usually no concurrent ref-advance needs a verdict first.
-        if (Beside(advance, _scope.IsLive).All(IsSureToBeLive)) return _live[advance] = Judge(advance);
-        _open ??= new(_scope.Log.EntriesBetween(DagVersion.Empty, from, authority.AdvanceFilter).Where(each => !IsSureToBeLive(each))
+        if (ConcurrentLaterAdvances(advance, _scope.IsLive).All(IsAlwaysLive)) return _live[advance] = Judge(advance);
+        _undecided ??= new(_scope.Log.EntriesBetween(DagVersion.Empty, from, authority.AdvanceFilter).Where(each => !IsAlwaysLive(each))
             .OrderBy(each => Log.HistorySizeOf(ImportedBy(each))));
-        while (!_live.ContainsKey(advance) && _open.TryPop(out int next))
+        while (!_live.ContainsKey(advance) && _undecided.TryPop(out int next))
         {
             if (!_live.ContainsKey(next)) _live.Add(next, Judge(next));
         }
@@ -45,25 +45,25 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
 
     private bool Judge(int advance)
     {
-        var version = Log.MinimalVersionOf(Beside(advance, IsLive).Append(advance).SelectMany(TipsOf));
+        var version = Log.MinimalVersionOf(ConcurrentLaterAdvances(advance, IsLive).Append(advance).SelectMany(TipsOf));
         string author = authority.AuthorOf(advance)!;
         return authority.Rules.RefAdvance.Any(capability => caps.HasCapability(author, capability, version, refFrom));
     }
 
     // Returns the latest concurrent ref-advances that import a later version and pass the filter.
     // Imported versions only grow along a log, so the search stops at a ref-advance that imports no later version.
-    private IEnumerable<int> Beside(int advance, Func<int, bool>? passes)
+    private IEnumerable<int> ConcurrentLaterAdvances(int advance, Func<int, bool>? passes)
     {
         var imported = ImportedBy(advance);
-        return _scope.ConcurrentCover(from, _scope.Log.VersionOf(advance), authority.AdvanceFilter, Counts).Where(other => IsAbove(other, imported));
+        return _scope.ConcurrentCover(from, _scope.Log.VersionOf(advance), authority.AdvanceFilter, Counts).Where(other => ImportsMoreThan(other, imported));
 
-        bool Counts(int other) => !IsAbove(other, imported) || passes?.Invoke(other) != false;
+        bool Counts(int other) => !ImportsMoreThan(other, imported) || passes?.Invoke(other) != false;
     }
 
-    private bool IsSureToBeLive(int advance) =>
+    private bool IsAlwaysLive(int advance) =>
         _scope.Log.IsOfBase(advance) || (authority.Rules.RefAdvanceCreators && caps.IsCreator(authority.AuthorOf(advance)!));
 
-    private bool IsAbove(int advance, DagVersion version)
+    private bool ImportsMoreThan(int advance, DagVersion version)
     {
         var imported = ImportedBy(advance);
         return Log.Includes(imported, version) && !Log.Includes(version, imported);

@@ -10,7 +10,7 @@ internal static class AuthorityCollection
     {
         return new(StateNames.Authority, IsKeyed: true, () => Read() is { } item ? [item] : [])
         {
-            TouchedSince = before => authority.Advances(before).SequenceEqual(authority.Advances(at)) ? [] : [default],
+            ChangedKeysSince = before => authority.Advances(before).SequenceEqual(authority.Advances(at)) ? [] : [default],
             Find = key => key.IsEmpty ? Read() : null,
         };
 

@@ -51,7 +51,7 @@ public sealed record AuthorityRules(
     /// Replaces <see cref="All"/> with the type's operations. Only the expanded list is stored, so that every release judges the object alike.
     /// </summary>
     /// <remarks>If the operations are unknown (null), <see cref="All"/> stays, and the object is later refused.</remarks>
-    internal static IReadOnlyDictionary<string, string> SpelledOut(IReadOnlyDictionary<string, string> requirements, IReadOnlyList<string>? operations) =>
+    internal static IReadOnlyDictionary<string, string> ExpandAll(IReadOnlyDictionary<string, string> requirements, IReadOnlyList<string>? operations) =>
         operations is null || operations.Contains(All) || !requirements.TryGetValue(All, out string? others) ? requirements
             : requirements.Keys.Union(operations).Except([All]).ToDictionary(name => name, name => requirements.GetValueOrDefault(name, others));
 
@@ -72,7 +72,7 @@ public sealed record AuthorityRules(
     /// <summary>Returns the create payload of a custom type with these rules added. <see cref="All"/> is expanded to that type's operations.</summary>
     public Literal.Map WriteTo(Literal.Map create, NativeType? type)
     {
-        var requirements = SpelledOut(Requirements, type?.Operations);
+        var requirements = ExpandAll(Requirements, type?.Operations);
         create = create.With(CapabilityRefField, CapabilityRef)
             .With(RequirementsField, Literal.Map.FromPairs([.. requirements.Select(r => KeyValuePair.Create(r.Key, (Literal)r.Value))]));
         if (RefAdvance.Count > 0) create = create.With(RefAdvanceField, new Literal.Array([.. RefAdvance.Select(cap => (Literal)cap)]));

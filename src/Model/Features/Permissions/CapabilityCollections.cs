@@ -12,19 +12,19 @@ internal static class CapabilityCollections
     public static IEnumerable<StateCollection> Of(ReplicatedCapabilities caps, DagVersion at)
     {
         var view = caps.View(at);
-        yield return new(StateNames.Identities, IsKeyed: true, () => Found(view.Identities().Select(KeyOfName), Identity))
+        yield return new(StateNames.Identities, IsKeyed: true, () => FindAll(view.Identities().Select(KeyOfName), Identity))
         {
-            TouchedSince = before => Touched(before).Identities.Select(KeyOfName),
+            ChangedKeysSince = before => Touched(before).Identities.Select(KeyOfName),
             Find = Identity,
         };
-        yield return new(StateNames.Capabilities, IsKeyed: true, () => Found(Names().Select(KeyOfName), Capability))
+        yield return new(StateNames.Capabilities, IsKeyed: true, () => FindAll(Names().Select(KeyOfName), Capability))
         {
-            TouchedSince = before => Touched(before).Capabilities.Select(KeyOfName),
+            ChangedKeysSince = before => Touched(before).Capabilities.Select(KeyOfName),
             Find = Capability,
         };
-        yield return new(StateNames.Holders, IsKeyed: true, () => Found(Pairs().Select(KeyOfHolder), Holder))
+        yield return new(StateNames.Holders, IsKeyed: true, () => FindAll(Pairs().Select(KeyOfHolder), Holder))
         {
-            TouchedSince = before => Touched(before).Holders.Where(IsPair).Select(KeyOfHolder),
+            ChangedKeysSince = before => Touched(before).Holders.Where(IsPair).Select(KeyOfHolder),
             Find = Holder,
         };
 
@@ -33,7 +33,7 @@ internal static class CapabilityCollections
 
         IEnumerable<string> Names() => view.Capabilities().Where(CollectionItems.IsKey);
 
-        IEnumerable<(string CapName, string KeyId)> Pairs() => Names().SelectMany(name => view.Holders(name).Select(who => (name, who))).Where(IsPair);
+        IEnumerable<(string CapName, string KeyId)> Pairs() => Names().SelectMany(name => view.Holders(name).Select(keyId => (name, keyId))).Where(IsPair);
 
         StateItem? Identity(ReadOnlyMemory<byte> key)
         {
@@ -53,13 +53,13 @@ internal static class CapabilityCollections
         StateItem? Holder(ReadOnlyMemory<byte> key)
         {
             if (key.Length <= ContentHash.TextLength) return null;
-            string who = Encoding.UTF8.GetString(key.Span[^ContentHash.TextLength..]);
+            string keyId = Encoding.UTF8.GetString(key.Span[^ContentHash.TextLength..]);
             string name = Encoding.UTF8.GetString(key.Span[..^(ContentHash.TextLength + 1)]);
-            return !caps.IsCreator(who) && view.HasCapability(who, name) ? new(key, "true"u8.ToArray()) : null;
+            return !caps.IsCreator(keyId) && view.HasCapability(keyId, name) ? new(key, "true"u8.ToArray()) : null;
         }
     }
 
-    private static IEnumerable<StateItem> Found(IEnumerable<ReadOnlyMemory<byte>> keys, Func<ReadOnlyMemory<byte>, StateItem?> find) =>
+    private static IEnumerable<StateItem> FindAll(IEnumerable<ReadOnlyMemory<byte>> keys, Func<ReadOnlyMemory<byte>, StateItem?> find) =>
         keys.Select(find).OfType<StateItem>();
 
     private static ReadOnlyMemory<byte> KeyOfName(string name) => CollectionItems.KeyOf(name);

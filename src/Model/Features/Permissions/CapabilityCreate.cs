@@ -40,7 +40,7 @@ public sealed class CapabilityCreate
     private static string? Check(Literal literal, CapabilityType type)
     {
         if (!type.CreateFormat.Accepts(literal))
-            return type.CreateFormat.Refusal(literal, "the create payload of a capability object has a field missing, unknown or out of bounds");
+            return type.CreateFormat.ErrorMessage(literal, "the create payload of a capability object has a field missing, unknown or out of bounds");
         var map = (Literal.Map)literal;
         string[] creators = PayloadFormat.Texts(map["creators"]), keys = PayloadFormat.Texts(map["creatorKeys"]);
         if (creators.Length == 0) return "there must be at least one creator";

@@ -16,9 +16,9 @@ internal sealed class CapabilityIndex(ObjectScope scope)
 {
     private readonly Dictionary<int, CapabilityOperation> _operations = [];
     private readonly Dictionary<string, List<int>> _revokes = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, int> _keys = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _identityEntries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, HashSet<string>> _grantees = new(StringComparer.Ordinal);
-    private int _read;
+    private int _nextEntry;
 
     /// <summary>Returns the grant or revoke with the given entry number.</summary>
     public CapabilityOperation OperationOf(int entry)
@@ -38,7 +38,7 @@ internal sealed class CapabilityIndex(ObjectScope scope)
     public bool TryGetIdentity(string keyId, out int entry)
     {
         CatchUp();
-        return _keys.TryGetValue(keyId, out entry);
+        return _identityEntries.TryGetValue(keyId, out entry);
     }
 
     /// <summary>Returns every grantee that the capability was ever granted to or revoked from.</summary>
@@ -50,10 +50,10 @@ internal sealed class CapabilityIndex(ObjectScope scope)
 
     private void CatchUp()
     {
-        for (; _read < scope.Log.Count; _read++) Read(_read);
+        for (; _nextEntry < scope.Log.Count; _nextEntry++) IndexEntry(_nextEntry);
     }
 
-    private void Read(int entry)
+    private void IndexEntry(int entry)
     {
         string? pair = null, author = null, cap = null;
         bool isBarrier = false;
@@ -66,7 +66,7 @@ internal sealed class CapabilityIndex(ObjectScope scope)
                 case CapabilityTags.Author: author = tag.Value; break;
                 case CapabilityTags.GrantedCap: cap = tag.Value; break;
                 case CapabilityTags.Barrier: isBarrier = true; break;
-                case CapabilityTags.Ids: _keys.TryAdd(tag.Value, entry); break;
+                case CapabilityTags.Ids: _identityEntries.TryAdd(tag.Value, entry); break;
                 case CapabilityTags.Origin when tag.ValueAsHash is { } origin: (origins ??= []).Add(origin); break;
             }
         }

@@ -6,8 +6,8 @@ namespace Hhs.Model.Types.Capabilities;
 /// The specification walks these dependencies as a tree, and tracks the pairs of identity and capability on the current path.
 /// A query about a pair that is already on the path is answered with no ("cycle denial").</para>
 /// <para>A literal walk takes exponential time, so each answer is cached with its dependencies: the pairs on the path that cut it
-/// (<see cref="Finding.CutBy"/>),
-/// and the pairs that it visited (<see cref="Finding.Within"/>). If the current path has all of the former and none of the latter, the literal walk would
+/// (<see cref="CachedAnswer.CutBy"/>),
+/// and the pairs that it visited (<see cref="CachedAnswer.Within"/>). If the current path has all of the former and none of the latter, the literal walk would
 /// give the same answer, so the cached answer is reused. Without cycles, every entry is judged once.</para>
 /// <para>With cycles, there can be one answer for each way to enter them.
 /// So a query is answered with no if it cuts cycles at more than <see cref="CutPairsMax"/> pairs,
@@ -18,7 +18,7 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
 {
     private readonly DagLog _log = caps.Scope.Log;
     private readonly Dictionary<(string Who, string Cap), int> _pairs = [];
-    private readonly Dictionary<(int Pair, int Entry), List<Finding>> _findings = [];
+    private readonly Dictionary<(int Pair, int Entry), List<CachedAnswer>> _answers = [];
     private readonly Dictionary<(string Cap, int Entry), CapabilityRule> _rules = [];
     private readonly HashSet<int> _visiting = [];
     private bool _isExceeded;
@@ -27,10 +27,10 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
     public DagVersion From { get; } = from;
 
     /// <summary>Returns true if the identity holds the capability at a version.</summary>
-    public bool Has(string who, string cap, DagVersion at)
+    public bool Has(string keyId, string cap, DagVersion at)
     {
         _isExceeded = false;
-        return Judge(who, cap, at, new Frame()) && !_isExceeded;
+        return Judge(keyId, cap, at, new Frame()) && !_isExceeded;
     }
 
     /// <summary>Returns the surviving origins and the managers of a capability at a version.</summary>
@@ -49,12 +49,12 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
             .SelectMany(entry => caps.Scope.TagsOf(entry, CapabilityTags.Grants)).Select(tag => tag.Value).Distinct()];
 
     /// <inheritdoc/>
-    public DagVersion BoundOf(DagVersion before) => ObjectDelta.SealedBoundOf(_log, before, From);
+    public DagVersion BoundOf(DagVersion before) => ObjectDelta.StableBoundOf(_log, before, From);
 
-    private bool Judge(string who, string cap, DagVersion at, Frame parent)
+    private bool Judge(string keyId, string cap, DagVersion at, Frame parent)
     {
-        if (caps.IsCreator(who)) return true;
-        int pair = NumberOf(who, cap);
+        if (caps.IsCreator(keyId)) return true;
+        int pair = NumberOf(keyId, cap);
         if (_visiting.Contains(pair))
         {
             parent.CutBy.Add(pair);
@@ -63,7 +63,7 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         }
         if (_isExceeded) return false;
         var key = (pair, at.Tips.Length == 1 ? at.Tips[0] : -1);
-        if (key.Item2 >= 0 && Recall(key) is { } known)
+        if (key.Item2 >= 0 && FindCached(key) is { } known)
         {
             parent.Add(known);
             if (_visiting.Count + known.Height > DepthMax || parent.Cut.Count > CutPairsMax) _isExceeded = true;
@@ -76,22 +76,22 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         }
         _visiting.Add(pair);
         var frame = new Frame();
-        bool holds = Decide(who, cap, at, frame);
+        bool holds = Decide(keyId, cap, at, frame);
         _visiting.Remove(pair);
-        var finding = frame.Close(pair, holds);
-        parent.Add(finding);
+        var answer = frame.Close(pair, holds);
+        parent.Add(answer);
         if (parent.Cut.Count > CutPairsMax) _isExceeded = true;
         if (_isExceeded) return false;
-        if (key.Item2 >= 0) Remember(key, finding);
+        if (key.Item2 >= 0) AddToCache(key, answer);
         return holds;
     }
 
     // Follows steps 3 to 7 of docs/protocol/capabilities.md#rules.
-    private bool Decide(string who, string cap, DagVersion at, Frame frame)
+    private bool Decide(string keyId, string cap, DagVersion at, Frame frame)
     {
         var rule = RuleOf(cap, at);
         if (rule.Origins.Count == 0) return false;
-        string pair = ReplicatedCapabilities.PairOf(who, cap);
+        string pair = ReplicatedCapabilities.PairOf(keyId, cap);
         var revokes = caps.Index.RevokesOf(pair);
 
         // Rule B2: a valid revoke that is concurrent with the whole version removes the capability.
@@ -100,14 +100,14 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
             if (_log.Includes(From, revoke) && IsConcurrent(at, revoke) && IsValid(revoke, rule, frame)) return false;
         }
 
-        int last = -1;   // Remember the last revoke that voided a grant, because it probably voids the next grants too.
+        int lastRevoke = -1;   // Remember the last revoke that voided a grant, because it probably voids the next grants too.
         foreach (int grant in _log.Cover(at, TagFilter.Of(caps.Scope.Tag(CapabilityTags.Grants, pair)), entry => IsValid(entry, rule, frame)))
         {
             if (caps.Index.OperationOf(grant).IsRevoke) continue;
             // Rule B1: a valid revoke that is concurrent with the grant voids the grant.
-            if (last >= 0 && IsConcurrent(grant, last)) continue;
-            last = FirstValidConcurrent(grant);
-            if (last < 0) return true;
+            if (lastRevoke >= 0 && IsConcurrent(grant, lastRevoke)) continue;
+            lastRevoke = FirstValidConcurrent(grant);
+            if (lastRevoke < 0) return true;
         }
         return false;
 
@@ -148,26 +148,26 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
 
     private bool IsConcurrent(int a, int b) => !_log.Precedes(a, b) && !_log.Precedes(b, a);
 
-    private int NumberOf(string who, string cap)
+    private int NumberOf(string keyId, string cap)
     {
-        if (!_pairs.TryGetValue((who, cap), out int number)) _pairs.Add((who, cap), number = _pairs.Count);
+        if (!_pairs.TryGetValue((keyId, cap), out int number)) _pairs.Add((keyId, cap), number = _pairs.Count);
         return number;
     }
 
-    private Finding? Recall((int, int) key)
+    private CachedAnswer? FindCached((int, int) key)
     {
-        if (!_findings.TryGetValue(key, out var findings)) return null;
-        foreach (var finding in findings)
+        if (!_answers.TryGetValue(key, out var answers)) return null;
+        foreach (var answer in answers)
         {
-            if (finding.CutBy.All(_visiting.Contains) && !finding.Within.Any(_visiting.Contains)) return finding;
+            if (answer.CutBy.All(_visiting.Contains) && !answer.Within.Any(_visiting.Contains)) return answer;
         }
         return null;
     }
 
-    private void Remember((int, int) key, Finding finding)
+    private void AddToCache((int, int) key, CachedAnswer answer)
     {
-        if (!_findings.TryGetValue(key, out var findings)) _findings.Add(key, findings = new(1));
-        findings.Add(finding);
+        if (!_answers.TryGetValue(key, out var answers)) _answers.Add(key, answers = new(1));
+        answers.Add(answer);
     }
 
     /// <summary>The maximum length of a chain of delegations that a query follows.</summary>
@@ -177,31 +177,31 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
     public const int CutPairsMax = 8;
 
     /// <summary>A cached answer at one entry, with the pairs that it depends on.</summary>
-    private sealed record Finding(bool Holds, int[] CutBy, int[] Within, int[] Cut, int Height);
+    private sealed record CachedAnswer(bool Holds, int[] CutBy, int[] Within, int[] Cut, int Height);
 
     /// <summary>Collects the dependencies of an answer while the answer is computed.</summary>
     private sealed class Frame
     {
-        private readonly HashSet<int> _within = [];
+        private readonly HashSet<int> _visited = [];
         private int _height;
 
         public HashSet<int> CutBy { get; } = [];
 
         public HashSet<int> Cut { get; } = [];
 
-        public void Add(Finding finding)
+        public void Add(CachedAnswer answer)
         {
-            CutBy.UnionWith(finding.CutBy);
-            Cut.UnionWith(finding.Cut);
-            _within.UnionWith(finding.Within);
-            _height = Math.Max(_height, finding.Height);
+            CutBy.UnionWith(answer.CutBy);
+            Cut.UnionWith(answer.Cut);
+            _visited.UnionWith(answer.Within);
+            _height = Math.Max(_height, answer.Height);
         }
 
-        public Finding Close(int pair, bool holds)
+        public CachedAnswer Close(int pair, bool holds)
         {
             CutBy.Remove(pair);
-            _within.Add(pair);
-            return new(holds, [.. CutBy], [.. _within], [.. Cut], _height + 1);
+            _visited.Add(pair);
+            return new(holds, [.. CutBy], [.. _visited], [.. Cut], _height + 1);
         }
     }
 }

@@ -16,7 +16,7 @@ public static class CapabilityPayloads
     public static Literal.Map Create(CapabilityType type, string seed, IReadOnlyList<PublicKey> creators,
         IReadOnlyDictionary<string, string[]> initialCaps, string? enrollCapability = null)
     {
-        foreach (string capName in initialCaps.Keys) RequireFree(capName);
+        foreach (string capName in initialCaps.Keys) ThrowIfReserved(capName);
         var caps = initialCaps.Select(cap => KeyValuePair.Create(cap.Key, (Literal)Literal.Map.Of(("managedBy", Texts(cap.Value)))));
         var payload = Literal.Map.Of(
             ("action", "create"),
@@ -37,7 +37,7 @@ public static class CapabilityPayloads
     /// <exception cref="ArgumentException">The capability is named <c>creator</c>, see <see cref="CapabilityType.CreatorManager"/>.</exception>
     public static Literal.Map CreateCap(string capName, params IEnumerable<string> managedBy)
     {
-        RequireFree(capName);
+        ThrowIfReserved(capName);
         return Literal.Map.Of(("action", "create-cap"), ("capName", capName), ("managedBy", Texts(managedBy)));
     }
 
@@ -65,7 +65,7 @@ public static class CapabilityPayloads
     public static Literal.Map RefAdvance(ContentHash capabilityRef, Dag.Position version) => Authority.ObjectAuthority.AdvanceTo(capabilityRef, version);
 
     // Peers may still define this name, because the TypeScript version allows it. The name would mislead, since its holders manage nothing.
-    private static void RequireFree(string capName)
+    private static void ThrowIfReserved(string capName)
     {
         if (capName != CapabilityType.CreatorManager) return;
         throw new ArgumentException(

@@ -41,14 +41,14 @@ public sealed class CapabilityType : IReplicatedType
     internal PayloadFormat CreateFormat { get; }
 
     /// <inheritdoc/>
-    public TypeDescription Description => OfBoth;
+    public TypeDescription Description => SharedDescription;
 
-    private static readonly TypeDescription OfBoth = new("capabilities", "a capability object")
+    private static readonly TypeDescription SharedDescription = new("capabilities", "a capability object")
     {
         ShortName = "caps", Begins = "TEXT...",
-        Create = made => CapabilityPayloads.Create(
-            made.ForOriginals ? Original : Ours, made.Seed, [made.Creator!],
-            made.Items.ToDictionary(name => ((Literal.String)name).Value, _ => (string[])[CreatorManager], StringComparer.Ordinal)),
+        Create = request => CapabilityPayloads.Create(
+            request.ForOriginals ? Original : Ours, request.Seed, [request.Creator!],
+            request.Items.ToDictionary(name => ((Literal.String)name).Value, _ => (string[])[CreatorManager], StringComparer.Ordinal)),
     };
 
     /// <inheritdoc/>

@@ -34,7 +34,7 @@ public sealed class CapabilityView
 
     /// <summary>Returns the key ids that hold the capability through a grant, in ordinal order. Creators also hold it, but are not listed.</summary>
     public IReadOnlyList<string> Holders(string capName) =>
-        [.. _caps.Index.GranteesOf(capName).Where(who => !_caps.IsCreator(who) && HasCapability(who, capName)).Order(StringComparer.Ordinal)];
+        [.. _caps.Index.GranteesOf(capName).Where(grantee => !_caps.IsCreator(grantee) && HasCapability(grantee, capName)).Order(StringComparer.Ordinal)];
 
     /// <summary>Returns the key ids of the enrolled identities, in ordinal order. A creator is listed only if it was also enrolled.</summary>
     public IReadOnlyList<string> Identities() =>

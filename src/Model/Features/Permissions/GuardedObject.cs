@@ -40,42 +40,45 @@ public abstract class GuardedObject : ReplicatedObject
         if (Authority is null)
         {
             bool isAuthored = map.Has(SignedPayload.Author) || map.Has(SignedPayload.Signature);
-            return isAuthored ? Invalid("the object has no permissions, so it accepts no signed operations") : CheckOperation(Bare(map), at);
+            return isAuthored ? Invalid("the object has no permissions, so it accepts no signed operations") : CheckOperation(WithoutEnvelope(map), at);
         }
         if (Authority.CheckReadable(at) is { } unreadable) return unreadable;
         if (action == ObjectAuthority.RefAdvance) return Authority.CheckRefAdvance(map, at);
         if (!map.Has(SignedPayload.Author) || !map.Has(SignedPayload.Signature)) return Invalid("the operation needs an author and a signature");
-        var verdict = CheckOperation(Bare(map), at);
+        var verdict = CheckOperation(WithoutEnvelope(map), at);
         if (verdict is Verdict.Refused) return verdict;
         // A refusal is permanent, so it takes precedence over a verdict to wait.
         var authority = Authority.Check(map, at);
         return authority == Verdict.Valid ? verdict : authority;
     }
 
-    internal sealed override Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) =>
-        Authority?.WhyNotAllowed(payload, at) ?? base.WhyNotAllowed(payload, at);
+    internal sealed override Reject? CheckPermission(Literal.Map payload, DagVersion at) =>
+        Authority?.WhyNotAllowed(payload, at) ?? base.CheckPermission(payload, at);
 
-    internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) => (Authority?.Advances(at) ?? []).Concat(base.StandsOn(payload, at));
+    internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at) =>
+        (Authority?.Advances(at) ?? []).Concat(base.RequiredAncestors(payload, at));
 
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) => base.Before(payload, at, author) ?? Authority?.SameAgain(at);
+    internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) =>
+        base.PreparatoryOperation(payload, at, author) ?? Authority?.NoOpAdvance(at);
 
-    internal sealed override Literal.Map SignedAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(base.SignedAt(payload, at, author), at, author);
+    internal sealed override Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) =>
+        Sign(base.SignAgainAt(payload, at, author), at, author);
 
     internal sealed override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) => Authority?.SignatureOf(payload, prevEntryHashes);
 
     /// <inheritdoc/>
     public sealed override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry)
     {
-        if (Authority is null) return DescribeOperation(Bare(payload), entry);
+        if (Authority is null) return DescribeOperation(WithoutEnvelope(payload), entry);
         var tags = Authority.Describe(payload);
-        return payload.Text("action") == ObjectAuthority.RefAdvance ? tags : tags.Concat(DescribeOperation(Bare(payload), entry));
+        return payload.Text("action") == ObjectAuthority.RefAdvance ? tags : tags.Concat(DescribeOperation(WithoutEnvelope(payload), entry));
     }
 
     /// <summary>Returns the payload to append on top of a version: the operation with a nonce, and with a signature if the object has permissions.</summary>
     public Literal.Map Sign(Literal.Map operation, DagVersion at, SecretKey author)
     {
         // The format of a ref-advance has no nonce. It needs none, because it names its author and repeating it changes nothing.
-        var own = operation.Text("action") == ObjectAuthority.RefAdvance ? operation : Scope.Once(operation);
+        var own = operation.Text("action") == ObjectAuthority.RefAdvance ? operation : Scope.WithNonce(operation);
         return Authority is null ? own : BoundSignature.Sign(own, author, Scope, TypeId, Scope.Log.PositionOf(at));
     }
 
@@ -85,7 +88,7 @@ public abstract class GuardedObject : ReplicatedObject
     /// Entries that <see cref="ObjectScope.IsLive"/> excludes never count. Create one predicate for each view, because it caches its answers.
     /// Throws <see cref="MissingDependencyException"/> if a capability object is not available locally.
     /// </remarks>
-    public Func<int, bool>? Counts(DagVersion from) => Scope.Counting(Authority, from);
+    public Func<int, bool>? Counts(DagVersion from) => Scope.EffectiveEntries(Authority, from);
 
     /// <summary>Returns the key id of an entry's author, as recorded by this object or by its container.</summary>
     /// <remarks>Returns null if neither has permissions, and the object is in no space or private object.</remarks>
@@ -106,7 +109,7 @@ public abstract class GuardedObject : ReplicatedObject
     /// <summary>
     /// Returns the state collections of the type and of its nested objects. <see cref="ReplicatedObject.StateAt"/> adds the collection for permissions.
     /// </summary>
-    internal virtual IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [StateCollection.Untold];
+    internal virtual IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [StateCollection.Undescribed];
 
     internal sealed override Verdict? CheckReadable(DagVersion at) => Authority?.CheckReadable(at) ?? Scope.Container?.CheckReadable(at);
 
@@ -127,7 +130,7 @@ public abstract class GuardedObject : ReplicatedObject
     protected static new Reject Invalid(string detail) => ReplicatedObject.Invalid(detail);
 
     /// <summary>Returns the operation without its nonce, author and signature.</summary>
-    internal static Literal.Map Bare(Literal.Map payload) => payload.Without(Nonce).Without(SignedPayload.Author).Without(SignedPayload.Signature);
+    internal static Literal.Map WithoutEnvelope(Literal.Map payload) => payload.Without(Nonce).Without(SignedPayload.Author).Without(SignedPayload.Signature);
 
     /// <summary>The name of an optional field of any operation. Its text distinguishes equal operations that two writers base on the same version.</summary>
     /// <remarks>

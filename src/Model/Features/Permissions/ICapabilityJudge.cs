@@ -7,7 +7,7 @@ internal interface ICapabilityJudge
     DagVersion From { get; }
 
     /// <summary>Returns true if the identity holds the capability at a version.</summary>
-    bool Has(string who, string cap, DagVersion at);
+    bool Has(string keyId, string cap, DagVersion at);
 
     /// <summary>Returns the surviving origins and the managers of a capability at a version.</summary>
     CapabilityRule RuleOf(string cap, DagVersion at);

@@ -49,7 +49,7 @@ public sealed class ObjectAuthority
     /// <exception cref="MissingDependencyException">The capability object, or one of its entries, is not available locally.</exception>
     public Func<int, bool> Counts(DagVersion from)
     {
-        if (Log.CountsAll) return _ => true;
+        if (Log.TrustsAllEntries) return _ => true;
         if (_owner.Scope.Parent is null && CheckReadable(from) is Verdict.Waiting(var on)) throw new MissingDependencyException(on);
         // A nested object looks up its capability object only when an entry needs it.
         // So a nested object without writes that names a missing capability object cannot make its container unreadable.
@@ -89,12 +89,12 @@ public sealed class ObjectAuthority
     internal IReadOnlyList<int> Advances(DagVersion at) => Log.Cover(at, AdvanceFilter, _owner.Scope.IsLive);
 
     /// <summary>The filter that matches this object's ref-advances.</summary>
-    internal TagFilter AdvanceFilter => TagFilter.Of(Own(RefTag));
+    internal TagFilter AdvanceFilter => TagFilter.Of(ScopedTag(RefTag));
 
     internal ObjectScope Scope => _owner.Scope;
 
     /// <summary>Builds a ref-advance to the version that already applies. The operation changes nothing.</summary>
-    internal Literal.Map SameAgain(DagVersion at)
+    internal Literal.Map NoOpAdvance(DagVersion at)
     {
         var caps = Capabilities();
         return AdvanceTo(caps.Scope.Id, caps.Scope.Log.PositionOf(caps.Scope.Log.MinimalCover(Resolve(caps, at, at))));
@@ -110,7 +110,7 @@ public sealed class ObjectAuthority
     internal Verdict? CheckReadable(DagVersion at)
     {
         if (Find(out var caps) is { } missing) return missing;
-        return Resolve(caps, at, at, out _) is { } lacking ? new Verdict.Waiting(lacking) : null;
+        return Resolve(caps, at, at, out _) is { } missingEntry ? new Verdict.Waiting(missingEntry) : null;
     }
 
     /// <summary>
@@ -139,7 +139,7 @@ public sealed class ObjectAuthority
     internal Verdict Check(Literal.Map payload, DagVersion at)
     {
         var caps = Capabilities();
-        if (CheckSignature(caps, payload, at, isOpen: !Rules.Requirements.ContainsKey(payload.Text("action")!), out _) is { } verdict) return verdict;
+        if (CheckSignature(caps, payload, at, canWait: !Rules.Requirements.ContainsKey(payload.Text("action")!), out _) is { } verdict) return verdict;
         return WhyNotAllowed(payload, at) is { } why ? why : Verdict.Valid;
     }
 
@@ -166,18 +166,18 @@ public sealed class ObjectAuthority
     }
 
     /// <summary>The rule set of the capability object, whether detected or assumed. Null if that object is not available, or has the native type.</summary>
-    internal RuleSet? ObservedRules => Find(out var caps) is null && caps.Scope.Rules != RuleSet.Ours ? caps.Scope.Rules : null;
+    internal RuleSet? ObservedRules => Find(out var caps) is null && caps.Scope.Rules != RuleSet.Native ? caps.Scope.Rules : null;
 
     /// <summary>
     /// Returns the capability object's rule set if it is already detected. Otherwise detects the rule set from the signature of one of its creators.
     /// </summary>
     /// <remarks>Until then only creators can write. A nested object follows its root's rule set, so for a nested object only the signature is used.</remarks>
-    internal RuleSet? RulesToldBy(Literal.Map payload, Position prevEntryHashes)
+    internal RuleSet? DetectRules(Literal.Map payload, Position prevEntryHashes)
     {
         if (Find(out var caps) is not null) return null;
-        if (_owner.Scope.Parent is null && caps.Scope.AreRulesFound && ObservedRules is { } observed) return observed;
+        if (_owner.Scope.Parent is null && caps.Scope.IsRuleSetDecided && ObservedRules is { } observed) return observed;
         if (payload.Text(SignedPayload.Author) is not { } author || !caps.IsCreator(author) || !caps.TryGetKey(author, out var key)) return null;
-        return OriginalSignature.RulesOf(payload, key, _owner.Scope, prevEntryHashes);
+        return TypeScriptSignature.RulesOf(payload, key, _owner.Scope, prevEntryHashes);
     }
 
     /// <summary>Returns the signature that <see cref="Check"/> will verify, or null if the author's key is not known yet.</summary>
@@ -186,14 +186,14 @@ public sealed class ObjectAuthority
         if (Find(out var caps) is not null) return null;
         if (payload.Text(SignedPayload.Author) is not { } author || !caps.TryGetKey(author, out var key)) return null;
         if (_isBound) return new(payload, key, new(_owner.Scope, _owner.TypeId, prevEntryHashes));
-        return OriginalSignature.ClaimOf(payload, key, _owner.Scope, prevEntryHashes);
+        return TypeScriptSignature.ClaimOf(payload, key, _owner.Scope, prevEntryHashes);
     }
 
     /// <summary>Checks that a ref-advance on top of a version is well-formed, moves forward, is signed, and is allowed for its author.</summary>
     internal Verdict CheckRefAdvance(Literal.Map payload, DagVersion at)
     {
-        if (!RefAdvanceFormat.Accepts(_isBound ? payload : Known(payload)))
-            return Invalid(RefAdvanceFormat.Refusal(payload, "a ref-advance has a field missing or out of bounds"));
+        if (!RefAdvanceFormat.Accepts(_isBound ? payload : WithKnownFields(payload)))
+            return Invalid(RefAdvanceFormat.ErrorMessage(payload, "a ref-advance has a field missing or out of bounds"));
         if (payload.Text("refId") != Rules.CapabilityRef) return Invalid("the ref-advance is not about the object's capability object");
         // The TypeScript version throws on a value other than "". It reports an empty map, or a key that is not a hash, as "not monotonic".
         if (!Position.TryRead(payload["refVersion"], Limits.PrevEntryHashesMax, out var hashes, out var why)) return why;
@@ -201,7 +201,7 @@ public sealed class ObjectAuthority
         if (_owner.Scope.Rules.JudgesRefAdvances) return CheckImport(payload, hashes, at);
         // Check the author's right before waiting for the named version, because a stranger could name versions that will never exist.
         var caps = Capabilities();
-        if (CheckSignature(caps, payload, at, isOpen: false, out string author) is { } verdict) return verdict;
+        if (CheckSignature(caps, payload, at, canWait: false, out string author) is { } verdict) return verdict;
         var version = Resolve(caps, at, at);
         if (!MayAdvance(caps, author, version)) return Invalid($"author '{author}' may not advance the capability reference");
         var log = caps.Scope.Log;
@@ -229,9 +229,9 @@ public sealed class ObjectAuthority
         for (int round = 0; round < ObjectDelta.LoweringRounds; round++)
         {
             var below = bound;
-            foreach (int advance in LowestAbove(caps, stable, bound)) below = Log.HistoryWithin(below, advance);
+            foreach (int advance in EarliestAdvancesBeyond(caps, stable, bound)) below = Log.SharedHistory(below, advance);
             foreach (int advance in Log.EntriesBetween(below, start, AdvanceFilter).Concat(Log.EntriesBetween(below, end, AdvanceFilter)))
-                below = Log.HistoryWithin(below, advance);
+                below = Log.SharedHistory(below, advance);
             if (Log.Includes(below, bound)) return bound;
             bound = below;
         }
@@ -244,7 +244,7 @@ public sealed class ObjectAuthority
         var caps = Capabilities();
         var log = caps.Scope.Log;
         var unknown = log.MissingOf(hashes);
-        if (CheckSignature(caps, payload, at, isOpen: unknown.Count > 0, out string author) is { } verdict) return verdict;
+        if (CheckSignature(caps, payload, at, canWait: unknown.Count > 0, out string author) is { } verdict) return verdict;
         if (unknown.Count > 0) return new Verdict.Waiting(Dependency.OnObject(caps.Scope.Id, unknown[0]));
         log.TryVersion(hashes, out var imported);
         if (log.MinimalCover(imported!).Tips.Length != imported!.Tips.Length) return Invalid("the entries of the ref-advance reach one another");
@@ -270,17 +270,17 @@ public sealed class ObjectAuthority
 
     // Returns the earliest ref-advances at a version that import entries outside the stable version.
     // Ref-advances only move forward, so all earlier ones stay within it.
-    private List<int> LowestAbove(ICapabilities caps, DagVersion stable, DagVersion at)
+    private List<int> EarliestAdvancesBeyond(ICapabilities caps, DagVersion stable, DagVersion at)
     {
         var lowest = new List<int>();
         var seen = new HashSet<int>();
-        var open = new Stack<int>(Advances(at).Where(IsAbove));
-        while (open.TryPop(out int advance))
+        var pending = new Stack<int>(Advances(at).Where(IsAbove));
+        while (pending.TryPop(out int advance))
         {
             if (!seen.Add(advance)) continue;
             int[] below = [.. Advances(Log.VersionOf(Log.PrevOf(advance))).Where(IsAbove)];
             if (below.Length == 0) lowest.Add(advance);
-            foreach (int other in below) open.Push(other);
+            foreach (int other in below) pending.Push(other);
         }
         return lowest;
 
@@ -288,9 +288,10 @@ public sealed class ObjectAuthority
     }
 
     // Removes unknown fields. The TypeScript version accepts them in a ref-advance, but native types do not.
-    private static Literal.Map Known(Literal.Map payload) => Literal.Map.FromPairs([.. payload.Entries.ToArray().Where(e => RefAdvanceFields.Contains(e.Key))]);
+    private static Literal.Map WithKnownFields(Literal.Map payload) =>
+        Literal.Map.FromPairs([.. payload.Entries.ToArray().Where(e => RefAdvanceFields.Contains(e.Key))]);
 
-    private Verdict? CheckSignature(ICapabilities caps, Literal.Map payload, DagVersion at, bool isOpen, out string author)
+    private Verdict? CheckSignature(ICapabilities caps, Literal.Map payload, DagVersion at, bool canWait, out string author)
     {
         author = payload.Text(SignedPayload.Author) ?? "";
         if (!KeyId.TryParse(author, out _)) return Invalid("the author is not a key id");
@@ -298,11 +299,11 @@ public sealed class ObjectAuthority
         // Waiting is useless if the operation needs a capability: only enrolled keys are granted one, and the version that applies is
         // already available.
         if (!caps.TryGetKey(author, out var key))
-            return isOpen ? new Verdict.Waiting(Dependency.OnObject(caps.Scope.Id)) : Invalid($"author '{author}' is not an identity");
+            return canWait ? new Verdict.Waiting(Dependency.OnObject(caps.Scope.Id)) : Invalid($"author '{author}' is not an identity");
         Reject why = default;
         bool good = _isBound
             ? BoundSignature.TryVerify(payload, key, _owner.Scope, _owner.TypeId, Log.PositionOf(at), out why)
-            : OriginalSignature.TryVerify(payload, key, _owner.Scope, Log.PositionOf(at), out why);
+            : TypeScriptSignature.TryVerify(payload, key, _owner.Scope, Log.PositionOf(at), out why);
         return good ? null : why;
     }
 
@@ -370,7 +371,7 @@ public sealed class ObjectAuthority
         return null;
     }
 
-    private Tag Own(Tag tag) => _owner.Scope.Tag(tag.Key, tag.Value);
+    private Tag ScopedTag(Tag tag) => _owner.Scope.Tag(tag.Key, tag.Value);
 
     private DagLog Log => _owner.Scope.Log;
 

@@ -57,7 +57,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         string text = Scope.TagsOf(entry, CapabilityTags.PublicKey).First().Value;
         // This cannot fail, because the key was validated when its entry was admitted.
         if (!PublicKey.TryDecodeBase64(text, out key, out _)) return false;
-        if (_keys.Count >= KeysHeldMax) _keys.Clear();
+        if (_keys.Count >= CachedKeysMax) _keys.Clear();
         _keys.Add(keyId, key);
         return true;
     }
@@ -65,7 +65,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     /// <summary>Signs an operation, and returns the payload to append on top of a version.</summary>
     public Literal.Map Sign(Literal.Map operation, DagVersion at, SecretKey author) => Type.IsOurs
         ? BoundSignature.Sign(operation, author, Scope, TypeId, Scope.Log.PositionOf(at))
-        : OriginalSignature.Sign(operation, author, Scope, Scope.Log.PositionOf(at));
+        : TypeScriptSignature.Sign(operation, author, Scope, Scope.Log.PositionOf(at));
 
     // Checks in the order of docs/protocol/capabilities.md#payloads: format, key binding, signature, then existence and rights. Every verdict is permanent.
     /// <inheritdoc/>
@@ -73,7 +73,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     {
         if (payload is not Literal.Map map || map.Text("action") is not { } action) return Invalid("an operation is a map with an action");
         if (CapabilityFormats.Operation(action, Type.IsOurs) is not { } format) return Invalid("unknown action of a capability object");
-        if (!format.Accepts(payload)) return Invalid(format.Refusal(payload, $"the {action} has a field missing, unknown or out of bounds"));
+        if (!format.Accepts(payload)) return Invalid(format.ErrorMessage(payload, $"the {action} has a field missing, unknown or out of bounds"));
         if (Type.IsOurs && CheckPosition(at) is { } misplaced) return misplaced;
         if (action == "add-identity" && !Type.TryReadKey(map.Text("publicKey")!, map.Text("keyId")!))
             return Invalid("the key is none, or does not have the key id");
@@ -84,15 +84,15 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         Reject why = default;
         bool good = Type.IsOurs
             ? BoundSignature.TryVerify(map, key, Scope, TypeId, Scope.Log.PositionOf(at), out why)
-            : OriginalSignature.TryVerify(map, key, Scope, Scope.Log.PositionOf(at), out why);
+            : TypeScriptSignature.TryVerify(map, key, Scope, Scope.Log.PositionOf(at), out why);
         return good ? CheckAllowed(map, at) : why;
     }
 
-    internal override bool DecidesAboutOthers(Literal.Map payload) => payload.Text("action") is "delete-cap" or "revoke";
+    internal override bool AffectsConcurrentWrites(Literal.Map payload) => payload.Text("action") is "delete-cap" or "revoke";
 
-    internal override Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) => CheckAllowed(payload, at) is Verdict.Refused(var why) ? why : null;
+    internal override Reject? CheckPermission(Literal.Map payload, DagVersion at) => CheckAllowed(payload, at) is Verdict.Refused(var why) ? why : null;
 
-    internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at)
+    internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at)
     {
         string cap = payload.Text("capName") ?? "", grantee = payload.Text("grantee") ?? "";
         return RightsOf(payload.Text(SignedPayload.Author)!, at)
@@ -103,16 +103,16 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     /// <summary>
     /// Returns the entries that determine an identity's rights at a version: the latest entries about each capability that it was ever granted or lost.
     /// </summary>
-    internal IEnumerable<int> RightsOf(string who, DagVersion at) => IsCreator(who) ? []
-        : Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Distinct().Where(cap => Index.GranteesOf(cap).Contains(who))
-            .SelectMany(cap => Latest(at, CapabilityTags.Caps, cap).Concat(Latest(at, CapabilityTags.Grants, PairOf(who, cap))));
+    internal IEnumerable<int> RightsOf(string keyId, DagVersion at) => IsCreator(keyId) ? []
+        : Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Distinct().Where(cap => Index.GranteesOf(cap).Contains(keyId))
+            .SelectMany(cap => Latest(at, CapabilityTags.Caps, cap).Concat(Latest(at, CapabilityTags.Grants, PairOf(keyId, cap))));
 
     private IReadOnlyList<int> Latest(DagVersion at, string key, string value) => Scope.Log.Cover(at, TagFilter.Of(Scope.Tag(key, value)));
 
     /// <summary>
     /// Builds an operation without effect, which enrolls an identity that is already known. Returns null if the author may not enroll identities.
     /// </summary>
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author)
+    internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author)
     {
         if (!View(at).HasCapability(author.KeyId.ToString(), Create.EnrollCapability)) return null;
         if (Scope.TagsWithKey(CapabilityTags.Ids).FirstOrDefault() is { Value: { } known } && TryGetKey(known, out var key))
@@ -120,23 +120,23 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         return CapabilityPayloads.AddIdentity(author.PublicKey);
     }
 
-    internal override Literal.Map SignedAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
+    internal override Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
 
     /// <summary>
     /// Detects the rule set from a creator's signature on an operation.
     /// Only creators count, because they control the object and nobody else can sign for them.
     /// </summary>
-    internal override RuleSet? RulesToldBy(Literal.Map payload, Position prevEntryHashes)
+    internal override RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes)
     {
         if (Type.IsOurs || payload.Text(SignedPayload.Author) is not { } author || !Create.Creators.TryGetValue(author, out var key)) return null;
-        return OriginalSignature.RulesOf(payload, key, Scope, prevEntryHashes);
+        return TypeScriptSignature.RulesOf(payload, key, Scope, prevEntryHashes);
     }
 
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes)
     {
         if (payload.Text(SignedPayload.Author) is not { } author || !TryGetKey(author, out var key)) return null;
         if (Type.IsOurs) return new(payload, key, new(Scope, TypeId, prevEntryHashes));
-        return OriginalSignature.ClaimOf(payload, key, Scope, prevEntryHashes);
+        return TypeScriptSignature.ClaimOf(payload, key, Scope, prevEntryHashes);
     }
 
     /// <summary>
@@ -147,7 +147,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     {
         if (map.Text("action") is not { } action || CapabilityFormats.Operation(action, Type.IsOurs) is not { } format)
             return Invalid("unknown action of a capability object");
-        if (!format.Accepts(map)) return Invalid(format.Refusal(map, $"the {action} has a field missing, unknown or out of bounds"));
+        if (!format.Accepts(map)) return Invalid(format.ErrorMessage(map, $"the {action} has a field missing, unknown or out of bounds"));
         if (action == "add-identity" && !Type.TryReadKey(map.Text("publicKey")!, map.Text("keyId")!))
             return Invalid("the key is none, or does not have the key id");
         return CheckAllowed(map, at) is Verdict.Refused(var why) ? why : null;
@@ -271,11 +271,11 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
             }
             return judge;
         }
-        if (_judges.Count == JudgesHeldMax) _judges.RemoveAt(JudgesHeldMax - 1);
+        if (_judges.Count == CachedJudgesMax) _judges.RemoveAt(CachedJudgesMax - 1);
         _judges.Insert(0, ICapabilityJudge.Of(this, from));
         return _judges[0];
     }
 
-    private const int JudgesHeldMax = 4;
-    private const int KeysHeldMax = 4096;
+    private const int CachedJudgesMax = 4;
+    private const int CachedKeysMax = 4096;
 }

@@ -21,15 +21,15 @@ internal sealed class SlotJudge : ICapabilityJudge
     public DagVersion From { get; }
 
     /// <inheritdoc/>
-    public bool Has(string who, string cap, DagVersion at)
+    public bool Has(string keyId, string cap, DagVersion at)
     {
-        if (_caps.IsCreator(who)) return true;
+        if (_caps.IsCreator(keyId)) return true;
         if (at.Tips.Length != 1) return Find();
         // Cache the answer, because many entries of a protected object refer to the same version of the capability object.
-        var key = (who, cap, at.Tips[0]);
+        var key = (keyId, cap, at.Tips[0]);
         return _answers.TryGetValue(key, out bool known) ? known : _answers[key] = Find();
 
-        bool Find() => RuleOf(cap, at).Origins.Count > 0 && HasGrant(ReplicatedCapabilities.PairOf(who, cap), at);
+        bool Find() => RuleOf(cap, at).Origins.Count > 0 && HasGrant(ReplicatedCapabilities.PairOf(keyId, cap), at);
     }
 
     // Returns true if the latest live operations on the pair are all grants, and no live revoke is concurrent with the version.

@@ -15,7 +15,7 @@ internal sealed class SlotOperation(SlotPair pair, DagVersion at, bool isRevoke)
     public bool IsRevoke { get; } = isRevoke;
 
     /// <summary>One query for each managing capability, asking whether the author holds it. The operation is live if any answer is yes.</summary>
-    public List<SlotQuestion> Asks { get; } = [];
+    public List<SlotQuery> Queries { get; } = [];
 
     /// <summary>The verdict, or null while the operation is undecided.</summary>
     public bool? IsLive { get; set; }
@@ -24,7 +24,7 @@ internal sealed class SlotOperation(SlotPair pair, DagVersion at, bool isRevoke)
     public bool IsQueued { get; set; }
 
     /// <summary>The operation's index in the group that is being split into components, or -1 outside that group.</summary>
-    public int Place { get; set; } = -1;
+    public int GroupIndex { get; set; } = -1;
 }
 
 /// <summary>A pair of identity and capability, with all its grants and revokes.</summary>
@@ -47,5 +47,5 @@ internal sealed class SlotPair(string name)
     public int VoidGrants { get; set; }
 
     /// <summary>The undecided operations whose verdicts depend on this pair.</summary>
-    public List<SlotOperation> Askers { get; } = [];
+    public List<SlotOperation> Dependents { get; } = [];
 }

@@ -15,7 +15,7 @@ internal static class SlotRevisions
         var log = caps.Scope.Log;
         var (common, all) = (log.Meet(start, end), log.VersionOf([.. start.Tips, .. end.Tips]));
         var pairs = new HashSet<string>(StringComparer.Ordinal);
-        var open = new Stack<string>();
+        var pending = new Stack<string>();
         foreach (int entry in log.EntriesBetween(common, all, TagFilter.Of(caps.Scope.Tag(CapabilityTags.Barrier, "t"))))
         {
             // Most revokes and deletions come after all common entries, so they cannot void any of them.
@@ -26,7 +26,7 @@ internal static class SlotRevisions
                 foreach (string grantee in caps.Index.GranteesOf(tag.Value)) Add(ReplicatedCapabilities.PairOf(grantee, tag.Value));
             }
         }
-        while (open.TryPop(out string? pair))
+        while (pending.TryPop(out string? pair))
         {
             if (pair.Length <= ContentHash.TextLength) continue;   // A grantee that is not a key id cannot have written any entry.
             string author = pair[^ContentHash.TextLength..], held = pair[..^(ContentHash.TextLength + 1)];
@@ -42,7 +42,7 @@ internal static class SlotRevisions
 
         void Add(string pair)
         {
-            if (pairs.Add(pair)) open.Push(pair);
+            if (pairs.Add(pair)) pending.Push(pair);
         }
     }
 

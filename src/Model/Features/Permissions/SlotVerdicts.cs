@@ -19,37 +19,37 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
     private readonly DagLog _log = caps.Scope.Log;
     private readonly Dictionary<string, SlotPair> _pairs = new(StringComparer.Ordinal);
     private readonly Queue<SlotOperation> _queue = [];
-    private readonly Dictionary<int, bool> _known = [];
+    private readonly Dictionary<int, bool> _verdicts = [];
 
     /// <summary>Returns true if the grant or revoke with the given entry number is live.</summary>
     public bool IsLive(int entry)
     {
-        if (_known.TryGetValue(entry, out bool isLive)) return isLive;
+        if (_verdicts.TryGetValue(entry, out bool isLive)) return isLive;
         var at = _log.VersionOf(entry);
         var (_, author, cap, _) = caps.Index.OperationOf(entry);
         isLive = caps.Scope.IsLive?.Invoke(entry) != false
-            && (caps.IsCreator(author) || AskedBy(author, cap, at).Any(pair => new SlotQuestion(caps.Scope, Decided(pair), at, null).Answer() == true));
+            && (caps.IsCreator(author) || RequiredPairs(author, cap, at).Any(pair => new SlotQuery(caps.Scope, DecidePair(pair), at, null).Answer() == true));
         // If the operation is part of a dependency cycle, the call above has already stored its verdict.
-        return _known.TryGetValue(entry, out bool known) ? known : _known[entry] = isLive;
+        return _verdicts.TryGetValue(entry, out bool known) ? known : _verdicts[entry] = isLive;
     }
 
     // Returns the pairs of which one must hold for an operation to be live.
     // The managing capabilities are read as the operation's version knew them. Whether the author holds one is judged from the later version.
-    private IEnumerable<string> AskedBy(string author, string cap, DagVersion at) => SlotJudge.RuleOf(caps, cap, at, at).Managers
+    private IEnumerable<string> RequiredPairs(string author, string cap, DagVersion at) => SlotJudge.RuleOf(caps, cap, at, at).Managers
         .Where(manager => manager != CapabilityType.CreatorManager && exists(manager, at)).Select(manager => ReplicatedCapabilities.PairOf(author, manager));
 
-    private SlotPair Decided(string name)
+    private SlotPair DecidePair(string name)
     {
         if (_pairs.TryGetValue(name, out var pair)) return pair;
         var found = new Stack<SlotPair>();
-        var open = new List<SlotOperation>();
+        var undecided = new List<SlotOperation>();
         pair = Find(name);
         while (found.TryPop(out var next)) Read(next);
-        Decide(open);
-        foreach (var operation in open)
+        Decide(undecided);
+        foreach (var operation in undecided)
         {
-            foreach (var question in operation.Asks) question.Pair.Askers.Clear();
-            operation.Asks.Clear();
+            foreach (var query in operation.Queries) query.Pair.Dependents.Clear();
+            operation.Queries.Clear();
         }
         return pair;
 
@@ -74,12 +74,12 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
                     Settle(operation, isLive: true);
                     continue;
                 }
-                open.Add(operation);
-                foreach (string name in AskedBy(author, cap, operation.At))
+                undecided.Add(operation);
+                foreach (string name in RequiredPairs(author, cap, operation.At))
                 {
-                    var asked = Find(name);
-                    operation.Asks.Add(new(caps.Scope, asked, operation.At, operation));
-                    asked.Askers.Add(operation);
+                    var required = Find(name);
+                    operation.Queries.Add(new(caps.Scope, required, operation.At, operation));
+                    required.Dependents.Add(operation);
                 }
             }
         }
@@ -94,11 +94,11 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
         {
             group = group.FindAll(operation => operation.IsLive is null);
             if (group.Count == 0) continue;
-            var parts = PartsOf(group);
-            if (parts.Count > 1)
+            var components = ComponentsOf(group);
+            if (components.Count > 1)
             {
                 // Push in reverse order, so that the first component, which depends on no other, is handled first.
-                for (int i = parts.Count - 1; i >= 0; i--) groups.Push(parts[i]);
+                for (int i = components.Count - 1; i >= 0; i--) groups.Push(components[i]);
                 continue;
             }
             foreach (var operation in group) Settle(operation, isLive: false);
@@ -107,12 +107,13 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
     }
 
     // Returns the groups of mutually dependent operations. Each group comes after the groups that it depends on.
-    private static List<List<SlotOperation>> PartsOf(List<SlotOperation> group)
+    private static List<List<SlotOperation>> ComponentsOf(List<SlotOperation> group)
     {
-        for (int i = 0; i < group.Count; i++) group[i].Place = i;
-        var parts = StrongComponents.Of(group.Count, place => group[place].Asks.SelectMany(question => question.RestsOn()).Select(other => other.Place));
-        foreach (var operation in group) operation.Place = -1;
-        return parts.ConvertAll(part => part.ConvertAll(place => group[place]));
+        for (int i = 0; i < group.Count; i++) group[i].GroupIndex = i;
+        var components = StrongComponents.Of(group.Count, place =>
+            group[place].Queries.SelectMany(query => query.Dependencies()).Select(other => other.GroupIndex));
+        foreach (var operation in group) operation.GroupIndex = -1;
+        return components.ConvertAll(component => component.ConvertAll(place => group[place]));
     }
 
     private void Propagate()
@@ -127,10 +128,10 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
     private void Settle(SlotOperation operation, bool isLive)
     {
         var pair = operation.Pair;
-        operation.IsLive = _known[operation.Entry] = isLive;
+        operation.IsLive = _verdicts[operation.Entry] = isLive;
         if (isLive) (operation.IsRevoke ? pair.LiveRevokes : pair.LiveGrants).Add(operation);
         else if (!operation.IsRevoke) pair.VoidGrants++;
-        foreach (var asker in pair.Askers) Enqueue(asker);
+        foreach (var dependent in pair.Dependents) Enqueue(dependent);
     }
 
     private void Enqueue(SlotOperation operation)
@@ -143,9 +144,9 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
     private static bool? Judge(SlotOperation operation)
     {
         bool? isLive = false;
-        foreach (var question in operation.Asks)
+        foreach (var query in operation.Queries)
         {
-            bool? holds = question.Answer();
+            bool? holds = query.Answer();
             if (holds == true) return true;
             if (holds is null) isLive = null;
         }

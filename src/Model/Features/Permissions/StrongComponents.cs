@@ -7,14 +7,14 @@ internal static class StrongComponents
 {
     /// <summary>Returns the components. Each component comes after the components that it has edges to.</summary>
     /// <param name="count">The number of nodes, which are numbered from 0.</param>
-    /// <param name="links">Returns the targets of a node's edges. Negative numbers are ignored.</param>
-    public static List<List<int>> Of(int count, Func<int, IEnumerable<int>> links)
+    /// <param name="edges">Returns the targets of a node's edges. Negative numbers are ignored.</param>
+    public static List<List<int>> Of(int count, Func<int, IEnumerable<int>> edges)
     {
         var components = new List<List<int>>();
         int[] visited = new int[count], lowest = new int[count];   // Both arrays hold visit numbers, which start at 1.
-        bool[] isOpen = new bool[count];                           // True while the node's component is incomplete.
+        bool[] isOnStack = new bool[count];                           // True while the node's component is incomplete.
         var path = new Stack<(int Node, IEnumerator<int> Links)>();
-        var open = new Stack<int>();
+        var stack = new Stack<int>();
         int visits = 0;
         for (int root = 0; root < count; root++)
         {
@@ -26,12 +26,12 @@ internal static class StrongComponents
                     int next = at.Links.Current;
                     if (next < 0) continue;
                     if (visited[next] == 0) Enter(next);
-                    else if (isOpen[next]) lowest[at.Node] = Math.Min(lowest[at.Node], visited[next]);
+                    else if (isOnStack[next]) lowest[at.Node] = Math.Min(lowest[at.Node], visited[next]);
                     continue;
                 }
                 path.Pop();
                 at.Links.Dispose();
-                if (path.TryPeek(out var below)) lowest[below.Node] = Math.Min(lowest[below.Node], lowest[at.Node]);
+                if (path.TryPeek(out var parent)) lowest[parent.Node] = Math.Min(lowest[parent.Node], lowest[at.Node]);
                 if (lowest[at.Node] == visited[at.Node]) components.Add(Close(at.Node));
             }
         }
@@ -40,9 +40,9 @@ internal static class StrongComponents
         void Enter(int node)
         {
             visited[node] = lowest[node] = ++visits;
-            isOpen[node] = true;
-            path.Push((node, links(node).GetEnumerator()));
-            open.Push(node);
+            isOnStack[node] = true;
+            path.Push((node, edges(node).GetEnumerator()));
+            stack.Push(node);
         }
 
         List<int> Close(int root)
@@ -51,8 +51,8 @@ internal static class StrongComponents
             int node;
             do
             {
-                component.Add(node = open.Pop());
-                isOpen[node] = false;
+                component.Add(node = stack.Pop());
+                isOnStack[node] = false;
             }
             while (node != root);
             return component;

@@ -25,23 +25,23 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
         return node.Verdict.Reason switch
         {
             SettledReason.NotAllowed(var capability) => explanation with { Winners = InOrder(Barriers(node, entry.Author, capability)) },
-            SettledReason.ConditionFails(var index, _) => Condition(explanation, node, transaction!.Require[index]),
-            SettledReason.MemberVoid => explanation with { Lost = InOrder(Lost(node, Touching([.. MembersOf(transaction ?? entry).Where(IsVoid)]))) },
+            SettledReason.ConditionFails(var index, _) => ExplainCondition(explanation, node, transaction!.Require[index]),
+            SettledReason.MemberVoid => explanation with { Lost = InOrder(LostAncestors(node, Touching([.. MembersOf(transaction ?? entry).Where(IsVoid)]))) },
             SettledReason.Inapplicable(var index, _) =>
-                explanation with { Lost = InOrder(Lost(node, Touching([OperationsOf(entry).ElementAt(index).Member]))) },
+                explanation with { Lost = InOrder(LostAncestors(node, Touching([OperationsOf(entry).ElementAt(index).Member]))) },
             _ => explanation,
         };
 
         bool IsVoid(MemberDefinition member) => !settlement.State.Members.ContainsKey(member.Entry);
     }
 
-    private Explanation Condition(Explanation explanation, Settled<SpaceState> node, SpaceCondition condition)
+    private Explanation ExplainCondition(Explanation explanation, Settled<SpaceState> node, SpaceCondition condition)
     {
         MemberDefinition[] members = [.. condition.Members.Distinct()];
         var winners = Rivals(node, members).Where(rival => settlement.Find(rival) is { Verdict.IsLive: true } other && other.Place < node.Place
             && OperationsOf(reader.EntryAt(rival)).Any(op => condition.CanFalsify(settlement.State, op.Member, op.Payload)));
         var barriers = condition.Capabilities.SelectMany(pair => Barriers(node, pair.KeyId, pair.Capability));
-        return explanation with { Winners = InOrder(winners.Concat(barriers)), Lost = InOrder(Lost(node, Touching(members))) };
+        return explanation with { Winners = InOrder(winners.Concat(barriers)), Lost = InOrder(LostAncestors(node, Touching(members))) };
     }
 
     // Returns the entries on the members that are concurrent with the given entry, or that are in its history but were not live there.
@@ -63,7 +63,7 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
         }
     }
 
-    private IEnumerable<int> Lost(Settled<SpaceState> node, Func<int, bool> concerns) =>
+    private IEnumerable<int> LostAncestors(Settled<SpaceState> node, Func<int, bool> concerns) =>
         settlement.State.NotLive.Where(entry => entry != node.Entry && _log.Precedes(entry, node.Entry) && concerns(entry));
 
     private IEnumerable<int> Barriers(Settled<SpaceState> node, string keyId, string capability) =>

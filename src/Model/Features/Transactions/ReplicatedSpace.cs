@@ -67,50 +67,50 @@ public sealed class ReplicatedSpace : ReplicatedObject
         _rules.CatchUp();
         if (_reader.Read(map, at, out why) is not { } entry) return why;
         if (!BoundSignature.TryVerify(map, key, Scope, TypeId, Scope.Log.PositionOf(at), out why)) return why;
-        return CheckPlace(entry, at) is { } refused ? refused : Verdict.Valid;
+        return CheckInHistory(entry, at) is { } refused ? refused : Verdict.Valid;
     }
 
-    internal override bool DecidesAboutOthers(Literal.Map payload) => payload.Text("action") is "seal" or "transact" or "resolve"
-        || (payload.Text("member") == SpacePayloads.Capabilities && Capabilities!.DecidesAboutOthers((Literal.Map)payload["payload"]!));
+    internal override bool AffectsConcurrentWrites(Literal.Map payload) => payload.Text("action") is "seal" or "transact" or "resolve"
+        || (payload.Text("member") == SpacePayloads.Capabilities && Capabilities!.AffectsConcurrentWrites((Literal.Map)payload["payload"]!));
 
-    internal override Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) => payload.Text("member") == SpacePayloads.Capabilities
-        ? Capabilities!.WhyNotAllowed(((Literal.Map)payload["payload"]!).With(SignedPayload.Author, payload.Text(SignedPayload.Author)!), at)
+    internal override Reject? CheckPermission(Literal.Map payload, DagVersion at) => payload.Text("member") == SpacePayloads.Capabilities
+        ? Capabilities!.CheckPermission(((Literal.Map)payload["payload"]!).With(SignedPayload.Author, payload.Text(SignedPayload.Author)!), at)
         : Foresee(payload, at) is SettledReason.NotAllowed(var capability) ? Invalid($"the author does not have capability '{capability}'") : null;
 
-    internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at)
+    internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at)
     {
         string author = payload.Text(SignedPayload.Author)!;
         var rights = Capabilities?.RightsOf(author, at) ?? [];
         return payload.Text("member") == SpacePayloads.Capabilities
-            ? Capabilities!.StandsOn(((Literal.Map)payload["payload"]!).With(SignedPayload.Author, author), at)
+            ? Capabilities!.RequiredAncestors(((Literal.Map)payload["payload"]!).With(SignedPayload.Author, author), at)
             : rights.Concat(MembersIn(payload).Distinct().SelectMany(member => Scope.Log.Cover(at, TagFilter.Of(new Tag(MemberKey, member)))));
     }
 
     /// <summary>
     /// Builds an operation without effect: it enrolls a known identity again, or adds 1 to a counter and subtracts it. Returns null if neither is possible.
     /// </summary>
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author)
+    internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author)
     {
-        if (Capabilities?.Before(payload, at, author) is { } known) return SpacePayloads.Op(SpacePayloads.Capabilities, known);
+        if (Capabilities?.PreparatoryOperation(payload, at, author) is { } known) return SpacePayloads.Op(SpacePayloads.Capabilities, known);
         string? counter = Settle(at).Members.FirstOrDefault(member => member.Type.TypeId == CounterType.Id)?.Id.ToString();
         return counter is null ? null : SpacePayloads.Transact([], [(counter, CounterPayloads.Add(1)), (counter, CounterPayloads.Add(-1))], isReviewed: false);
     }
 
-    internal override Literal.Map SignedAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
+    internal override Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
 
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) =>
         SpaceEntryReader.KeyOf(payload, out _) is { } key ? new(payload, key, new(Scope, TypeId, prevEntryHashes)) : null;
 
     // An entry must be live when judged with only its own history. That proves that its conditions held where it was written.
-    private Reject? CheckPlace(SpaceEntry entry, DagVersion at)
+    private Reject? CheckInHistory(SpaceEntry entry, DagVersion at)
     {
         if (entry is SpaceEntry.Seal && entry.Author != Create.SealAuthority) return Invalid("only the seal authority may seal");
         if (entry is SpaceEntry.Capability operation) return _authority!.Capabilities.CheckAuthored(operation.Payload, at);
         var before = _settler.StateOf(_settler.At(at)!);
         if (entry is SpaceEntry.Member && before.Members.Count >= Create.MembersMax)
             return new(RejectCode.OverLimit, $"the space has {Create.MembersMax} members, which is its limit");
-        if (entry is SpaceEntry.Transact transaction && transaction.Require.Select(c => c.Check(before)).FirstOrDefault(c => c is not null) is { } none)
-            return none;
+        if (entry is SpaceEntry.Transact transaction && transaction.Require.Select(c => c.Check(before)).FirstOrDefault(c => c is not null) is { } unsupported)
+            return unsupported;
         return _rules.JudgeNew(entry, at, before).Reason switch
         {
             null => null,
@@ -135,8 +135,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
         _rules.CatchUp();
         var before = _settler.StateOf(_settler.At(at)!);
         if (_reader.Read(payload, at, out _) is not { } entry || entry is SpaceEntry.Capability) return null;
-        bool asksNonsense = entry is SpaceEntry.Transact transaction && transaction.Require.Any(condition => condition.Check(before) is not null);
-        return asksNonsense ? null : _rules.JudgeNew(entry, at, before).Reason;
+        bool hasUnsupportedCondition = entry is SpaceEntry.Transact transaction && transaction.Require.Any(condition => condition.Check(before) is not null);
+        return hasUnsupportedCondition ? null : _rules.JudgeNew(entry, at, before).Reason;
     }
 
     /// <inheritdoc/>
@@ -161,12 +161,12 @@ public sealed class ReplicatedSpace : ReplicatedObject
     internal override IEnumerable<StateCollection> StateAt(DagVersion at)
     {
         var settled = Settle(at);
-        return SpaceStateCollections.Of(this, settled, before => _reader.OperationsApart(_settler.At(before), settled.Last));
+        return SpaceStateCollections.Of(this, settled, before => _reader.DivergingOperations(_settler.At(before), settled.Last));
     }
 
     /// <summary>Adds a nonce and a signature, and returns the payload to append on top of a version.</summary>
     public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) =>
-        SpacePayloads.Sign(Scope.Once(payload), author, Scope, Scope.Log.PositionOf(at));
+        SpacePayloads.Sign(Scope.WithNonce(payload), author, Scope, Scope.Log.PositionOf(at));
 
     private int NumberOf(string hash) =>
         Scope.Log.TryIndex(ContentHash.Parse(hash), out int number) ? number : throw new UnreachableException("an admitted resolve has no transaction");

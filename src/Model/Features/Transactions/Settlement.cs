@@ -14,7 +14,7 @@ public sealed class Settlement
     private readonly Settled<SpaceState>? _last;
     private readonly SpaceState _state;
     private readonly Lazy<Dictionary<int, Settled<SpaceState>>> _byEntry;
-    private readonly Lazy<Sealing> _sealing;
+    private readonly Lazy<SealFinality> _finality;
     private readonly Explainer _explainer;
 
     internal Settlement(
@@ -27,7 +27,7 @@ public sealed class Settlement
     {
         (_space, _reader, Version, _last, _state) = (space, reader, version, last, state);
         _byEntry = new(() => Nodes().ToDictionary(node => node.Entry), isThreadSafe: false);
-        _sealing = new(() => Sealing.Of(space.Scope.Log, last), isThreadSafe: false);
+        _finality = new(() => SealFinality.Of(space.Scope.Log, last), isThreadSafe: false);
         _explainer = new(space, this, reader, authority);
     }
 
@@ -43,10 +43,10 @@ public sealed class Settlement
 
     /// <summary>The pairs of concurrent seals in ascending order, at most <see cref="Limits.WinnersMax"/>.</summary>
     /// <remarks>Both seals of a pair are signed, so the pair proves that the seal authority contradicts itself.</remarks>
-    public IReadOnlyList<(ContentHash One, ContentHash Other)> Equivocations => _sealing.Value.Equivocations;
+    public IReadOnlyList<(ContentHash One, ContentHash Other)> Equivocations => _finality.Value.Equivocations;
 
     /// <summary>The total number of pairs of concurrent seals.</summary>
-    public int EquivocationCount => _sealing.Value.EquivocationCount;
+    public int EquivocationCount => _finality.Value.EquivocationCount;
 
     /// <summary>Returns the verdict on an entry, or null if the entry is not in this version.</summary>
     public SettledVerdict? VerdictOf(ContentHash entry) => Find(entry)?.Verdict;
@@ -77,7 +77,7 @@ public sealed class Settlement
 
     internal Settled<SpaceState>? Last => _last;
 
-    internal bool IsFinal(int entry) => _space.Scope.Log.Includes(_sealing.Value.FinalVersion, entry);
+    internal bool IsFinal(int entry) => _space.Scope.Log.Includes(_finality.Value.FinalVersion, entry);
 
     internal Settled<SpaceState>? Find(int entry) => _byEntry.Value.GetValueOrDefault(entry);
 

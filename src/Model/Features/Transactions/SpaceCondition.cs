@@ -9,7 +9,7 @@ internal abstract class SpaceCondition
     /// <summary>Evaluates the condition, and returns whether it holds and the observed value.</summary>
     /// <param name="state">The state of the space.</param>
     /// <param name="hasCapability">Returns true if an identity has a capability, as judged for the entry that contains the condition.</param>
-    public abstract (bool Holds, Literal Seen) Look(SpaceState state, Func<string, string, bool> hasCapability);
+    public abstract (bool Holds, Literal Seen) Evaluate(SpaceState state, Func<string, string, bool> hasCapability);
 
     /// <summary>The members that the condition refers to.</summary>
     public abstract IEnumerable<MemberDefinition> Members { get; }
@@ -32,19 +32,20 @@ internal abstract class SpaceCondition
 
         public override IEnumerable<(string, string)> Capabilities => [];
 
-        public override (bool Holds, Literal Seen) Look(SpaceState state, Func<string, string, bool> hasCapability)
+        public override (bool Holds, Literal Seen) Evaluate(SpaceState state, Func<string, string, bool> hasCapability)
         {
-            var own = state.Members[member.Entry];
-            var (holds, seen) = own.ConditionOf(kind, argument) is { } condition ? condition.Look(own) : (false, false);
-            return (holds, SeenValue.Short(seen, Limits.ConditionSeenBytesMax));
+            var memberState = state.Members[member.Entry];
+            var (holds, observed) = memberState.ConditionOf(kind, argument) is { } condition ? condition.Look(memberState) : (false, false);
+            return (holds, ObservedValue.Limit(observed, Limits.ConditionSeenBytesMax));
         }
 
         public override bool CanFalsify(SpaceState state, MemberDefinition changed, Literal.Map operation) =>
-            changed.Equals(member) && state.Members.TryGetValue(member.Entry, out var own) && own.ConditionOf(kind, argument)?.IsFalsifiedBy(operation) == true;
+            changed.Equals(member) && state.Members.TryGetValue(member.Entry, out var memberState)
+                && memberState.ConditionOf(kind, argument)?.IsFalsifiedBy(operation) == true;
 
         public override Reject? Check(SpaceState state)
         {
-            if (!state.Members.TryGetValue(member.Entry, out var own) || own.ConditionOf(kind, argument) is not null) return null;
+            if (!state.Members.TryGetValue(member.Entry, out var memberState) || memberState.ConditionOf(kind, argument) is not null) return null;
             return new(
                 RejectCode.InvalidOperation,
                 $"member '{Reject.Excerpt(member.Name)}' has no condition '{Reject.Excerpt(kind)}', or its argument is invalid");
@@ -52,13 +53,13 @@ internal abstract class SpaceCondition
     }
 
     /// <summary>The condition that an identity has a capability.</summary>
-    public sealed class Holding(string keyId, string capability) : SpaceCondition
+    public sealed class HoldsCapability(string keyId, string capability) : SpaceCondition
     {
         public override IEnumerable<MemberDefinition> Members => [];
 
         public override IEnumerable<(string, string)> Capabilities => [(keyId, capability)];
 
-        public override (bool Holds, Literal Seen) Look(SpaceState state, Func<string, string, bool> hasCapability)
+        public override (bool Holds, Literal Seen) Evaluate(SpaceState state, Func<string, string, bool> hasCapability)
         {
             bool holds = hasCapability(keyId, capability);
             return (holds, holds);
@@ -75,16 +76,16 @@ internal abstract class SpaceCondition
 
         public override IEnumerable<(string, string)> Capabilities => parts.SelectMany(part => part.Capabilities);
 
-        public override (bool Holds, Literal Seen) Look(SpaceState state, Func<string, string, bool> hasCapability)
+        public override (bool Holds, Literal Seen) Evaluate(SpaceState state, Func<string, string, bool> hasCapability)
         {
-            var seen = new List<Literal>();
+            var observed = new List<Literal>();
             foreach (var part in parts)
             {
-                var (holds, value) = part.Look(state, hasCapability);
-                seen.Add(value);
-                if (holds != needsAll) return (holds, new Literal.Array([.. seen]));
+                var (holds, value) = part.Evaluate(state, hasCapability);
+                observed.Add(value);
+                if (holds != needsAll) return (holds, new Literal.Array([.. observed]));
             }
-            return (needsAll, new Literal.Array([.. seen]));
+            return (needsAll, new Literal.Array([.. observed]));
         }
 
         public override bool CanFalsify(SpaceState state, MemberDefinition changed, Literal.Map operation) =>

@@ -59,7 +59,7 @@ public sealed class SpaceCreate
 
     private static string? Check(Literal literal)
     {
-        if (!Format.Accepts(literal)) return Format.Refusal(literal, "the create payload of a space has a field missing, unknown or out of bounds");
+        if (!Format.Accepts(literal)) return Format.ErrorMessage(literal, "the create payload of a space has a field missing, unknown or out of bounds");
         var map = (Literal.Map)literal;
         // Creators and their keys follow the rules of a capability object, even if the space has no permissions.
         if (CapabilityCreate.TryRead(CapabilitiesOf(map), CapabilityType.Ours, out var why) is null) return why.Detail;
@@ -75,10 +75,10 @@ public sealed class SpaceCreate
             .WithIf("enrollCapability", own["enrollCapability"]);
     }
 
-    private static int Limit(Literal.Map limits, string name, int most) =>
-        limits[name] is { } limit && PayloadValue.TryReadWhole(limit, 1, most, out int value) ? value : most;
+    private static int Limit(Literal.Map limits, string name, int max) =>
+        limits[name] is { } limit && PayloadValue.TryReadInteger(limit, 1, max, out int value) ? value : max;
 
-    private static Func<Literal, bool> LimitOf(int most) => literal => PayloadValue.TryReadWhole(literal, 1, most, out _);
+    private static Func<Literal, bool> LimitOf(int max) => literal => PayloadValue.TryReadInteger(literal, 1, max, out _);
 
     private static readonly Func<Literal, bool> Capability = PayloadFormat.Text(AuthorityRules.CapNameUnitsMax);
 

@@ -53,7 +53,7 @@ public sealed record MemberDefinition(
     IReadOnlyDictionary<string, string> Requires)
 {
     internal MemberState Start(TypeRegistry types, string author) =>
-        (Type as IFoldedType)?.Start(Create, Id, Entry)?.MadeBy(author) ?? ReplayedState.Initial(Type, Create, Id, types, author);
+        (Type as IFoldedType)?.Start(Create, Id, Entry)?.WithAuthor(author) ?? ReplayedState.Initial(Type, Create, Id, types, author);
 
     /// <inheritdoc/>
     public bool Equals(MemberDefinition? other) => other is not null && other.Entry == Entry;

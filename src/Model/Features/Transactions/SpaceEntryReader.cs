@@ -30,7 +30,7 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
     /// Returns the operations after the common prefix of two settled orders, including member creations, grouped by the member's entry number.
     /// </summary>
     /// <remarks>Only these operations can make a member's state differ between the two orders.</remarks>
-    public ILookup<int, Literal.Map> OperationsApart(Settled<SpaceState>? one, Settled<SpaceState>? other)
+    public ILookup<int, Literal.Map> DivergingOperations(Settled<SpaceState>? one, Settled<SpaceState>? other)
     {
         var entries = new HashSet<int>();
         while (!ReferenceEquals(one, other))
@@ -44,7 +44,7 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
 
     private (MemberDefinition Target, Literal.Map Payload)[] OperationsOf(SpaceEntry entry) => entry switch
     {
-        SpaceEntry.Member(_, var made) => [(made, made.Create)],
+        SpaceEntry.Member(_, var definition) => [(definition, definition.Create)],
         SpaceEntry.Operation operation => [(operation.Target, operation.Payload)],
         SpaceEntry.Transact transaction => transaction.Ops,
         SpaceEntry.Resolve { IsRetried: true } retry => OperationsOf(EntryAt(retry.Transaction)),
@@ -90,14 +90,14 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
                 return new SpaceEntry.Seal(author);
             default:
                 const string Otherwise = "an entry of a space is member, op, transact, resolve or seal, with no field missing, unknown or out of bounds";
-                why = Invalid(SpaceFormats.For(payload.Text("action"))?.Refusal(payload, Otherwise) ?? Otherwise);
+                why = Invalid(SpaceFormats.For(payload.Text("action"))?.ErrorMessage(payload, Otherwise) ?? Otherwise);
                 return null;
         }
     }
 
     private SpaceEntry? ReadOperation(Literal.Map payload, string author, DagVersion at, out Reject why)
     {
-        if (Bare((Literal.Map)payload["payload"]!, out why) is not { } operation) return null;
+        if (StripNonce((Literal.Map)payload["payload"]!, out why) is not { } operation) return null;
         if (payload.Text("member") == SpacePayloads.Capabilities)
         {
             if (create.Capabilities is null)
@@ -121,7 +121,7 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
             why = new(RejectCode.OverLimit, $"a transaction has at most {create.RequireMax} conditions and {create.OpsMax} operations here");
             return null;
         }
-        if (ConditionReader<SpaceCondition>.WhyTooLong(payload["require"]!) is { } tooLong)
+        if (ConditionReader<SpaceCondition>.CheckSize(payload["require"]!) is { } tooLong)
         {
             why = tooLong;
             return null;
@@ -138,30 +138,30 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
         {
             var op = (Literal.Map)ops[i];
             if (MemberIn(op, at, out why) is not { } target) return null;
-            if (Bare((Literal.Map)op["payload"]!, out why) is not { } operation) return null;
+            if (StripNonce((Literal.Map)op["payload"]!, out why) is not { } operation) return null;
             targets[i] = (target, operation);
         }
         return new(author, conditions, targets, payload.Text("onConflict") == "review");
     }
 
     // Returns the operation without its nonce. The enclosing entry already distinguishes it from equal operations.
-    private static Literal.Map? Bare(Literal.Map operation, out Reject why)
+    private static Literal.Map? StripNonce(Literal.Map operation, out Reject why)
     {
         why = default;
         if (operation.Has(SignedPayload.Author) || operation.Has(SignedPayload.Signature))
             why = Invalid("operations in a space have no author of their own");
         else if (operation.TryGet(GuardedObject.Nonce, out var nonce) && !PayloadFormat.Text(GuardedObject.NonceUnitsMax)(nonce))
             why = Invalid("a nonce is a text of at most 64 units");
-        return why.Detail is null ? GuardedObject.Bare(operation) : null;
+        return why.Detail is null ? GuardedObject.WithoutEnvelope(operation) : null;
     }
 
-    private SpaceCondition? ReadCondition(Literal.Map one, DagVersion at)
+    private SpaceCondition? ReadCondition(Literal.Map map, DagVersion at)
     {
-        if (one.Count != 2 || one.Text("member") is not { } name) return null;
-        var (kind, argument) = one.Without("member").Entries[0];
-        if (name != SpacePayloads.Capabilities) return MemberIn(one, at, out _) is { } member ? new SpaceCondition.OnMember(member, kind, argument) : null;
+        if (map.Count != 2 || map.Text("member") is not { } name) return null;
+        var (kind, argument) = map.Without("member").Entries[0];
+        if (name != SpacePayloads.Capabilities) return MemberIn(map, at, out _) is { } member ? new SpaceCondition.OnMember(member, kind, argument) : null;
         return create.Capabilities is not null && kind == "holds" && ObjectAuthority.TryReadHolds(argument, out string keyId, out string capability)
-            ? new SpaceCondition.Holding(keyId, capability) : null;
+            ? new SpaceCondition.HoldsCapability(keyId, capability) : null;
     }
 
     private MemberDefinition? MemberIn(Literal.Map map, DagVersion at, out Reject why)
@@ -187,19 +187,19 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
     private MemberDefinition? DefinitionOf(Literal.Map payload, int number, out Reject why)
     {
         var id = number < scope.Log.Count ? scope.Log.HashOf(number) : default;
-        var made = (Literal.Map)payload["create"]!;
+        var memberCreate = (Literal.Map)payload["create"]!;
         why = default;
-        string typeId = made.Text("type") ?? "";
+        string typeId = memberCreate.Text("type") ?? "";
         if (!scope.Types.TryGet(typeId, out var type)) why = new(RejectCode.Unsupported, $"the type '{Reject.Excerpt(typeId)}' of the member is not known");
         else if (!type.CanBeNested) why = Invalid("objects of this type cannot be members of a space");
-        else if (made.Has("capabilityRef")) why = Invalid("a member of a space has no authority of its own: use requires");
-        else if (type.CheckCreate(made, scope.Types, null) is { } invalid) why = invalid;
+        else if (memberCreate.Has("capabilityRef")) why = Invalid("a member of a space has no authority of its own: use requires");
+        else if (type.CheckCreate(memberCreate, scope.Types, null) is { } invalid) why = invalid;
         else if (payload.Has("requires") && create.Capabilities is null) why = Invalid("requires needs a space with capabilities");
         if (why.Detail is not null) return null;
         var requires = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (action, capability) in payload["requires"] is Literal.Map map ? map.Entries : [])
             requires.Add(action, ((Literal.String)capability).Value);
-        return new(number, id, payload.Text("name")!, type!, made, requires);
+        return new(number, id, payload.Text("name")!, type!, memberCreate, requires);
     }
 
     private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);

@@ -26,7 +26,7 @@ namespace Hhs.Model.Types.Space;
             create = create.With("capabilities", section);
         }
         // "all" does not include "resolve", because that capability lets its holders decide about other people's transactions.
-        return options.Requires.Count == 0 ? create : create.With("requires", Map(AuthorityRules.SpelledOut(options.Requires, ["member", "op", "transact"])));
+        return options.Requires.Count == 0 ? create : create.With("requires", Map(AuthorityRules.ExpandAll(options.Requires, ["member", "op", "transact"])));
     }
 
     /// <summary>Builds the payload that adds a member.</summary>

@@ -59,23 +59,23 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         switch (entry)
         {
             case SpaceEntry.Member(var author, var definition):
-                if (NotAllowed(TakenBy(entry), author, at) is { } denied) return Others(denied, at, before);
+                if (NotAllowed(CapabilitiesRequiredBy(entry), author, at) is { } denied) return MarkVoid(denied, at, before);
                 return (SettledVerdict.Live, before with
                 {
                     Members = before.Members.Add(at.Number, definition.Start(scope.Types, author)),
                     Places = before.Places.Add(at.Number, at.Place),
                 });
             case SpaceEntry.Operation(var author, var target, var payload):
-                var why = NotAllowed(TakenBy(entry), author, at) ?? MemberVoid([target], before);
-                if (why is not null) return Others(why, at, before);
-                var operation = new MemberOperation(at.Hash, payload, author, at.Number, at.Number < _log.Count ? BelowOf(at.Number) : null);
-                return Apply([(target, operation)], before, isNew, out var after) is { } refused ? Others(refused, at, before) : (SettledVerdict.Live, after);
+                var why = NotAllowed(CapabilitiesRequiredBy(entry), author, at) ?? MemberVoid([target], before);
+                if (why is not null) return MarkVoid(why, at, before);
+                var operation = new MemberOperation(at.Hash, payload, author, at.Number, at.Number < _log.Count ? IsAncestorOf(at.Number) : null);
+                return Apply([(target, operation)], before, isNew, out var after) is { } refused ? MarkVoid(refused, at, before) : (SettledVerdict.Live, after);
             case SpaceEntry.Transact transaction:
-                var reason = Try(transaction, transaction.Author, at, before, isNew, out after) ?? Dismissed(transaction, at);
+                var reason = TryApplyTransaction(transaction, transaction.Author, at, before, isNew, out after) ?? Dismissed(transaction, at);
                 if (reason is null) return (SettledVerdict.Live, after);
                 return (new(transaction.IsReviewed ? Fate.Pending : Fate.Void, reason), before with { Open = before.Open.SetItem(at.Number, at.Place) });
             case SpaceEntry.Resolve resolve:
-                return TryResolve(resolve, at, before, out after) is { } failed ? Others(failed, at, before) : (SettledVerdict.Live, after);
+                return TryResolve(resolve, at, before, out after) is { } failed ? MarkVoid(failed, at, before) : (SettledVerdict.Live, after);
             case SpaceEntry.Create or SpaceEntry.Capability or SpaceEntry.Seal:
                 return (SettledVerdict.Live, before);
             default:
@@ -83,18 +83,19 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         }
     }
 
-    private static (SettledVerdict, SpaceState) Others(SettledReason why, in SpacePlace at, SpaceState before) =>
+    private static (SettledVerdict, SpaceState) MarkVoid(SettledReason why, in SpacePlace at, SpaceState before) =>
         (new(Fate.Void, why), before with { Others = before.Others.Add(at.Number) });
 
     // A retry runs the same transaction, with the author and position of the resolve entry.
-    private SettledReason? Try(SpaceEntry.Transact transaction, string author, in SpacePlace at, SpaceState before, bool isNew, out SpaceState after)
+    private SettledReason? TryApplyTransaction(SpaceEntry.Transact transaction, string author, in SpacePlace at,
+        SpaceState before, bool isNew, out SpaceState after)
     {
         after = before;
-        if ((NotAllowed(TakenBy(transaction), author, at) ?? MemberVoid(transaction.Members, before)) is { } why) return why;
+        if ((NotAllowed(CapabilitiesRequiredBy(transaction), author, at) ?? MemberVoid(transaction.Members, before)) is { } why) return why;
         var (version, from) = (at.At, at.From);
         for (int i = 0; i < transaction.Require.Length; i++)
         {
-            var (holds, value) = transaction.Require[i].Look(before, (keyId, capability) => Has(keyId, capability, version, from));
+            var (holds, value) = transaction.Require[i].Evaluate(before, (keyId, capability) => Has(keyId, capability, version, from));
             if (!holds) return new SettledReason.ConditionFails(i, value);
         }
         var operations = new (MemberDefinition, MemberOperation)[transaction.Ops.Length];
@@ -110,21 +111,21 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         if (!before.Open.ContainsKey(resolve.Transaction)) return new SettledReason.Revived();
         var transaction = (SpaceEntry.Transact)reader.EntryAt(resolve.Transaction);
         if (!MayResolve(resolve, transaction, at.At, at.From)) return new SettledReason.NotAllowed(create.Requires.GetValueOrDefault("resolve", ""));
-        if (resolve.IsRetried && Try(transaction, resolve.Author, at, before, isNew: false, out after) is { } why) return why;
+        if (resolve.IsRetried && TryApplyTransaction(transaction, resolve.Author, at, before, isNew: false, out after) is { } why) return why;
         after = after with { Open = after.Open.Remove(resolve.Transaction), Closed = after.Closed.Add(resolve.Transaction) };
         return null;
     }
 
     private bool MayResolve(SpaceEntry.Resolve resolve, SpaceEntry.Transact transaction, DagVersion at, DagVersion from) =>
         resolve.Author == transaction.Author || create.IsCreator(resolve.Author)
-        || (create.Requires.TryGetValue("resolve", out string? taken) && Has(resolve.Author, taken, at, from));
+        || (create.Requires.TryGetValue("resolve", out string? capability) && Has(resolve.Author, capability, at, from));
 
     // A dismissal is permanent. The user may have done something else instead, so the transaction must not become live again.
     private SettledReason.Dismissed? Dismissed(SpaceEntry.Transact transaction, in SpacePlace at)
     {
         if (at.Number >= _log.Count) return null;
-        var given = _log.EntriesBetween(DagVersion.Empty, at.From, TagFilter.Of(new Tag(ReplicatedSpace.DismissesKey, at.Hash)));
-        foreach (int entry in given)
+        var dismissals = _log.EntriesBetween(DagVersion.Empty, at.From, TagFilter.Of(new Tag(ReplicatedSpace.DismissesKey, at.Hash)));
+        foreach (int entry in dismissals)
         {
             if (MayResolve((SpaceEntry.Resolve)reader.EntryAt(entry), transaction, _log.VersionOf(entry), at.From)) return new(_log.HashOf(entry));
         }
@@ -164,7 +165,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     }
 
     /// <summary>Returns the capabilities that an entry requires of its author.</summary>
-    public IEnumerable<string> TakenBy(SpaceEntry entry) => entry switch
+    public IEnumerable<string> CapabilitiesRequiredBy(SpaceEntry entry) => entry switch
     {
         _ when authority is null => [],
         SpaceEntry.Member => Required("member"),
@@ -186,7 +187,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     private bool Has(string keyId, string capability, DagVersion at, DagVersion from) =>
         create.IsCreator(keyId) || (authority?.Has(keyId, capability, at, from) ?? false);
 
-    private Func<int, bool> BelowOf(int entry) => earlier => _log.Precedes(earlier, entry);
+    private Func<int, bool> IsAncestorOf(int entry) => earlier => _log.Precedes(earlier, entry);
 
     private static readonly TagFilter Barrier = TagFilter.OfKeys(CapabilityTags.Barrier), Dismissal = TagFilter.OfKeys(ReplicatedSpace.DismissesKey);
 

@@ -12,22 +12,22 @@ internal static class SpaceStateCollections
     public static IEnumerable<StateCollection> Of(ReplicatedSpace space, Settlement settled, Func<DagVersion, ILookup<int, Literal.Map>> since)
     {
         var state = settled.State;
-        (DagVersion Before, ILookup<int, Literal.Map> Operations)? known = null;
+        (DagVersion Before, ILookup<int, Literal.Map> Operations)? cached = null;
         yield return new(StateNames.Members, IsKeyed: false, () => settled.Members.Select(Of)) { Source = state.Places };
         yield return new(StateNames.Open, IsKeyed: false, () => state.Open.OrderBy(open => open.Value).Select(open => Of(space.Scope.Log.HashOf(open.Key))))
         {
             Source = state.Open,
         };
-        foreach (var (member, own) in state.Members)
+        foreach (var (member, memberState) in state.Members)
         {
             string id = space.Scope.Log.HashOf(member).ToString();
-            foreach (var collection in own.Collections)
+            foreach (var collection in memberState.Collections)
             {
-                var touched = collection.TouchedBy;
-                yield return collection.Under(id) with
+                var touched = collection.KeysChangedBy;
+                yield return collection.NestedIn(id) with
                 {
-                    Source = own,
-                    TouchedSince = touched is null ? null : before => OperationsSince(before)[member].SelectMany(TouchedBy),
+                    Source = memberState,
+                    ChangedKeysSince = touched is null ? null : before => OperationsSince(before)[member].SelectMany(TouchedBy),
                 };
 
                 // For a new member, every key counts as changed, because its initial items are new too.
@@ -35,13 +35,13 @@ internal static class SpaceStateCollections
                     operation.Text("action") == "create" ? collection.Items().Select(item => item.Key) : touched!(operation);
             }
         }
-        foreach (var collection in space.Capabilities?.StateAt(settled.Version) ?? []) yield return collection.Under(SpacePayloads.Capabilities);
+        foreach (var collection in space.Capabilities?.StateAt(settled.Version) ?? []) yield return collection.NestedIn(SpacePayloads.Capabilities);
 
         // Cache the last result, because all members ask about the same version.
         ILookup<int, Literal.Map> OperationsSince(DagVersion before)
         {
-            if (known?.Before != before) known = (before, since(before));
-            return known.Value.Operations;
+            if (cached?.Before != before) cached = (before, since(before));
+            return cached.Value.Operations;
         }
     }
 

@@ -13,7 +13,7 @@ internal static class CounterCollections
         var view = new Lazy<CounterView>(() => counter.View(at), isThreadSafe: false);
         return new(StateNames.Sums, IsKeyed: true, () => view.Value.ByAuthor.Keys.Select(Find).OfType<StateItem>().Append(Total()))
         {
-            TouchedSince = before => Touched(before).Select(author => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(author)),
+            ChangedKeysSince = before => ChangedAuthors(before).Select(author => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(author)),
             Find = key => key.IsEmpty ? Total() : Find(Encoding.UTF8.GetString(key.Span)),
         };
 
@@ -23,7 +23,7 @@ internal static class CounterCollections
             view.Value.ByAuthor.GetValueOrDefault(author) is { IsZero: false } sum ? CollectionItems.Sum(CollectionItems.KeyOf(author), sum) : null;
 
         // Any addition also changes the total, whose key is the empty string.
-        IEnumerable<string> Touched(DagVersion before)
+        IEnumerable<string> ChangedAuthors(DagVersion before)
         {
             if (counter.Scope.EntriesSince(counter.Authority, before, at, ReplicatedCounter.AmountKey) is not { Count: > 0 } entries) return [];
             return entries.Select(counter.AuthorOf).OfType<string>().Append("").Distinct();

@@ -7,18 +7,18 @@ internal static class CounterPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedCounter counter, Patch patch)
     {
-        var (_, to, _) = patch.Sights(counter.Scope, counter.Authority);
+        var (_, to, _) = patch.VersionsFor(counter.Scope, counter.Authority);
         Int128 difference = 0;
-        foreach (int entry in patch.Changed(counter.Scope, counter.Authority, ReplicatedCounter.AmountKey))
+        foreach (int entry in patch.ChangedEntries(counter.Scope, counter.Authority, ReplicatedCounter.AmountKey))
         {
             Int128 amount = long.Parse(counter.Scope.TagsOf(entry, ReplicatedCounter.AmountKey).First().Value, CultureInfo.InvariantCulture);
             difference += to.Has(entry) ? amount : -amount;
         }
         while (difference != 0)
         {
-            long part = long.CreateSaturating(difference);
-            difference -= part;
-            yield return CounterPayloads.Add(part);
+            long step = long.CreateSaturating(difference);
+            difference -= step;
+            yield return CounterPayloads.Add(step);
         }
     }
 }

@@ -8,14 +8,14 @@ public static class CounterPayloads
 {
     /// <summary>Returns the payload that creates a counter.</summary>
     public static Literal.Map Create(string seed, long initial = 0) =>
-        NativeCreate.Of(CounterType.Id, seed).WithIf("initial", initial == 0 ? null : (Literal)Text(initial));
+        NativeCreate.Of(CounterType.Id, seed).WithIf("initial", initial == 0 ? null : (Literal)FormatAmount(initial));
 
     /// <summary>Returns the operation that adds a positive or negative amount.</summary>
     /// <exception cref="ArgumentException">The amount is zero.</exception>
     public static Literal.Map Add(long amount)
     {
         if (amount == 0) throw new ArgumentException("the amount to add must not be 0", nameof(amount));
-        return Literal.Map.Of(("action", "add"), ("amount", Text(amount)));
+        return Literal.Map.Of(("action", "add"), ("amount", FormatAmount(amount)));
     }
 
     /// <summary>
@@ -29,7 +29,7 @@ public static class CounterPayloads
     {
         amount = 0;
         return literal is Literal.String { Value: var text }
-            && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out amount) && amount != 0 && Text(amount) == text;
+            && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out amount) && amount != 0 && FormatAmount(amount) == text;
     }
 
     // Accepts any integer in its shortest spelling. The length limit exceeds the digits of any sum of 2^31 amounts.
@@ -48,5 +48,5 @@ public static class CounterPayloads
         ("action", true, PayloadFormat.Constant("add")),
         ("amount", true, amount => TryReadAmount(amount, out _)));
 
-    private static string Text(long amount) => amount.ToString(CultureInfo.InvariantCulture);
+    private static string FormatAmount(long amount) => amount.ToString(CultureInfo.InvariantCulture);
 }

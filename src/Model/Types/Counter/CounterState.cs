@@ -26,16 +26,17 @@ public sealed class CounterState(BigInteger Total) : MemberState
     {
         why = default;
         CounterPayloads.TryReadAmount(operation.Payload["amount"], out long amount);
-        return new CounterState(Total + amount) { _byAuthor = operation.Author.Length == 0 ? _byAuthor : With(operation.Author, amount) };
+        return new CounterState(Total + amount) { _byAuthor = operation.Author.Length == 0 ? _byAuthor : WithAmount(operation.Author, amount) };
     }
 
     /// <inheritdoc/>
-    public override MemberCondition? ConditionOf(string kind, Literal argument) => CounterConditions.Of(kind, argument)?.Of<CounterState>(state => state.Total);
+    public override MemberCondition? ConditionOf(string kind, Literal argument) =>
+        CounterConditions.Of(kind, argument)?.ForMember<CounterState>(state => state.Total);
 
-    private ImmutableDictionary<string, BigInteger> With(string author, long amount)
+    private ImmutableDictionary<string, BigInteger> WithAmount(string author, long amount)
     {
-        var own = _byAuthor.GetValueOrDefault(author) + amount;
-        return own.IsZero ? _byAuthor.Remove(author) : _byAuthor.SetItem(author, own);
+        var authorSum = _byAuthor.GetValueOrDefault(author) + amount;
+        return authorSum.IsZero ? _byAuthor.Remove(author) : _byAuthor.SetItem(author, authorSum);
     }
 
     private IEnumerable<StateItem> Items() =>

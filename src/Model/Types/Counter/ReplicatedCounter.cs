@@ -14,9 +14,9 @@ namespace Hhs.Model.Types.Counter;
 public sealed class ReplicatedCounter : GuardedObject
 {
     private readonly long _initial;
-    private readonly Dictionary<string, Sums> _byAuthor = new(StringComparer.Ordinal);
-    private readonly Sums _all = new();
-    private DagVersion _applied = DagVersion.Empty;
+    private readonly Dictionary<string, RunningSums> _byAuthor = new(StringComparer.Ordinal);
+    private readonly RunningSums _all = new();
+    private DagVersion _appliedVersion = DagVersion.Empty;
 
     internal ReplicatedCounter(ObjectScope scope, Literal.Map create, long initial)
         : base(scope, create) => _initial = initial;
@@ -38,13 +38,13 @@ public sealed class ReplicatedCounter : GuardedObject
         var byAuthor = new SortedDictionary<string, BigInteger>(StringComparer.Ordinal);
         foreach (var (author, sums) in _byAuthor)
         {
-            if (sums.IsTouchedBy(at.Clock)) byAuthor[author] = sums.At(at.Clock);
+            if (sums.HasAdditionsAt(at.Clock)) byAuthor[author] = sums.At(at.Clock);
         }
-        if (Counts(from) is { } counts)
+        if (Counts(from) is { } isEffective)
         {
             foreach (int entry in Scope.Log.EntriesBetween(DagVersion.Empty, at, Filter))
             {
-                if (counts(entry)) continue;
+                if (isEffective(entry)) continue;
                 long amount = AmountOf(entry);
                 total -= amount;
                 if (AuthorOf(entry) is { } author) byAuthor[author] -= amount;
@@ -66,10 +66,10 @@ public sealed class ReplicatedCounter : GuardedObject
             var difference = after.ByAuthor.GetValueOrDefault(author) - before.ByAuthor.GetValueOrDefault(author);
             if (!difference.IsZero) byAuthor[author] = difference;
         }
-        return new(Since(end, after) - Since(start, before), byAuthor, RevisionBoundOf(start, end));
+        return new(TotalAt(end, after) - TotalAt(start, before), byAuthor, RevisionBoundOf(start, end));
 
         // The initial value belongs to the create entry, so the total of the empty version is 0.
-        static BigInteger Since(DagVersion version, CounterView view) => version.Tips.Length == 0 ? 0 : view.Total;
+        static BigInteger TotalAt(DagVersion version, CounterView view) => version.Tips.Length == 0 ? 0 : view.Total;
     }
 
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [CounterCollections.Of(this, at)];
@@ -86,13 +86,13 @@ public sealed class ReplicatedCounter : GuardedObject
 
     /// <inheritdoc/>
     protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) =>
-        CounterConditions.Of(kind, argument)?.On((version, from) => View(version, from).Total) ?? base.ConditionOf(kind, argument, at);
+        CounterConditions.Of(kind, argument)?.ForObject((version, from) => View(version, from).Total) ?? base.ConditionOf(kind, argument, at);
 
     private void CatchUp()
     {
         var frontier = Scope.Log.FrontierVersion;
-        if (ReferenceEquals(frontier, _applied)) return;
-        foreach (int entry in Scope.Log.EntriesBetween(_applied, frontier, Filter))
+        if (ReferenceEquals(frontier, _appliedVersion)) return;
+        foreach (int entry in Scope.Log.EntriesBetween(_appliedVersion, frontier, Filter))
         {
             int chain = Scope.Log.ChainOf(entry), position = Scope.Log.PositionInChain(entry);
             long amount = AmountOf(entry);
@@ -101,7 +101,7 @@ public sealed class ReplicatedCounter : GuardedObject
             if (!_byAuthor.TryGetValue(author, out var sums)) _byAuthor.Add(author, sums = new());
             sums.Add(chain, position, amount);
         }
-        _applied = frontier;
+        _appliedVersion = frontier;
     }
 
     private long AmountOf(int entry)
@@ -115,7 +115,7 @@ public sealed class ReplicatedCounter : GuardedObject
     internal const string AmountKey = "amount";
 
     // Stores, for each chain, the ascending positions of the additions and the running sum at each position. 128 bits are enough for 2^31 amounts of 64 bits.
-    private sealed class Sums
+    private sealed class RunningSums
     {
         private readonly Dictionary<int, (IntList Positions, List<Int128> UpTo)> _chains = [];
 
@@ -138,7 +138,7 @@ public sealed class ReplicatedCounter : GuardedObject
             return sum;
         }
 
-        public bool IsTouchedBy(HistoryClock clock)
+        public bool HasAdditionsAt(HistoryClock clock)
         {
             foreach (var (chain, (positions, _)) in _chains)
             {

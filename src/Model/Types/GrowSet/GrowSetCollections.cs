@@ -10,23 +10,23 @@ internal sealed class GrowSetCollections
     private readonly ReplicatedGrowSet _set;
     private readonly GrowSetView _view;
     // Caches the elements of each entry, because an add has up to 1024 elements that are looked up one by one.
-    private readonly Dictionary<int, Dictionary<ContentHash, Literal>> _read = [];
+    private readonly Dictionary<int, Dictionary<ContentHash, Literal>> _elementsByEntry = [];
 
     private GrowSetCollections(ReplicatedGrowSet set, DagVersion at) => (_set, _view) = (set, set.View(at));
 
     public static StateCollection Of(ReplicatedGrowSet set, DagVersion at)
     {
         var elements = new GrowSetCollections(set, at);
-        return new(StateNames.Elements, IsKeyed: true, elements.All)
+        return new(StateNames.Elements, IsKeyed: true, elements.AllItems)
         {
-            TouchedSince = before => set.Scope.EntriesSince(set.Authority, before, at, ReplicatedGrowSet.ElementsKey)
+            ChangedKeysSince = before => set.Scope.EntriesSince(set.Authority, before, at, ReplicatedGrowSet.ElementsKey)
                 .SelectMany(entry => set.Scope.TagsOf(entry, ReplicatedGrowSet.ElementsKey))
                 .Select(tag => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(tag.ValueAsHash!.Value)),
             Find = key => key.Length == ContentHash.SizeBytes ? elements.Find(ContentHash.FromDigest(key.Span)) : null,
         };
     }
 
-    private IEnumerable<StateItem> All()
+    private IEnumerable<StateItem> AllItems()
     {
         var added = new List<(int Entry, ContentHash Element)>();
         foreach (var tag in _set.Scope.TagsWithKey(ReplicatedGrowSet.ElementsKey))
@@ -38,17 +38,17 @@ internal sealed class GrowSetCollections
         return added.Select(each => ItemOf(each.Element, each.Entry, entriesMax: 1));
     }
 
-    private StateItem? Find(ContentHash element) => _view.AddsOf(element) is [var entry, ..] ? ItemOf(element, entry, EntriesKept) : null;
+    private StateItem? Find(ContentHash element) => _view.AddsOf(element) is [var entry, ..] ? ItemOf(element, entry, CachedEntries) : null;
 
     private StateItem ItemOf(ContentHash element, int entry, int entriesMax)
     {
-        if (!_read.TryGetValue(entry, out var elements))
+        if (!_elementsByEntry.TryGetValue(entry, out var elements))
         {
-            if (_read.Count >= entriesMax) _read.Clear();
-            _read.Add(entry, elements = _set.ElementsIn(entry).DistinctBy(CanonicalJson.Hash).ToDictionary(CanonicalJson.Hash));
+            if (_elementsByEntry.Count >= entriesMax) _elementsByEntry.Clear();
+            _elementsByEntry.Add(entry, elements = _set.ElementsIn(entry).DistinctBy(CanonicalJson.Hash).ToDictionary(CanonicalJson.Hash));
         }
         return CollectionItems.Element(element, elements[element]);
     }
 
-    private const int EntriesKept = 64;
+    private const int CachedEntries = 64;
 }

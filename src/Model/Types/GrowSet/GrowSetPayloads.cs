@@ -23,5 +23,5 @@ public static class GrowSetPayloads
 
     private static readonly PayloadFormat AddFormat = new(
         ("action", true, PayloadFormat.Constant("add")),
-        ("elements", true, PayloadFormat.ArrayOf(PayloadValue.Small, ElementsMax)));
+        ("elements", true, PayloadFormat.ArrayOf(PayloadValue.WithinLimit, ElementsMax)));
 }

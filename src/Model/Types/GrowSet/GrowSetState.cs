@@ -42,5 +42,5 @@ namespace Hhs.Model.Types.GrowSet;
 
     /// <inheritdoc/>
     public override MemberCondition? ConditionOf(string kind, Literal argument) =>
-        ElementConditions.Of(kind, argument, ReplicatedGrowSet.CanFalsify)?.Of<GrowSetState>(state => state._elements.ContainsKey);
+        ElementConditions.Of(kind, argument, ReplicatedGrowSet.CanFalsify)?.ForMember<GrowSetState>(state => state._elements.ContainsKey);
 }

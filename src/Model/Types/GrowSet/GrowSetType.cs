@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.GrowSet;
 /// <summary>The grow-only set data type, <c>hhs-actors/growset_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class GrowSetType()
-    : NativeType(GrowSetType.Id, ["add"], ("initial", false, PayloadFormat.ArrayOf(PayloadValue.Small, GrowSetPayloads.ElementsMax))), IFoldedType
+    : NativeType(GrowSetType.Id, ["add"], ("initial", false, PayloadFormat.ArrayOf(PayloadValue.WithinLimit, GrowSetPayloads.ElementsMax))), IFoldedType
 {
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/growset_v1";

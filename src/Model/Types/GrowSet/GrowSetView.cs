@@ -5,9 +5,9 @@ public sealed class GrowSetView
 {
     private readonly ReplicatedGrowSet _set;
     private readonly DagVersion _at;
-    private readonly Func<int, bool>? _counts;
+    private readonly Func<int, bool>? _isEffective;
 
-    internal GrowSetView(ReplicatedGrowSet set, DagVersion at, DagVersion from) => (_set, _at, _counts) = (set, at, set.Counts(from));
+    internal GrowSetView(ReplicatedGrowSet set, DagVersion at, DagVersion from) => (_set, _at, _isEffective) = (set, at, set.Counts(from));
 
     /// <summary>Returns true if the set contains the element.</summary>
     public bool Has(Literal element) => HasByHash(CanonicalJson.Hash(element));
@@ -35,8 +35,8 @@ public sealed class GrowSetView
     internal IReadOnlyList<int> AddsOf(ContentHash element)
     {
         var tag = _set.Scope.Tag(ReplicatedGrowSet.ElementsKey, element);
-        _set.Scope.Held?.Require(tag);
-        return _set.Scope.Log.Cover(_at, TagFilter.Of(tag), _counts);
+        _set.Scope.PartialData?.Require(tag);
+        return _set.Scope.Log.Cover(_at, TagFilter.Of(tag), _isEffective);
     }
 }
 

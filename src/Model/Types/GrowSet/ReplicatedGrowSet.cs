@@ -37,9 +37,9 @@ public sealed class ReplicatedGrowSet : GuardedObject
         var entries = Scope.Log.EntriesBetween(bound, start, filter).Union(Scope.Log.EntriesBetween(bound, end, filter));
         foreach (var element in entries.SelectMany(entry => Scope.TagsOf(entry, ElementsKey)).Select(tag => tag.ValueAsHash!.Value))
         {
-            bool was = before.HasByHash(element), holds = after.HasByHash(element);
-            if (holds && !was) added.Add(element);
-            if (was && !holds) removed.Add(element);
+            bool wasPresent = before.HasByHash(element), isPresent = after.HasByHash(element);
+            if (isPresent && !wasPresent) added.Add(element);
+            if (wasPresent && !isPresent) removed.Add(element);
         }
         return new([.. added], [.. removed], bound);
     }
@@ -58,10 +58,10 @@ public sealed class ReplicatedGrowSet : GuardedObject
 
     /// <inheritdoc/>
     protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) =>
-        ElementConditions.Of(kind, argument, CanFalsify)?.On((version, from) => View(version, from).HasByHash) ?? base.ConditionOf(kind, argument, at);
+        ElementConditions.Of(kind, argument, CanFalsify)?.ForObject((version, from) => View(version, from).HasByHash) ?? base.ConditionOf(kind, argument, at);
 
-    internal static bool CanFalsify(Literal.Map operation, Literal element, bool wanted) =>
-        !wanted && operation["elements"] is Literal.Array added && added.Items.Contains(element);
+    internal static bool CanFalsify(Literal.Map operation, Literal element, bool mustBePresent) =>
+        !mustBePresent && operation["elements"] is Literal.Array added && added.Items.Contains(element);
 
     internal IEnumerable<Literal> ElementsIn(int entry)
     {

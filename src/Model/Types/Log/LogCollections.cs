@@ -13,7 +13,7 @@ internal static class LogCollections
         var view = log.View(at);
         return new(StateNames.Records, IsKeyed: true, () => Appends().Where(view.Has).Select(ItemOf))
         {
-            TouchedSince = before => scope.EntriesSince(log.Authority, before, at, ReplicatedLog.AppendTag.Key).Select(KeyOf),
+            ChangedKeysSince = before => scope.EntriesSince(log.Authority, before, at, ReplicatedLog.AppendTag.Key).Select(KeyOf),
             Find = key => TryFind(key.Span, out int record) && view.Has(record) ? ItemOf(record) : null,
         };
 

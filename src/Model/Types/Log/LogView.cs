@@ -7,13 +7,13 @@ namespace Hhs.Model.Types.Log;
 public sealed class LogView
 {
     private readonly ReplicatedLog _log;
-    private readonly Func<int, bool>? _counts;
+    private readonly Func<int, bool>? _isEffective;
     private List<int>? _records;
 
-    internal LogView(ReplicatedLog log, DagVersion at, DagVersion from) => (_log, At, _counts) = (log, at, log.Counts(from));
+    internal LogView(ReplicatedLog log, DagVersion at, DagVersion from) => (_log, At, _isEffective) = (log, at, log.Counts(from));
 
     /// <summary>Number of records.</summary>
-    public int Count => Missing + Records.Count;
+    public int Count => MissingCount + Records.Count;
 
     /// <summary>Returns all records in order.</summary>
     public IEnumerable<LogRecord> All() => Page(0, int.MaxValue);
@@ -22,23 +22,23 @@ public sealed class LogView
     public IEnumerable<LogRecord> Page(int skip, int take)
     {
         var records = Records;
-        if (skip < Missing && take > 0) throw _log.Scope.Held!.Missing($"record {skip}");
-        for (int i = skip - Missing; i < records.Count && i - skip + Missing < take; i++) yield return _log.RecordOf(records[i]);
+        if (skip < MissingCount && take > 0) throw _log.Scope.PartialData!.NotHeldError($"record {skip}");
+        for (int i = skip - MissingCount; i < records.Count && i - skip + MissingCount < take; i++) yield return _log.RecordOf(records[i]);
     }
 
     // The number of leading records that a partial copy lacks. It is 0 for a full copy.
-    private int Missing => _log.Scope.Held?.RecordsBefore ?? 0;
+    private int MissingCount => _log.Scope.PartialData?.RecordsBefore ?? 0;
 
     internal DagVersion At { get; }
 
-    internal bool Has(int record) => _log.Scope.Log.Includes(At, record) && (_counts is null || _counts(record));
+    internal bool Has(int record) => _log.Scope.Log.Includes(At, record) && (_isEffective is null || _isEffective(record));
 
     internal int IndexOf(int record)
     {
         var records = Records;
-        if (ReferenceEquals(records, _log.Ordered)) return Missing + _log.RankOf(record);
+        if (ReferenceEquals(records, _log.Ordered)) return MissingCount + _log.RankOf(record);
         int at = records.BinarySearch(record, Comparer<int>.Create((one, other) => _log.RankOf(one).CompareTo(_log.RankOf(other))));
-        return Missing + (at < 0 ? ~at : at);
+        return MissingCount + (at < 0 ? ~at : at);
     }
 
     // If the view shows the latest version and no entry can be ignored, use the log's own list and avoid a copy.
@@ -47,7 +47,7 @@ public sealed class LogView
         get
         {
             if (_records is not null) return _records;
-            if (_counts is null && At.Tips.SequenceEqual(_log.Scope.Log.FrontierVersion.Tips)) return _log.Ordered;
+            if (_isEffective is null && At.Tips.SequenceEqual(_log.Scope.Log.FrontierVersion.Tips)) return _log.Ordered;
             return _records = _log.Ordered.FindAll(Has);
         }
     }

@@ -11,7 +11,7 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
 {
     private readonly List<int> _ordered = [];   // The entry numbers of all records, sorted by generation and then by hash.
     private IntList _generations;               // The generation of every entry, indexed by entry number. See GenerationOf.
-    private DagVersion _applied = DagVersion.Empty;
+    private DagVersion _appliedVersion = DagVersion.Empty;
 
     /// <inheritdoc/>
     public override string TypeId => LogType.Id;
@@ -30,7 +30,7 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
     {
         LogView before = View(start), after = View(end);
         var bound = RevisionBoundOf(start, end);
-        return new(Missing(after, before, bound), Missing(before, after, bound), bound);
+        return new(RecordsOnlyIn(after, before, bound), RecordsOnlyIn(before, after, bound), bound);
     }
 
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [LogCollections.Of(this, at)];
@@ -56,10 +56,10 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
         get
         {
             var frontier = Scope.Log.FrontierVersion;
-            if (ReferenceEquals(frontier, _applied)) return _ordered;
-            var added = Scope.Log.EntriesBetween(_applied, frontier, Filter);
-            NoteGenerations();
-            _applied = frontier;
+            if (ReferenceEquals(frontier, _appliedVersion)) return _ordered;
+            var added = Scope.Log.EntriesBetween(_appliedVersion, frontier, Filter);
+            UpdateGenerations();
+            _appliedVersion = frontier;
             foreach (int entry in added.Order(Comparer<int>.Create(Compare)))
             {
                 // Most new records belong at the end, so check the end before searching.
@@ -81,17 +81,17 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
     /// <summary>Returns an entry's generation: the length of the longest path from the entry to an entry without predecessors.</summary>
     internal int GenerationOf(int entry)
     {
-        NoteGenerations();
+        UpdateGenerations();
         return _generations[entry];
     }
 
-    private List<(int Index, LogRecord Record)> Missing(LogView of, LogView than, DagVersion bound)
+    private List<(int Index, LogRecord Record)> RecordsOnlyIn(LogView view, LogView other, DagVersion bound)
     {
-        var missing = Scope.Log.EntriesBetween(bound, of.At, Filter).Where(e => of.Has(e) && !than.Has(e));
-        return [.. missing.Select(e => (Index: of.IndexOf(e), Record: RecordOf(e))).OrderBy(each => each.Index)];
+        var missing = Scope.Log.EntriesBetween(bound, view.At, Filter).Where(e => view.Has(e) && !other.Has(e));
+        return [.. missing.Select(e => (Index: view.IndexOf(e), Record: RecordOf(e))).OrderBy(each => each.Index)];
     }
 
-    private void NoteGenerations()
+    private void UpdateGenerations()
     {
         for (int entry = _generations.Count; entry < Scope.Log.Count; entry++)
         {
@@ -113,5 +113,5 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
 
     private static readonly PayloadFormat AppendFormat = new(
         ("action", true, PayloadFormat.Constant("append")),
-        ("value", true, PayloadValue.Small));
+        ("value", true, PayloadValue.WithinLimit));
 }

@@ -21,13 +21,13 @@ namespace Hhs.Model.Types.Opaque;
     public override OpaqueDelta Delta(DagVersion start, DagVersion end) => new(
         Scope.Log.EntriesBetween(start, end).Count, Scope.Log.EntriesBetween(end, start).Count, ObjectDelta.BoundOf(Scope.Log, start, end));
 
-    internal override bool TellsState => false;
+    internal override bool SupportsSnapshots => false;
 
     /// <inheritdoc/>
-    protected override IEnumerable<Tag> DescribeCreate() => [Mark];
+    protected override IEnumerable<Tag> DescribeCreate() => [MarkerTag];
 
     /// <summary>The tag on the create entry which records that no type's rules have validated the object's entries.</summary>
-    internal static readonly Tag Mark = new("opaque", "t");
+    internal static readonly Tag MarkerTag = new("opaque", "t");
 }
 
 /// <summary>The difference between two versions of an object whose payloads cannot be interpreted, as counts of entries.</summary>

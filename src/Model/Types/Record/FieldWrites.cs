@@ -11,10 +11,10 @@ internal sealed class FieldWrites
     public void Set(params IReadOnlyList<(string Field, Literal Value)> fields)
     {
         int[] sizes = [.. fields.Select(each => JsonText.Write(Literal.Map.Of(each)).Length)];
-        MakeRoom(fields.Count, sizes.Sum(size => (long)size));
+        EnsureCapacity(fields.Count, sizes.Sum(size => (long)size));
         foreach (var (each, size) in fields.Zip(sizes))
         {
-            MakeRoom(1, size);
+            EnsureCapacity(1, size);
             _sets[^1].Add(each);
             _bytes += size;
         }
@@ -28,7 +28,7 @@ internal sealed class FieldWrites
         .. _removed.Chunk(RecordPayloads.FieldsMax).Select(fields => RecordPayloads.Remove(fields)),
     ];
 
-    private void MakeRoom(int fields, long bytes)
+    private void EnsureCapacity(int fields, long bytes)
     {
         if (_sets is [.., []]) return;
         if (_sets is [.., var last] && last.Count + fields <= RecordPayloads.FieldsMax && _bytes + bytes <= Patch.OperationBytesMax) return;

@@ -12,11 +12,11 @@ internal readonly record struct ItemAddition(decimal Amount, bool IsExact)
     /// <summary>Returns the addition that a <c>set</c> operation makes to a field, or null if it makes none.</summary>
     /// <param name="fields">The fields that the operation writes.</param>
     /// <param name="field">The name of the property's field, such as <c>pen/Stock</c>.</param>
-    /// <param name="areAll">False for an entry rebuilt from a snapshot, which lacks the fields that were overwritten later.</param>
-    public static ItemAddition? In(Literal.Map fields, string field, bool areAll = true)
+    /// <param name="hasAllFields">False for an entry rebuilt from a snapshot, which lacks the fields that were overwritten later.</param>
+    public static ItemAddition? TryFind(Literal.Map fields, string field, bool hasAllFields = true)
     {
-        if (fields.Count < 2 || fields[FieldOf(field)] is not { } written || ItemLayout.Of(field) is not ({ } key, { Length: > 0 })) return null;
-        if (!ItemNumber.TryRead(fields[field], out _) || (areAll && !fields.Has(ItemLayout.Field(key, "")))) return null;
+        if (fields.Count < 2 || fields[AmountFieldOf(field)] is not { } written || ItemLayout.ParseField(field) is not ({ } key, { Length: > 0 })) return null;
+        if (!ItemNumber.TryRead(fields[field], out _) || (hasAllFields && !fields.Has(ItemLayout.Field(key, "")))) return null;
         return written switch
         {
             Literal.String text when ItemNumber.TryParse(text.Value, out decimal amount) => new(amount, IsExact: true),
@@ -26,21 +26,22 @@ internal readonly record struct ItemAddition(decimal Amount, bool IsExact)
     }
 
     /// <summary>Returns the fields of a <c>set</c> operation without its additions, so that writing the result twice is harmless.</summary>
-    public static Literal.Map Without(Literal.Map fields) =>
-        Literal.Map.FromPairs([.. fields.Entries.ToArray().Where(each => In(fields, PropertyFieldOf(each.Key) ?? each.Key) is null)]);
+    public static Literal.Map RemoveAdditions(Literal.Map fields) =>
+        Literal.Map.FromPairs([.. fields.Entries.ToArray().Where(each => TryFind(fields, PropertyFieldOf(each.Key) ?? each.Key) is null)]);
 
     /// <summary>Returns the name of the field that holds a property's amounts, such as <c>pen/Stock/+</c>.</summary>
-    public static string FieldOf(string field) => field + Suffix;
+    public static string AmountFieldOf(string field) => field + Suffix;
 
     /// <summary>Returns <c>pen/Stock</c> for <c>pen/Stock/+</c>. Returns null if the name does not have the form of an amount field.</summary>
     public static string? PropertyFieldOf(string field) =>
-        field.EndsWith(Suffix, StringComparison.Ordinal) && field[..^Suffix.Length] is var of && ItemLayout.Of(of) is (not null, { Length: > 0 }) ? of : null;
+        field.EndsWith(Suffix, StringComparison.Ordinal) && field[..^Suffix.Length] is var propertyField
+            && ItemLayout.ParseField(propertyField) is (not null, { Length: > 0 }) ? propertyField : null;
 
     /// <summary>Returns the two field writes that store this addition: the new number and the amount.</summary>
     public (string Field, Literal Value)[] FieldsFor(string field, decimal number)
     {
         Literal amount = ItemNumber.ToText(Amount);
-        return [(field, ItemNumber.ToLiteral(number)), (FieldOf(field), IsExact ? amount : new Literal.Array(amount))];
+        return [(field, ItemNumber.ToLiteral(number)), (AmountFieldOf(field), IsExact ? amount : new Literal.Array(amount))];
     }
 
     /// <summary>The maximum combined length of an item's key and property name, in UTF-16 code units.</summary>

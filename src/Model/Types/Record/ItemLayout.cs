@@ -11,7 +11,7 @@ internal static class ItemLayout
 
     /// <summary>Splits a field name into an item's key and a property name. The key is null if the field belongs to no item.</summary>
     /// <remarks>A name with a lone surrogate belongs to no item, because the index holds a different name for it after a restart.</remarks>
-    public static (string? Key, string Property) Of(string field)
+    public static (string? Key, string Property) ParseField(string field)
     {
         int slash = field.LastIndexOf('/');
         if (slash <= 0 || Surrogates.FirstLone(field) >= 0) return (null, field);
@@ -20,17 +20,17 @@ internal static class ItemLayout
 
     /// <summary>Returns the value of an item's own field, given that field's concurrent writes. Returns null if the item does not exist.</summary>
     /// <remarks>The winner is the last write that is not a removal. A change wins over a concurrent removal, so no written data is lost.</remarks>
-    public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
+    public static Literal? AddedValueOf(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
     /// <summary>
     /// Returns the value of a property, given the concurrent writes of its field.
     /// Without writes, the value comes from the item as it was added. Returns <see cref="Absent"/> if the property has no value.
     /// </summary>
     public static Literal ValueOf(Literal? added, string name, IReadOnlyList<ConflictCandidate> writes) =>
-        (ConflictWinner.Among(writes) is { } shown ? shown.Value : (added as Literal.Map)?[name]) ?? Absent;
+        (ConflictWinner.Among(writes) is { } winner ? winner.Value : (added as Literal.Map)?[name]) ?? Absent;
 
     /// <summary>Returns the item without its properties: the literal <c>true</c> if the item is a JSON object, otherwise the item's value.</summary>
-    public static Literal Itself(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;
+    public static Literal WithoutProperties(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;
 
     /// <summary>The marker value of a removed property. It is needed because one operation cannot both write and remove fields.</summary>
     public static readonly Literal Absent = Literal.Map.Of(("absent", true));

@@ -37,7 +37,7 @@ internal static class ItemNumber
     }
 
     /// <summary>Returns true if the number has at most 15 digits before the point and 9 after it.</summary>
-    public static bool Fits(decimal number) => Math.Abs(number) < Bound && decimal.Round(number, DecimalsMax) == number;
+    public static bool Fits(decimal number) => Math.Abs(number) < MagnitudeLimit && decimal.Round(number, DecimalsMax) == number;
 
     /// <summary>Returns the JSON value that stores a sum.</summary>
     /// <remarks>
@@ -47,8 +47,8 @@ internal static class ItemNumber
     {
         string text = ToText(number);
         if (number.Scale > 0) text = text.TrimEnd('0').TrimEnd('.');
-        var near = new Literal.Number(double.Parse(text, CultureInfo.InvariantCulture));
-        return near.ToString() == text ? near : text;
+        var asDouble = new Literal.Number(double.Parse(text, CultureInfo.InvariantCulture));
+        return asDouble.ToString() == text ? asDouble : text;
     }
 
     /// <summary>Formats a number in the invariant culture, rounded to 9 decimals.</summary>
@@ -66,7 +66,7 @@ internal static class ItemNumber
     /// <summary>The limits in words, for error messages.</summary>
     public const string LimitsText = "15 digits before the point and 9 behind it";
 
-    private const decimal Bound = 1e15m;
+    private const decimal MagnitudeLimit = 1e15m;
     private const int DecimalsMax = 9;
     private const int UnitsMax = 32;
 }

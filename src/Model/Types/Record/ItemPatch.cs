@@ -12,9 +12,9 @@ internal sealed class ItemPatch
 {
     private readonly ReplicatedRecord _record;
     private readonly Patch _patch;
-    private readonly Sight _from, _to, _now;
-    private readonly ILookup<string?, string> _written;   // For each item key, the properties whose fields differ between the three versions.
-    private readonly Dictionary<string, bool> _isThere = new(StringComparer.Ordinal);   // For each patched item, whether it exists after the patch.
+    private readonly PatchVersion _from, _to, _now;
+    private readonly ILookup<string?, string> _changedProperties;   // For each item key, the properties whose fields differ between the three versions.
+    private readonly Dictionary<string, bool> _existsAfterPatch = new(StringComparer.Ordinal);   // For each patched item, whether it exists after the patch.
 
     /// <summary>Plans the patch and adds the resulting writes to <paramref name="writes"/>.</summary>
     /// <param name="record">The record that stores the map.</param>
@@ -24,94 +24,94 @@ internal sealed class ItemPatch
     public ItemPatch(ReplicatedRecord record, Patch patch, IReadOnlyList<string> changed, FieldWrites writes)
     {
         (_record, _patch) = (record, patch);
-        (_from, _to, _now) = patch.Sights(record.Scope, record.Authority);
-        var later = changed.Count == 0 ? [] : record.FieldsOf(patch.Later(record.Scope, ReplicatedRecord.FieldKey));
-        _written = changed.Union(later, StringComparer.Ordinal).Select(ItemLayout.Of).Where(field => field.Property.Length > 0)
+        (_from, _to, _now) = patch.VersionsFor(record.Scope, record.Authority);
+        var later = changed.Count == 0 ? [] : record.FieldsOf(patch.LaterEntries(record.Scope, ReplicatedRecord.FieldKey));
+        _changedProperties = changed.Union(later, StringComparer.Ordinal).Select(ItemLayout.ParseField).Where(field => field.Property.Length > 0)
             .ToLookup(field => field.Key, field => field.Property, StringComparer.Ordinal);
-        string[] keys = [.. changed.Select(field => ItemLayout.Of(field).Key!).Distinct(StringComparer.Ordinal)];
+        string[] keys = [.. changed.Select(field => ItemLayout.ParseField(field).Key!).Distinct(StringComparer.Ordinal)];
         // Read one version at a time. Items that were added together share a payload, which is then read only once.
         Item?[] from = Read(_from), to = Read(_to), now = Read(_now);
-        for (int i = 0; i < keys.Length; i++) _isThere[keys[i]] = Plan(from[i], to[i], now[i], writes);
+        for (int i = 0; i < keys.Length; i++) _existsAfterPatch[keys[i]] = Plan(from[i], to[i], now[i], writes);
 
-        Item?[] Read(Sight sight) => [.. keys.Select(key => ItemIn(sight, key))];
+        Item?[] Read(PatchVersion sight) => [.. keys.Select(key => ItemIn(sight, key))];
     }
 
     /// <summary>
     /// Returns true if the field belongs to a map item. The name is not enough, because the fields of a plain record can contain slashes too.
     /// </summary>
-    public static bool IsOfItem(ReplicatedRecord record, DagVersion at, string field)
+    public static bool IsItemField(ReplicatedRecord record, DagVersion at, string field)
     {
-        if (ItemLayout.Of(field) is not ({ } key, var property)) return false;
-        string own = ItemLayout.Field(key, "");
-        return record.Scope.Log.Cover(at, TagFilter.Of(record.FieldTag(own)), entry => Fits(record.CandidateOf(entry, own).Value)).Count > 0;
+        if (ItemLayout.ParseField(field) is not ({ } key, var property)) return false;
+        string itemField = ItemLayout.Field(key, "");
+        return record.Scope.Log.Cover(at, TagFilter.Of(record.FieldTag(itemField)), entry => IsItemValue(record.CandidateOf(entry, itemField).Value)).Count > 0;
 
-        bool Fits(Literal? added) => added is not null && (property.Length == 0 || ItemLayout.Itself(added).Equals(Literal.Boolean.True));
+        bool IsItemValue(Literal? added) => added is not null && (property.Length == 0 || ItemLayout.WithoutProperties(added).Equals(Literal.Boolean.True));
     }
 
     /// <summary>Returns true if the item exists after the patch.</summary>
-    public bool IsThere(string key) => _isThere.TryGetValue(key, out bool isThere) ? isThere : ItemIn(_now, key) is not null;
+    public bool ExistsAfterPatch(string key) => _existsAfterPatch.TryGetValue(key, out bool exists) ? exists : ItemIn(_now, key) is not null;
 
     /// <summary>Returns true if the item still exists after the patch, although an undone entry added it.</summary>
-    public bool IsKept(string key)
+    public bool SurvivesUndoneAdd(string key)
     {
         var log = _record.Scope.Log;
         var writes = log.EntriesBetween(DagVersion.Empty, _from.At, TagFilter.Of(_record.FieldTag(ItemLayout.Field(key, ""))));
-        return IsThere(key) && writes.Any(entry => !_to.Has(entry) && ItemIn(_now with { At = log.VersionOf(log.PrevOf(entry)) }, key) is null);
+        return ExistsAfterPatch(key) && writes.Any(entry => !_to.Has(entry) && ItemIn(_now with { At = log.VersionOf(log.PrevOf(entry)) }, key) is null);
     }
 
-    private sealed record Item(Sight Sight, string Key, Literal Added)
+    private sealed record Item(PatchVersion Sight, string Key, Literal Added)
     {
-        public Literal Itself => ItemLayout.Itself(Added);
+        public Literal WithoutProperties => ItemLayout.WithoutProperties(Added);
     }
 
     // Plans the writes for one item, and returns true if the item exists afterwards.
     private bool Plan(Item? from, Item? to, Item? now, FieldWrites writes)
     {
-        if (from is not null && to is not null && !from.Added.Equals(to.Added) && IsSpared(from, "")) to = to with { Added = from.Added };
+        if (from is not null && to is not null && !from.Added.Equals(to.Added) && IsWinnerPreserved(from, "")) to = to with { Added = from.Added };
         if (now is null)
         {
             if (from is not null || to is null) return false;
-            WriteWhole(to, writes);
+            WriteItem(to, writes);
         }
-        else if (from is not null && to is not null && from.Itself.Equals(to.Itself))
+        else if (from is not null && to is not null && from.WithoutProperties.Equals(to.WithoutProperties))
         {
-            if (!now.Itself.Equals(from.Itself)) return true;
-            var counted = new List<(string Name, Literal Value)>();
-            foreach (string name in Differing(from, to).Where(name => !IsSpared(from, name) && !IsOnlyAddedTo(now.Key, name)))
-                if (Patched(from, to, now, name) is { } value) counted.Add((name, value));
-            Write(now, counted, writes);
-            TakeBackAdditions(now, [.. counted.Select(each => each.Name)], writes);
+            if (!now.WithoutProperties.Equals(from.WithoutProperties)) return true;
+            var overwritten = new List<(string Name, Literal Value)>();
+            foreach (string name in DifferingProperties(from, to).Where(name => !IsWinnerPreserved(from, name) && !AreUndoneWritesAdditions(now.Key, name)))
+                if (PatchedValue(from, to, now, name) is { } value) overwritten.Add((name, value));
+            Write(now, overwritten, writes);
+            UndoAdditions(now, [.. overwritten.Select(each => each.Name)], writes);
         }
-        else if (from is not null && now.Itself.Equals(from.Itself) && !Differing(from, now).Any())
+        else if (from is not null && now.WithoutProperties.Equals(from.WithoutProperties) && !DifferingProperties(from, now).Any())
         {
-            if (to is not null) WriteWhole(to, writes);
+            if (to is not null) WriteItem(to, writes);
             else writes.Remove(ItemLayout.Field(now.Key, ""));
             return to is not null;
         }
         else
         {
-            TakeBackAdditions(now, [], writes);
+            UndoAdditions(now, [], writes);
         }
         return true;
     }
 
     // Returns the value to write for a property, or null if the property was overwritten since.
     // Later additions do not block the undo: they are added to the old number.
-    private Literal? Patched(Item from, Item to, Item now, string name)
+    private Literal? PatchedValue(Item from, Item to, Item now, string name)
     {
-        var (was, wanted, shown) = (ValueOf(from, name), ValueOf(to, name), ValueOf(now, name));
-        if (shown.Equals(was)) return wanted;
+        var (fromValue, toValue, currentValue) = (ValueOf(from, name), ValueOf(to, name), ValueOf(now, name));
+        if (currentValue.Equals(fromValue)) return toValue;
         string field = ItemLayout.Field(now.Key, name);
         var since = _now.Log.EntriesBetween(_from.At, _now.At, TagFilter.Of(_record.FieldTag(field))).Where(_now.Has);
         if (!_record.HasAmounts(field) || since.Any(entry => _record.AdditionIn(entry, field) is null)) return null;
-        if (!ItemNumber.TryRead(was, out decimal count) || !ItemNumber.TryRead(shown, out decimal sum)) return null;
-        return ItemNumber.TryRead(wanted, out decimal old) && ItemNumber.Fits(old + sum - count) ? ItemNumber.ToLiteral(old + sum - count) : null;
+        if (!ItemNumber.TryRead(fromValue, out decimal count) || !ItemNumber.TryRead(currentValue, out decimal sum)) return null;
+        return ItemNumber.TryRead(toValue, out decimal old) && ItemNumber.Fits(old + sum - count) ? ItemNumber.ToLiteral(old + sum - count) : null;
     }
 
     // Returns true if all undone writes of the property are additions.
     // Always false for a restore, which writes the absolute number: if two people restore the same version offline, the difference must not
     // be applied twice.
-    private bool IsOnlyAddedTo(string key, string name)
+    private bool AreUndoneWritesAdditions(string key, string name)
     {
         string field = ItemLayout.Field(key, name);
         return UndoneIn(field) is [_, ..] undone && undone.All(entry => _record.AdditionIn(entry, field) is not null);
@@ -119,17 +119,17 @@ internal sealed class ItemPatch
 
     // Undoes additions by adding the opposite amount, regardless of later additions by others.
     // An addition that an undone absolute write had seen is handled together with that write.
-    private void TakeBackAdditions(Item now, string[] counted, FieldWrites writes)
+    private void UndoAdditions(Item now, string[] overwritten, FieldWrites writes)
     {
-        foreach (string name in _written[now.Key].Except(counted, StringComparer.Ordinal))
+        foreach (string name in _changedProperties[now.Key].Except(overwritten, StringComparer.Ordinal))
         {
             string field = ItemLayout.Field(now.Key, name);
             var undone = UndoneIn(field).Select(entry => (Entry: entry, Addition: _record.AdditionIn(entry, field))).ToList();
-            var counts = _now.Log.VersionOf([.. undone.Where(write => write.Addition is null).Select(write => write.Entry)]);
-            decimal amount = -undone.Where(write => !_now.Log.Includes(counts, write.Entry)).Sum(write => write.Addition!.Value.Amount);
+            var absoluteWrites = _now.Log.VersionOf([.. undone.Where(write => write.Addition is null).Select(write => write.Entry)]);
+            decimal amount = -undone.Where(write => !_now.Log.Includes(absoluteWrites, write.Entry)).Sum(write => write.Addition!.Value.Amount);
             if (amount == 0 || !ItemNumber.TryRead(ValueOf(now, name), out decimal number)) continue;
             if (!ItemNumber.Fits(amount) || !ItemNumber.Fits(number + amount)) continue;
-            var added = new ItemNumbers(_record, _now.At, _now.Counts).Adding(field, amount, number + amount);
+            var added = new ItemCounterReader(_record, _now.At, _now.Counts).FieldsForAddition(field, amount, number + amount);
             writes.Set([.. added, (ItemLayout.Field(now.Key, ""), now.Added)]);
         }
     }
@@ -137,17 +137,17 @@ internal sealed class ItemPatch
     // Returns the undone writes of a counter field. Returns none for a restore, or if the field never had an addition.
     private int[] UndoneIn(string field) => _patch.IsRestore || !_record.HasAmounts(field) ? [] : [.. Undone[field]];
 
-    private ILookup<string, int> Undone => field ??= _patch.Changed(_record.Scope, _record.Authority, ReplicatedRecord.FieldKey)
+    private ILookup<string, int> Undone => field ??= _patch.ChangedEntries(_record.Scope, _record.Authority, ReplicatedRecord.FieldKey)
         .SelectMany(entry => _record.FieldsOf([entry]).Select(name => (Field: name, Entry: entry)))
         .ToLookup(write => write.Field, write => write.Entry, StringComparer.Ordinal);
 
     // Returns true if the winning write of the property is not undone and must stay. In the item's own field, a removal never wins.
-    private bool IsSpared(Item from, string name) =>
-        _patch.Spares(_record.CandidatesIn(_from, ItemLayout.Field(from.Key, name)).LastOrDefault(write => name.Length > 0 || write.Value is not null));
+    private bool IsWinnerPreserved(Item from, string name) =>
+        _patch.Preserves(_record.CandidatesIn(_from, ItemLayout.Field(from.Key, name)).LastOrDefault(write => name.Length > 0 || write.Value is not null));
 
     // Writes the item and its differing properties. Property fields outlive a removed item, and may have been written since.
-    private void WriteWhole(Item item, FieldWrites writes) =>
-        writes.Set([.. PropertiesOf(item, Differing(item, item with { Sight = _now })), (ItemLayout.Field(item.Key, ""), item.Added)]);
+    private void WriteItem(Item item, FieldWrites writes) =>
+        writes.Set([.. PropertiesOf(item, DifferingProperties(item, item with { Sight = _now })), (ItemLayout.Field(item.Key, ""), item.Added)]);
 
     // Like every change, this also writes the item's own field, so that the change wins over a concurrent removal.
     private static void Write(Item now, List<(string Name, Literal Value)> properties, FieldWrites writes)
@@ -159,9 +159,9 @@ internal sealed class ItemPatch
     private (string, Literal)[] PropertiesOf(Item item, IEnumerable<string> names) =>
         [.. names.Select(name => (ItemLayout.Field(item.Key, name), ValueOf(item, name)))];
 
-    private IEnumerable<string> Differing(Item one, Item other)
+    private IEnumerable<string> DifferingProperties(Item one, Item other)
     {
-        var names = _written[one.Key];
+        var names = _changedProperties[one.Key];
         if (!one.Added.Equals(other.Added)) names = names.Concat(NamesIn(one.Added)).Concat(NamesIn(other.Added)).Distinct(StringComparer.Ordinal);
         return names.Where(name => !ValueOf(one, name).Equals(ValueOf(other, name)));
 
@@ -170,6 +170,6 @@ internal sealed class ItemPatch
 
     private Literal ValueOf(Item item, string name) => ItemLayout.ValueOf(item.Added, name, _record.CandidatesIn(item.Sight, ItemLayout.Field(item.Key, name)));
 
-    private Item? ItemIn(Sight sight, string key) =>
-        ItemLayout.AddedAs(_record.CandidatesIn(sight, ItemLayout.Field(key, ""))) is { } added ? new(sight, key, added) : null;
+    private Item? ItemIn(PatchVersion sight, string key) =>
+        ItemLayout.AddedValueOf(_record.CandidatesIn(sight, ItemLayout.Field(key, ""))) is { } added ? new(sight, key, added) : null;
 }

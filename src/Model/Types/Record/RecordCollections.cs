@@ -11,14 +11,14 @@ internal sealed class RecordCollections
     private readonly ReplicatedRecord _record;
     private readonly DagVersion _at;
     private readonly RecordView _view;
-    private readonly Dictionary<string, HashSet<int>> _entries = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<int>> _latestWritesByField = new(StringComparer.Ordinal);
 
     private RecordCollections(ReplicatedRecord record, DagVersion at) => (_record, _at, _view) = (record, at, record.View(at));
 
     public static IEnumerable<StateCollection> Of(ReplicatedRecord record, DagVersion at)
     {
         var collections = new RecordCollections(record, at);
-        return record.Holdings.Children.Where(collections.Holds).SelectMany(OfChild).Prepend(collections.Fields);
+        return record.ChildIndex.Children.Where(collections.HoldsChild).SelectMany(OfChild).Prepend(collections.Fields);
 
         IEnumerable<StateCollection> OfChild(ContentHash id) => record.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : [];
     }
@@ -26,32 +26,32 @@ internal sealed class RecordCollections
     /// <summary>Returns the collections that may have changed since the version <paramref name="before"/>.</summary>
     public static IEnumerable<StateCollection> Since(ReplicatedRecord record, DagVersion before, DagVersion at)
     {
-        RecordCollections now = new(record, at), then = new(record, before);
+        RecordCollections now = new(record, at), earlier = new(record, before);
         return now.TouchedChildren(before).SelectMany(OfChild).Prepend(now.Fields);
 
         IEnumerable<StateCollection> OfChild(ContentHash id) =>
-            record.TryGetChild(id, out var child) ? NestedCollections.Since(child, then.Holds(id), now.Holds(id), before, at) : [];
+            record.TryGetChild(id, out var child) ? NestedCollections.Since(child, earlier.HoldsChild(id), now.HoldsChild(id), before, at) : [];
     }
 
-    private StateCollection Fields => new(StateNames.Fields, IsKeyed: true, All)
+    private StateCollection Fields => new(StateNames.Fields, IsKeyed: true, AllItems)
     {
-        TouchedSince = before => TouchedFields(before).Select(name => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(name)),
+        ChangedKeysSince = before => TouchedFields(before).Select(name => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(name)),
         Find = key => ItemOf(Encoding.UTF8.GetString(key.Span)),
         IsRemoved = name => CollectionItems.AreRemovals(_view.Candidates(name)),
     };
 
-    private IEnumerable<StateItem> All()
+    private IEnumerable<StateItem> AllItems()
     {
         var fields = new List<(int Entry, bool IsOnly, string Name)>();
-        foreach (string field in _record.FieldsEver)
+        foreach (string field in _record.AllFieldNames)
         {
-            if (_view.Entries(field) is { Count: > 0 } entries && CollectionItems.IsKey(field)) fields.Add((entries[0], entries.Count == 1, field));
+            if (_view.LatestWrites(field) is { Count: > 0 } entries && CollectionItems.IsKey(field)) fields.Add((entries[0], entries.Count == 1, field));
         }
         // Read payloads in storage order. In any other order, each payload costs as much to read as all its stored neighbours together.
         fields.Sort(static (one, other) => one.Entry.CompareTo(other.Entry));
-        return fields.Select(field => field.IsOnly ? Undisputed(field.Entry, field.Name) : ItemOf(field.Name)).OfType<StateItem>();
+        return fields.Select(field => field.IsOnly ? ItemOfSingleWrite(field.Entry, field.Name) : ItemOf(field.Name)).OfType<StateItem>();
 
-        StateItem? Undisputed(int entry, string name) => CollectionItems.Candidates(CollectionItems.KeyOf(name), [_record.CandidateOf(entry, name)]);
+        StateItem? ItemOfSingleWrite(int entry, string name) => CollectionItems.Candidates(CollectionItems.KeyOf(name), [_record.CandidateOf(entry, name)]);
     }
 
     private StateItem? ItemOf(string field) => CollectionItems.Candidates(CollectionItems.KeyOf(field), _view.Candidates(field));
@@ -62,24 +62,25 @@ internal sealed class RecordCollections
     // Returns the nested objects that were edited, and every nested object that a changed field ever held.
     private ContentHash[] TouchedChildren(DagVersion before)
     {
-        if (!_record.Holdings.Children.Any()) return [];
+        if (!_record.ChildIndex.Children.Any()) return [];
         var written = Touched(before, ReplicatedRecord.ChildKey).Select(tag => tag.ValueAsHash!.Value);
-        var inTouchedFields = TouchedFields(before).SelectMany(_record.Holdings.ChildrenIn);
+        var inTouchedFields = TouchedFields(before).SelectMany(_record.ChildIndex.ChildrenIn);
         return [.. written.Concat(inTouchedFields).Distinct()];
     }
 
     private IEnumerable<Tag> Touched(DagVersion before, string key) =>
         _record.Scope.EntriesSince(_record.Authority, before, _at, key).SelectMany(entry => _record.Scope.TagsOf(entry, key));
 
-    private bool Holds(ContentHash child) => _record.Holdings.Of(child).Any(by => EntriesOf(by.Field).Contains(by.Entry));
+    private bool HoldsChild(ContentHash child) =>
+        _record.ChildIndex.AssignmentsOf(child).Any(assignment => EntriesOf(assignment.Field).Contains(assignment.Entry));
 
     // Caches a field's latest writes. Otherwise 1000 concurrent writes of one field would each repeat the search for all 1000.
     private HashSet<int> EntriesOf(string field)
     {
-        if (_entries.TryGetValue(field, out var known)) return known;
-        if (_entries.Count >= FieldsKept) _entries.Clear();
-        return _entries[field] = [.. _view.Entries(field)];
+        if (_latestWritesByField.TryGetValue(field, out var known)) return known;
+        if (_latestWritesByField.Count >= CachedFields) _latestWritesByField.Clear();
+        return _latestWritesByField[field] = [.. _view.LatestWrites(field)];
     }
 
-    private const int FieldsKept = 1_000;
+    private const int CachedFields = 1_000;
 }

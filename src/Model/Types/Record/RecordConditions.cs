@@ -18,29 +18,29 @@ internal static class RecordConditions
     {
         ("equals", Literal.Map { Count: > 0 and <= RecordPayloads.FieldsMax } fields) => AllEqual(fields),
         ("present", Literal.String { Value: var field }) when RecordPayloads.IsName(field) => Candidates(field,
-            all => all.Count > 0 && all.All(HoldsSomething), operation => operation.Text("action") == "remove" && Writes(operation, field)),
+            all => all.Count > 0 && all.All(HasValueOrChild), operation => operation.Text("action") == "remove" && Writes(operation, field)),
         ("absent", Literal.String { Value: var field }) when RecordPayloads.IsName(field) => Candidates(field,
-            all => !all.Any(HoldsSomething), operation => operation.Text("action") != "remove" && Writes(operation, field)),
+            all => !all.Any(HasValueOrChild), operation => operation.Text("action") != "remove" && Writes(operation, field)),
         _ => null,
     };
 
     // The condition reports the first field that differs, or all fields if none differs.
     private static ConditionRule<CandidatesOf>? AllEqual(Literal.Map fields)
     {
-        KeyValuePair<string, Literal>[] wanted = fields.Entries.ToArray();
-        if (!wanted.All(field => RecordPayloads.IsName(field.Key))) return null;
+        KeyValuePair<string, Literal>[] expected = fields.Entries.ToArray();
+        if (!expected.All(field => RecordPayloads.IsName(field.Key))) return null;
         return new(candidatesOf =>
         {
-            var seen = new List<KeyValuePair<string, Literal>>();
-            foreach (var (field, value) in wanted)
+            var observed = new List<KeyValuePair<string, Literal>>();
+            foreach (var (field, value) in expected)
             {
                 var candidates = candidatesOf(field);
-                var found = KeyValuePair.Create(field, CandidateList.Seen(candidates));
+                var found = KeyValuePair.Create(field, CandidateList.ToObserved(candidates));
                 if (candidates.Count == 0 || !candidates.All(c => value.Equals(c.Value))) return (false, Literal.Map.Of((field, found.Value)));
-                seen.Add(found);
+                observed.Add(found);
             }
-            return (true, Literal.Map.FromPairs([.. seen]));
-        }, operation => wanted.Any(field => Writes(operation, field.Key) && !WritesSame(operation, field.Key, field.Value)));
+            return (true, Literal.Map.FromPairs([.. observed]));
+        }, operation => expected.Any(field => Writes(operation, field.Key) && !WritesSame(operation, field.Key, field.Value)));
 
         static bool WritesSame(Literal.Map operation, string field, Literal value) =>
             operation["fields"] is Literal.Map written && value.Equals(written[field]);
@@ -50,10 +50,10 @@ internal static class RecordConditions
         string field, Func<IReadOnlyList<ConflictCandidate>, bool> holds, Func<Literal.Map, bool> isFalsifiedBy) => new(candidatesOf =>
     {
         var candidates = candidatesOf(field);
-        return (holds(candidates), Literal.Map.Of((field, CandidateList.Seen(candidates))));
+        return (holds(candidates), Literal.Map.Of((field, CandidateList.ToObserved(candidates))));
     }, isFalsifiedBy);
 
-    private static bool HoldsSomething(ConflictCandidate candidate) => candidate is { Value: not null } or { Child: not null };
+    private static bool HasValueOrChild(ConflictCandidate candidate) => candidate is { Value: not null } or { Child: not null };
 
     // Returns true if the operation writes or removes the field. Add and keep name one field, while set and remove name several.
     private static bool Writes(Literal.Map operation, string field) => operation.Text("field") == field || operation["fields"] switch

@@ -51,7 +51,7 @@ public static class RecordPayloads
     internal static Reject? CheckSet(Literal.Map operation, RecordSchema? schema)
     {
         if (!SetFormat.Accepts(operation) || operation["fields"] is not Literal.Map { Count: > 0 } fields)
-            return Invalid(SetFormat.Refusal(operation, $"a set writes 1 to 64 fields, with values of at most {PayloadValue.BytesMaxText} bytes"));
+            return Invalid(SetFormat.ErrorMessage(operation, $"a set writes 1 to 64 fields, with values of at most {PayloadValue.BytesMaxText} bytes"));
         foreach (var (name, value) in fields.Entries)
         {
             if (schema?.CheckValue(name, value) is { } why) return Invalid(why);
@@ -67,7 +67,7 @@ public static class RecordPayloads
     {
         string[] fields = RemoveFormat.Accepts(operation) ? FieldsOf(operation) : [];
         if (fields.Length == 0 || fields.Distinct().Count() != fields.Length || !fields.All(IsName))
-            return Invalid(RemoveFormat.Refusal(operation, "a remove names 1 to 64 different fields"));
+            return Invalid(RemoveFormat.ErrorMessage(operation, "a remove names 1 to 64 different fields"));
         foreach (string field in fields)
         {
             if (schema?.CheckRemove(field) is { } why) return Invalid(why);

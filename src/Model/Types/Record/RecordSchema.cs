@@ -28,13 +28,13 @@ public sealed class RecordSchema
             ? new((Literal.Map)literal) : null;
 
     /// <summary>Tests whether a value is a valid schema. Error messages can ask this check which limit was exceeded.</summary>
-    internal static readonly Func<Literal, bool> Check = new Bound().Accepts;
+    internal static readonly Func<Literal, bool> Check = new SchemaCheck().Accepts;
 
-    private sealed class Bound : PayloadBound
+    private sealed class SchemaCheck : PayloadBound
     {
         public override bool Accepts(Literal literal) => TryRead(literal) is not null;
 
-        public override string? LimitOf(Literal literal) => Format.LimitOf(literal);
+        public override string? ExceededLimit(Literal literal) => Format.ExceededLimit(literal);
     }
 
     /// <summary>Returns the reason why the field cannot hold the value, or null if it can.</summary>
@@ -56,7 +56,7 @@ public sealed class RecordSchema
         _fields.TryGetValue(field, out var rule) && rule.IsRequired ? $"field '{Reject.Excerpt(field)}' is required" : null;
 
     /// <summary>Returns the name of a required field that the initial fields lack, or null if none is missing.</summary>
-    internal string? MissingIn(Literal.Map? initial)
+    internal string? FindMissingRequired(Literal.Map? initial)
     {
         foreach (var (name, rule) in _fields)
         {

@@ -13,10 +13,10 @@ namespace Hhs.Model.Types.Record;
     internal RecordState(RecordSchema? schema, ImmutableSortedDictionary<string, CandidateList> fields) => (_schema, _fields) = (schema, fields);
 
     /// <summary>Returns the names of the fields that have a value, in ordinal order.</summary>
-    public IEnumerable<string> Fields() => Held().Select(field => field.Key);
+    public IEnumerable<string> Fields() => FieldsWithValues().Select(field => field.Key);
 
     /// <summary>Returns the fields that have a value, each with its concurrent writes.</summary>
-    internal IEnumerable<KeyValuePair<string, IReadOnlyList<ConflictCandidate>>> Held() =>
+    internal IEnumerable<KeyValuePair<string, IReadOnlyList<ConflictCandidate>>> FieldsWithValues() =>
         _fields.Select(field => KeyValuePair.Create(field.Key, field.Value.Candidates)).Where(field => ConflictWinner.Among(field.Value)?.Value is not null);
 
     /// <summary>Returns the value of a field, or null if it has none.</summary>
@@ -31,8 +31,8 @@ namespace Hhs.Model.Types.Record;
     public override IReadOnlyList<Conflict> Conflicts =>
         [.. _fields.Where(each => Conflict.IsAmong(each.Value.Candidates)).Select(each => new Conflict(each.Key, each.Value.Candidates))];
 
-    internal override MemberState MadeBy(string author) =>
-        new RecordState(_schema, _fields.SetItems(_fields.Select(field => KeyValuePair.Create(field.Key, field.Value.MadeBy(author)))));
+    internal override MemberState WithAuthor(string author) =>
+        new RecordState(_schema, _fields.SetItems(_fields.Select(field => KeyValuePair.Create(field.Key, field.Value.WithAuthor(author)))));
 
     internal override IEnumerable<StateCollection> Collections =>
     [
@@ -61,5 +61,5 @@ namespace Hhs.Model.Types.Record;
 
     /// <inheritdoc/>
     public override MemberCondition? ConditionOf(string kind, Literal argument) =>
-        RecordConditions.Of(kind, argument)?.Of<RecordState>(state => state.Candidates);
+        RecordConditions.Of(kind, argument)?.ForMember<RecordState>(state => state.Candidates);
 }

@@ -49,7 +49,7 @@ public sealed class RecordType() : NativeType(RecordType.Id, ["set", "remove", "
         if (!create.TryGet("schema", out var literal)) return null;
         var schema = RecordSchema.TryRead(literal)!;
         var initial = create["initial"] as Literal.Map;
-        if (schema.MissingIn(initial) is { } missing)
+        if (schema.FindMissingRequired(initial) is { } missing)
             return new(RejectCode.InvalidOperation, $"the required field '{Reject.Excerpt(missing)}' is not among the initial ones");
         foreach (var (name, value) in initial is null ? [] : initial.Entries)
         {
@@ -60,5 +60,5 @@ public sealed class RecordType() : NativeType(RecordType.Id, ["set", "remove", "
 
     private static string NameIn(Literal[] given) => ((Literal.String)given[0]).Value;
 
-    internal static Func<Literal, bool> Fields(int countMax) => PayloadFormat.MapOf(PayloadValue.Small, countMax, 1, RecordPayloads.NameUnitsMax);
+    internal static Func<Literal, bool> Fields(int countMax) => PayloadFormat.MapOf(PayloadValue.WithinLimit, countMax, 1, RecordPayloads.NameUnitsMax);
 }

@@ -5,15 +5,15 @@ public sealed class RecordView
 {
     private readonly ReplicatedRecord _record;
     private readonly DagVersion _at;
-    private readonly Func<int, bool>? _counts;
+    private readonly Func<int, bool>? _isEffective;
 
-    internal RecordView(ReplicatedRecord record, DagVersion at, DagVersion from) => (_record, _at, _counts) = (record, at, record.Counts(from));
+    internal RecordView(ReplicatedRecord record, DagVersion at, DagVersion from) => (_record, _at, _isEffective) = (record, at, record.Counts(from));
 
-    private RecordView(RecordView later, DagVersion at) => (_record, _at, _counts) = (later._record, at, later._counts);
+    private RecordView(RecordView later, DagVersion at) => (_record, _at, _isEffective) = (later._record, at, later._isEffective);
 
     /// <summary>Returns the names of the fields that hold a value or a nested object, in ordinal order.</summary>
     public IReadOnlyList<string> Fields() =>
-        [.. _record.FieldsEver.Where(field => Winner(field) is { Value: not null } or { Child: not null }).Order(StringComparer.Ordinal)];
+        [.. _record.AllFieldNames.Where(field => Winner(field) is { Value: not null } or { Child: not null }).Order(StringComparer.Ordinal)];
 
     /// <summary>Returns the value of a field, or null if it has none. For a counter in a map item, the value includes all additions.</summary>
     public Literal? Value(string field) => Winner(field)?.Value;
@@ -21,67 +21,71 @@ public sealed class RecordView
     /// <summary>Returns the nested object in a field, or null if the field holds none.</summary>
     public ReplicatedObject? Child(string field) =>
         Winner(field)?.Child is not { } id ? null
-        : _record.Scope.Held is { } held ? throw held.Missing($"the nested object in '{field}'")
+        : _record.Scope.PartialData is { } partialCopy ? throw partialCopy.NotHeldError($"the nested object in '{field}'")
         : _record.TryGetChild(id, out var child) ? child : null;
 
     /// <summary>
     /// Returns the writes and removals of a field that no later write has replaced, in ascending order of their hashes. The last candidate is the winner.
     /// </summary>
     public IReadOnlyList<ConflictCandidate> Candidates(string field) =>
-        ObjectScope.ReadEach(Entries(field), entry => _record.CandidateOf(entry, field));
+        ObjectScope.ReadEach(LatestWrites(field), entry => _record.CandidateOf(entry, field));
 
-    /// <summary>Returns the candidates of a field as readers see them, with counter additions summed. See <see cref="ItemNumbers"/>.</summary>
-    internal IReadOnlyList<ConflictCandidate> Summed(string field)
+    /// <summary>Returns the candidates of a field as readers see them, with counter additions summed. See <see cref="ItemCounterReader"/>.</summary>
+    internal IReadOnlyList<ConflictCandidate> SummedCandidates(string field)
     {
-        var last = Entries(field);
-        return Numbers.Candidates(field, last) ?? ObjectScope.ReadEach(last, entry => _record.CandidateOf(entry, field));
+        var latestWrites = LatestWrites(field);
+        return Numbers.Candidates(field, latestWrites) ?? ObjectScope.ReadEach(latestWrites, entry => _record.CandidateOf(entry, field));
     }
 
     /// <summary>Returns the conflict in a field, or null if there is no conflict or the field belongs to a removed item.</summary>
-    internal Conflict? ConflictIn(string field) => Entries(field).Count > 1 && !IsOfRemovedItem(field) ? ConflictAmong(field, Summed(field)) : null;
+    internal Conflict? ConflictIn(string field) =>
+        LatestWrites(field).Count > 1 && !IsOfRemovedItem(field) ? ConflictAmong(field, SummedCandidates(field)) : null;
 
-    /// <summary>Returns the conflict among the candidates that <see cref="Summed"/> returned, or null if there is none.</summary>
+    /// <summary>Returns the conflict among the candidates that <see cref="SummedCandidates"/> returned, or null if there is none.</summary>
     internal Conflict? ConflictAmong(string field, IReadOnlyList<ConflictCandidate> candidates)
     {
         if (Conflict.IsAmong(candidates)) return new(field, candidates);
-        return EqualNumbers.HideAChange(_record, this, field, candidates) ? new(field, candidates) { Hint = EqualNumbers.Hint } : null;
+        return LostUpdateDetector.IsLostUpdate(_record, this, field, candidates) ? new(field, candidates) { Hint = LostUpdateDetector.Hint } : null;
     }
 
     /// <summary>Returns the value that a field had before it was removed. Returns null if it had none, or if a partial copy lacks that write.</summary>
     internal Literal? LastValue(string field) => _record.Scope.Log
-        .Cover(_at, TagFilter.Of(_record.FieldTag(field)), entry => _counts?.Invoke(entry) != false && _record.CandidateOf(entry, field).Value is not null)
+        .Cover(_at, TagFilter.Of(_record.FieldTag(field)), entry => _isEffective?.Invoke(entry) != false && _record.CandidateOf(entry, field).Value is not null)
         .Select(entry => _record.CandidateOf(entry, field).Value).LastOrDefault();
 
     /// <summary>Returns the record at an earlier version, ignoring the same entries as this view.</summary>
-    internal RecordView Earlier(DagVersion at) => new(this, at);
+    internal RecordView AtEarlierVersion(DagVersion at) => new(this, at);
 
-    internal bool IsPart => _record.Scope.Held is not null;
+    internal bool IsPartialCopy => _record.Scope.PartialData is not null;
 
-    internal ItemNumbers Numbers => field ??= new(_record, _at, _counts);
+    internal ItemCounterReader Numbers => field ??= new(_record, _at, _isEffective);
 
     /// <summary>The fields that were written only once, each with the entry that wrote it, in the order of their arrival. Empty for a partial copy.</summary>
-    internal IEnumerable<(string Field, int Entry)> WrittenOnce => IsPart ? [] : _record.Scope.Log.LoneTags(_record.FieldTag("").Key, _at, _counts);
+    internal IEnumerable<(string Field, int Entry)> WrittenOnce =>
+        IsPartialCopy ? [] : _record.Scope.Log.SingleEntryTags(_record.FieldTag("").Key, _at, _isEffective);
 
-    internal IReadOnlyList<int> Entries(string field)
+    internal IReadOnlyList<int> LatestWrites(string field)
     {
         var tag = _record.FieldTag(field);
-        _record.Scope.Held?.Require(tag);
-        return _record.Scope.Log.Cover(_at, TagFilter.Of(tag), _counts);
+        _record.Scope.PartialData?.Require(tag);
+        return _record.Scope.Log.Cover(_at, TagFilter.Of(tag), _isEffective);
     }
 
     // A removed item's properties stay stored, in case an edit brings the item back. Until then they are hidden.
     private bool IsOfRemovedItem(string field)
     {
-        if (ItemLayout.Of(field).Key is not { } key) return false;
-        string itself = ItemLayout.Field(key, "");
-        if (_record.Scope.Held?.Has(_record.FieldTag(itself)) == false) return false;
-        return Candidates(itself) is { Count: > 0 } writes && writes.All(write => write is { Value: null, Child: null });
+        if (ItemLayout.ParseField(field).Key is not { } key) return false;
+        string itemField = ItemLayout.Field(key, "");
+        if (_record.Scope.PartialData?.Has(_record.FieldTag(itemField)) == false) return false;
+        return Candidates(itemField) is { Count: > 0 } writes && writes.All(write => write is { Value: null, Child: null });
     }
 
     private ConflictCandidate? Winner(string field)
     {
-        if (Entries(field) is not { Count: > 0 } last) return null;
-        return Numbers.Candidates(field, last) is { } sums ? ConflictWinner.Among(sums) : _record.CandidateOf(last[ConflictWinner.Index], field);
+        if (LatestWrites(field) is not { Count: > 0 } latestWrites) return null;
+        return Numbers.Candidates(field, latestWrites) is { } sums
+            ? ConflictWinner.Among(sums)
+            : _record.CandidateOf(latestWrites[ConflictWinner.Index], field);
     }
 }
 

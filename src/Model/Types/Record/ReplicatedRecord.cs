@@ -29,7 +29,7 @@ namespace Hhs.Model.Types.Record;
 /// </para>
 /// <para>
 /// Neighbours: <see cref="GuardedObject"/> checks signatures and permissions. <c>ItemLayout</c> maps items to fields,
-/// <c>ItemNumbers</c> sums their counters, <c>RecordPatch</c> implements undo, and <c>RecordCollections</c> supplies
+/// <c>ItemCounterReader</c> sums their counters, <c>RecordPatch</c> implements undo, and <c>RecordCollections</c> supplies
 /// snapshots. Source: docs/protocol/types.md.
 /// </para>
 /// </remarks>
@@ -37,7 +37,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];
     private readonly Literal.Map? _initial;
-    private ReadPayload? _read;
+    private CachedPayload? _cachedPayload;
 
     internal ReplicatedRecord(ObjectScope scope, Literal.Map create)
         : base(scope, create)
@@ -66,12 +66,12 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     {
         var bound = RevisionBoundOf(start, end);
         var children = new SortedDictionary<ContentHash, ObjectDelta>();
-        foreach (string id in Touched(ChildKey, bound, start, end))
+        foreach (string id in SortedTagValues(ChildKey, bound, start, end))
         {
             if (!TryGetChild(ContentHash.Parse(id), out var child)) continue;
             if (child.Delta(start, end) is { IsEmpty: false } delta) children.Add(child.Id, delta);
         }
-        return new([.. Changed(Touched(FieldKey, bound, start, end), start, end)], children, bound);
+        return new([.. ChangedFields(SortedTagValues(FieldKey, bound, start, end), start, end)], children, bound);
     }
 
     /// <inheritdoc/>
@@ -81,14 +81,14 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from)
     {
         var view = View(at, from);
-        var own = FieldsEver.Select(view.ConflictIn).OfType<Conflict>()
+        var fieldConflicts = AllFieldNames.Select(view.ConflictIn).OfType<Conflict>()
             .OrderBy(conflict => conflict.Subject, StringComparer.Ordinal);
-        if (!Scope.TagsWithKey(MadeKey).Any()) return [.. own];
-        var nested = FieldsEver
+        if (!Scope.TagsWithKey(CreatedKey).Any()) return [.. fieldConflicts];
+        var nested = AllFieldNames
             .Select(field => (Name: field, Child: view.Child(field)))
             .Where(field => field.Child is not null)
             .OrderBy(field => field.Name, StringComparer.Ordinal);
-        return [.. own, .. nested.SelectMany(field => Conflict.Within(field.Child!, at, from))];
+        return [.. fieldConflicts, .. nested.SelectMany(field => Conflict.OfNested(field.Child!, at, from))];
     }
 
     /// <inheritdoc/>
@@ -100,7 +100,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         {
             if (!TryGetChild(conflict.Path[0], out var inner))
                 throw new ArgumentException("no such nested object", nameof(conflict));
-            return RecordPayloads.Update(inner.Id, conflict.ResolveWithin(inner, choice));
+            return RecordPayloads.Update(inner.Id, conflict.ResolveNested(inner, choice));
         }
         var chosen = conflict.Candidates[choice];
         if (chosen.Child is { } child) return RecordPayloads.Keep(conflict.Subject, child);
@@ -112,7 +112,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     public bool TryGetChild(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? child)
     {
         if (_children.TryGetValue(id, out child)) return true;
-        if (!Scope.Log.TryIndex(id, out int entry) || !Scope.TagsOf(entry, MadeKey).Any()) return false;
+        if (!Scope.Log.TryIndex(id, out int entry) || !Scope.TagsOf(entry, CreatedKey).Any()) return false;
         if (_children.Count >= ChildrenOpenMax) _children.Clear();
         child = OpenChild(id, (Literal.Map)Scope.PayloadOf(entry)["element"]!);
         _children.Add(id, child);
@@ -124,23 +124,23 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     internal override IEnumerable<StateCollection> StateSince(DagVersion before, DagVersion at) =>
         WithAuthority(RecordCollections.Since(this, before, at), at);
 
-    internal override ReplicatedObject? Nested(ContentHash id) => TryGetChild(id, out var child) ? child : null;
+    internal override ReplicatedObject? FindNested(ContentHash id) => TryGetChild(id, out var child) ? child : null;
 
-    internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at)
+    internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at)
     {
         string[] fields = [];
         if (payload.Text("field") is { } field) fields = [field];
         else if (payload.Has("fields")) fields = RecordPayloads.FieldsOf(payload);
         var overwritten = fields.SelectMany(name => Scope.Log.Cover(at, TagFilter.Of(FieldTag(name))));
-        return base.StandsOn(payload, at).Concat(overwritten);
+        return base.RequiredAncestors(payload, at).Concat(overwritten);
     }
 
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
+    internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
     {
-        "set" => payload.With("fields", ItemAddition.Without((Literal.Map)payload["fields"]!)),
+        "set" => payload.With("fields", ItemAddition.RemoveAdditions((Literal.Map)payload["fields"]!)),
         "remove" or "keep" => payload,
         "add" => RecordPayloads.Remove(payload.Text("field")!),
-        _ => base.Before(payload, at, author),
+        _ => base.PreparatoryOperation(payload, at, author),
     };
 
     /// <inheritdoc/>
@@ -164,14 +164,14 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         switch (operation.Text("action"))
         {
             case "add":
-                string own = entry.ToString();
-                var made = OpenChild(entry, (Literal.Map)operation["element"]!);
-                var inner = made.TagsOfCreate().Select(tag => InnerTag(own, tag));
+                string childId = entry.ToString();
+                var created = OpenChild(entry, (Literal.Map)operation["element"]!);
+                var inner = created.TagsOfCreate().Select(tag => InnerTag(childId, tag));
                 var fieldTag = new Tag(FieldKey, operation.Text("field")!);
-                return [fieldTag, new Tag(MadeKey, entry), new Tag(ChildKey, entry), .. inner];
+                return [fieldTag, new Tag(CreatedKey, entry), new Tag(ChildKey, entry), .. inner];
             case "update":
                 string id = operation.Text("elementHash")!;
-                if (Scope.Held is not null) return [new Tag(ChildKey, id)];
+                if (Scope.PartialData is not null) return [new Tag(ChildKey, id)];
                 if (!TryGetChild(ContentHash.Parse(id), out var child))
                     throw new System.Diagnostics.UnreachableException("an admitted update of no child");
                 var childTags = child.Describe((Literal.Map)operation["updatePayload"]!, entry);
@@ -185,10 +185,10 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     /// <summary>The names of all fields that were ever written, in the order of their arrival.</summary>
     /// <remarks>Fields that one entry wrote are adjacent, so reading them in this order loads that entry's payload only once.</remarks>
-    internal IEnumerable<string> FieldsEver => Scope.TagsWithKey(FieldKey).Select(tag => tag.Value);
+    internal IEnumerable<string> AllFieldNames => Scope.TagsWithKey(FieldKey).Select(tag => tag.Value);
 
     /// <summary>The index of the entries that assigned a nested object to a field.</summary>
-    internal Holdings Holdings => field ??= new(this);
+    internal NestedObjectIndex ChildIndex => field ??= new(this);
 
     internal Tag FieldTag(string field) => Scope.Tag(FieldKey, field);
 
@@ -200,15 +200,15 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     /// <summary>
     /// Returns the fields that differ between two versions, without comparing nested objects.
-    /// The fields are in the order of their arrival, like <see cref="FieldsEver"/>.
+    /// The fields are in the order of their arrival, like <see cref="AllFieldNames"/>.
     /// </summary>
     internal IReadOnlyList<string> FieldsBetween(DagVersion start, DagVersion end) =>
-        [.. Changed(Written(FieldKey, RevisionBoundOf(start, end), start, end).Distinct(), start, end)];
+        [.. ChangedFields(TagValuesBetween(FieldKey, RevisionBoundOf(start, end), start, end).Distinct(), start, end)];
 
-    internal IReadOnlyList<ConflictCandidate> CandidatesIn(Sight sight, string field)
+    internal IReadOnlyList<ConflictCandidate> CandidatesIn(PatchVersion sight, string field)
     {
         var last = sight.Latest(FieldTag(field));
-        return new ItemNumbers(this, sight.At, sight.Counts).Candidates(field, last)
+        return new ItemCounterReader(this, sight.At, sight.Counts).Candidates(field, last)
             ?? ObjectScope.ReadEach(last, entry => CandidateOf(entry, field));
     }
 
@@ -228,28 +228,28 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     }
 
     /// <summary>Cache of counter sums that needed many additions, by field name. Each sum has the version at which it was last read.</summary>
-    internal Dictionary<string, (DagVersion At, ItemNumbers.Sum[] Sums)> LongSums => field ??= new(StringComparer.Ordinal);
+    internal Dictionary<string, (DagVersion At, ItemCounterReader.Sum[] Sums)> CachedSums => field ??= new(StringComparer.Ordinal);
 
     /// <summary>Returns true if the field only stores the amounts added to an item's property, and is therefore hidden from readers.</summary>
     /// <remarks>The name alone is not enough, because a key can contain slashes and a property can be named "+".</remarks>
-    internal bool IsAmount(string field) =>
-        ItemAddition.PropertyFieldOf(field) is { } of
-        && WasWritten(of)
-        && WasWritten(ItemLayout.Field(ItemLayout.Of(of).Key!, ""))
-        && !WasWritten(ItemLayout.Field(of, ""));
+    internal bool IsAmountField(string field) =>
+        ItemAddition.PropertyFieldOf(field) is { } propertyField
+        && WasWritten(propertyField)
+        && WasWritten(ItemLayout.Field(ItemLayout.ParseField(propertyField).Key!, ""))
+        && !WasWritten(ItemLayout.Field(propertyField, ""));
 
     /// <summary>Returns true if any entry in the log may have added an amount to the field.</summary>
-    internal bool HasAmounts(string field) => WasWritten(ItemAddition.FieldOf(field));
+    internal bool HasAmounts(string field) => WasWritten(ItemAddition.AmountFieldOf(field));
 
     /// <summary>Returns true if any entry in the log writes or removes the field.</summary>
-    internal bool WasWritten(string field) => Scope.Log.TryFind(TagFilter.Of(FieldTag(field)), out _);
+    internal bool WasWritten(string field) => Scope.Log.TryFindPostings(TagFilter.Of(FieldTag(field)), out _);
 
     /// <summary>Returns the counter addition that an entry makes to a field, or null if it makes none.</summary>
     internal ItemAddition? AdditionIn(int entry, string field)
     {
         if (PayloadOf(entry)["fields"] is not Literal.Map fields) return null;
-        bool hasAllFields = Scope.Held is null || !Scope.Log.IsOfBase(entry);
-        return ItemAddition.In(fields, field, hasAllFields);
+        bool hasAllFields = Scope.PartialData is null || !Scope.Log.IsOfBase(entry);
+        return ItemAddition.TryFind(fields, field, hasAllFields);
     }
 
     /// <inheritdoc/>
@@ -257,34 +257,34 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     {
         if (kind == "inside")
             return ConditionInside(argument, at, id => TryGetChild(id, out var child) ? child : null);
-        return RecordConditions.Of(kind, argument)?.On((version, from) => View(version, from).Candidates)
+        return RecordConditions.Of(kind, argument)?.ForObject((version, from) => View(version, from).Candidates)
             ?? base.ConditionOf(kind, argument, at);
     }
 
-    private sealed record ReadPayload(int Entry, Literal.Map Payload);
+    private sealed record CachedPayload(int Entry, Literal.Map Payload);
 
     // Caches the last payload. Adjacent fields were usually written by the same entry, and loading a payload is the most expensive step of a read.
     private Literal.Map PayloadOf(int entry)
     {
-        if (_read?.Entry != entry) _read = new(entry, Scope.PayloadOf(entry));
-        return _read.Payload;
+        if (_cachedPayload?.Entry != entry) _cachedPayload = new(entry, Scope.PayloadOf(entry));
+        return _cachedPayload.Payload;
     }
 
-    private IEnumerable<string> Changed(IEnumerable<string> fields, DagVersion start, DagVersion end)
+    private IEnumerable<string> ChangedFields(IEnumerable<string> fields, DagVersion start, DagVersion end)
     {
         RecordView before = View(start), after = View(end);
-        return fields.Where(field => !IsAmount(field) && (HasOtherWrites(field) || HasOtherSum(field)));
+        return fields.Where(field => !IsAmountField(field) && (HasOtherWrites(field) || HasOtherSum(field)));
 
-        bool HasOtherWrites(string field) => !before.Entries(field).SequenceEqual(after.Entries(field));
+        bool HasOtherWrites(string field) => !before.LatestWrites(field).SequenceEqual(after.LatestWrites(field));
 
         // The sum can change although the latest writes are the same, because an earlier addition may now be ignored.
-        bool HasOtherSum(string field) => HasAmounts(field) && !before.Summed(field).SequenceEqual(after.Summed(field));
+        bool HasOtherSum(string field) => HasAmounts(field) && !before.SummedCandidates(field).SequenceEqual(after.SummedCandidates(field));
     }
 
-    private SortedSet<string> Touched(string key, DagVersion bound, DagVersion start, DagVersion end) =>
-        new(Written(key, bound, start, end), StringComparer.Ordinal);
+    private SortedSet<string> SortedTagValues(string key, DagVersion bound, DagVersion start, DagVersion end) =>
+        new(TagValuesBetween(key, bound, start, end), StringComparer.Ordinal);
 
-    private IEnumerable<string> Written(string key, DagVersion bound, DagVersion start, DagVersion end)
+    private IEnumerable<string> TagValuesBetween(string key, DagVersion bound, DagVersion start, DagVersion end)
     {
         var filter = TagFilter.OfKeys(Scope.Tag(key, "").Key);
         var entries = Scope.Log.EntriesBetween(bound, start, filter)
@@ -297,7 +297,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         if (!AddFormat.Accepts(operation)
             || operation["element"] is not Literal.Map element
             || element.Text("type") is not { } typeId)
-            return Invalid(AddFormat.Refusal(operation, "an add names a field and has a create payload"));
+            return Invalid(AddFormat.ErrorMessage(operation, "an add names a field and has a create payload"));
         if (Schema?.CheckObject(operation.Text("field")!, typeId) is { } why) return Invalid(why);
         if (!Scope.Types.TryGet(typeId, out var type))
             return new Reject(RejectCode.Unsupported, "the type of the nested object is not known");
@@ -308,8 +308,8 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     private Verdict CheckKeep(Literal.Map operation, DagVersion at)
     {
         if (!KeepFormat.Accepts(operation))
-            return Invalid(KeepFormat.Refusal(operation, "a keep names a field and a nested object"));
-        if (Scope.Held is not null) return IsHeldBy(operation, at) ? Verdict.Valid : UnknownHere;
+            return Invalid(KeepFormat.ErrorMessage(operation, "a keep names a field and a nested object"));
+        if (Scope.PartialData is not null) return IsCandidateOfField(operation, at) ? Verdict.Valid : WaitForFullCopy;
         if (ChildIn(operation, at) is not { } child)
             return Invalid("the nested object is not in the history of the operation");
         return Schema?.CheckObject(operation.Text("field")!, child.TypeId) is { } why ? Invalid(why) : Verdict.Valid;
@@ -319,7 +319,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     {
         if (!UpdateFormat.Accepts(operation))
             return Invalid("an update names a nested object and has an operation on it");
-        if (Scope.Held is not null) return UnknownHere;
+        if (Scope.PartialData is not null) return WaitForFullCopy;
         if (ChildIn(operation, at) is not { } child)
             return Invalid("the nested object is not in the history of the operation");
         return child.Check(operation["updatePayload"]!, at);
@@ -327,14 +327,14 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     // A partial copy has no nested objects, so it cannot validate operations on them and leaves them pending.
     // Full copies validate them, and the next snapshot includes the result.
-    private Verdict.Waiting UnknownHere => new(Dependency.OnEntry(Id));
+    private Verdict.Waiting WaitForFullCopy => new(Dependency.OnEntry(Id));
 
     // Returns true if the nested object is already a candidate of the field.
     // That proves to a partial copy that the object is in the history and is allowed in the field.
-    private bool IsHeldBy(Literal.Map keep, DagVersion at)
+    private bool IsCandidateOfField(Literal.Map keep, DagVersion at)
     {
         string field = keep.Text("field")!;
-        if (!Scope.Held!.Has(FieldTag(field))) return false;
+        if (!Scope.PartialData!.Has(FieldTag(field))) return false;
         return View(at).Candidates(field).Any(candidate => candidate.Child?.ToString() == keep.Text("elementHash"));
     }
 
@@ -353,19 +353,19 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     internal const string FieldKey = "field";
     internal const string ChildKey = "inner-elmts";
-    internal const string MadeKey = "made";
+    internal const string CreatedKey = "made";
     private const int ChildrenOpenMax = 1024;
 
-    private static readonly Func<Literal, bool> Name = PayloadFormat.Text(1, RecordPayloads.NameUnitsMax);
+    private static readonly Func<Literal, bool> IsFieldName = PayloadFormat.Text(1, RecordPayloads.NameUnitsMax);
 
     private static readonly PayloadFormat AddFormat = new(
         ("action", true, PayloadFormat.Constant("add")),
-        ("field", true, Name),
+        ("field", true, IsFieldName),
         ("element", true, PayloadFormat.Anything));
 
     private static readonly PayloadFormat KeepFormat = new(
         ("action", true, PayloadFormat.Constant("keep")),
-        ("field", true, Name),
+        ("field", true, IsFieldName),
         ("elementHash", true, PayloadFormat.Hash));
 
     private static readonly PayloadFormat UpdateFormat = new(

@@ -11,7 +11,8 @@ internal static class RegisterCollections
     {
         return new(StateNames.Value, IsKeyed: true, () => Read() is { } item ? [item] : [])
         {
-            TouchedSince = before => register.Scope.EntriesSince(register.Authority, before, at, ReplicatedRegister.WriteTag.Key).Count > 0 ? [default] : [],
+            ChangedKeysSince = before =>
+                register.Scope.EntriesSince(register.Authority, before, at, ReplicatedRegister.WriteTag.Key).Count > 0 ? [default] : [],
             Find = key => key.IsEmpty ? Read() : null,
         };
 

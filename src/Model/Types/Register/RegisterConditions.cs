@@ -20,5 +20,5 @@ internal static class RegisterConditions
 
     private static ConditionRule<IReadOnlyList<ConflictCandidate>> Candidates(
         Func<IReadOnlyList<ConflictCandidate>, bool> holds, Func<Literal.Map, bool> isFalsifiedBy) =>
-        new(candidates => (holds(candidates), CandidateList.Seen(candidates)), isFalsifiedBy);
+        new(candidates => (holds(candidates), CandidateList.ToObserved(candidates)), isFalsifiedBy);
 }

@@ -5,12 +5,12 @@ internal static class RegisterPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedRegister register, Patch patch)
     {
-        var (from, to, now) = patch.Sights(register.Scope, register.Authority);
-        var (was, wanted) = (ShownIn(from), ShownIn(to)?.Value);
-        if (patch.Spares(was) || Equals(was?.Value, wanted) || !Equals(was?.Value, ShownIn(now)?.Value)) return [];
-        return [wanted is null ? RegisterPayloads.Clear : RegisterPayloads.Set(wanted)];
+        var (from, to, now) = patch.VersionsFor(register.Scope, register.Authority);
+        var (fromWinner, toValue) = (WinnerIn(from), WinnerIn(to)?.Value);
+        if (patch.Preserves(fromWinner) || Equals(fromWinner?.Value, toValue) || !Equals(fromWinner?.Value, WinnerIn(now)?.Value)) return [];
+        return [toValue is null ? RegisterPayloads.Clear : RegisterPayloads.Set(toValue)];
 
-        ConflictCandidate? ShownIn(Sight sight)
+        ConflictCandidate? WinnerIn(PatchVersion sight)
         {
             var writes = sight.Latest(register.Scope.Tag(ReplicatedRegister.WriteTag.Key, ReplicatedRegister.WriteTag.Value));
             return writes.Count == 0 ? null : register.CandidateOf(writes[ConflictWinner.Index]);

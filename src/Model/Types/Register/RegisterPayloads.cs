@@ -20,7 +20,7 @@ public static class RegisterPayloads
 
     private static readonly PayloadFormat SetFormat = new(
         ("action", true, PayloadFormat.Constant("set")),
-        ("value", true, PayloadValue.Small));
+        ("value", true, PayloadValue.WithinLimit));
 
     private static readonly PayloadFormat ClearFormat = new(("action", true, PayloadFormat.Constant("clear")));
 }

@@ -16,7 +16,7 @@ namespace Hhs.Model.Types.Register;
     /// <inheritdoc/>
     public override IReadOnlyList<Conflict> Conflicts => Conflict.IsAmong(_writes.Candidates) ? [new("", _writes.Candidates)] : [];
 
-    internal override MemberState MadeBy(string author) => new RegisterState(_writes.MadeBy(author));
+    internal override MemberState WithAuthor(string author) => new RegisterState(_writes.WithAuthor(author));
 
     internal override IEnumerable<StateCollection> Collections =>
         [new(StateNames.Value, IsKeyed: true, () => Item is { } item ? [item] : []) { Find = key => key.IsEmpty ? Item : null }];
@@ -35,5 +35,5 @@ namespace Hhs.Model.Types.Register;
 
     /// <inheritdoc/>
     public override MemberCondition? ConditionOf(string kind, Literal argument) =>
-        RegisterConditions.Of(kind, argument)?.Of<RegisterState>(state => state._writes.Candidates);
+        RegisterConditions.Of(kind, argument)?.ForMember<RegisterState>(state => state._writes.Candidates);
 }

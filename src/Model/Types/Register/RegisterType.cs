@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Register;
 
 /// <summary>The register data type, <c>hhs-actors/register_v1</c>.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
-public sealed class RegisterType() : NativeType(RegisterType.Id, ["set", "clear"], ("initial", false, PayloadValue.Small)), IFoldedType
+public sealed class RegisterType() : NativeType(RegisterType.Id, ["set", "clear"], ("initial", false, PayloadValue.WithinLimit)), IFoldedType
 {
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/register_v1";

@@ -43,11 +43,11 @@ public sealed class ReplicatedRegister : GuardedObject, IConflictView
 
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [RegisterCollections.Of(this, at)];
 
-    internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) =>
-        base.StandsOn(payload, at).Concat(Scope.Log.Cover(at, TagFilter.Of(Scope.Tag(WriteTag.Key, WriteTag.Value))));
+    internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at) =>
+        base.RequiredAncestors(payload, at).Concat(Scope.Log.Cover(at, TagFilter.Of(Scope.Tag(WriteTag.Key, WriteTag.Value))));
 
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) =>
-        payload.Text("action") is "set" or "clear" ? payload : base.Before(payload, at, author);
+    internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) =>
+        payload.Text("action") is "set" or "clear" ? payload : base.PreparatoryOperation(payload, at, author);
 
     /// <inheritdoc/>
     protected override Verdict CheckOperation(Literal.Map operation, DagVersion at) => RegisterPayloads.Check(operation) is { } why ? why : Verdict.Valid;
@@ -60,7 +60,7 @@ public sealed class ReplicatedRegister : GuardedObject, IConflictView
 
     /// <inheritdoc/>
     protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) =>
-        RegisterConditions.Of(kind, argument)?.On((version, from) => View(version, from).Candidates) ?? base.ConditionOf(kind, argument, at);
+        RegisterConditions.Of(kind, argument)?.ForObject((version, from) => View(version, from).Candidates) ?? base.ConditionOf(kind, argument, at);
 
     internal ConflictCandidate CandidateOf(int entry)
     {

@@ -13,7 +13,7 @@ public static class OriginalVersion
     public const string D3c0937 = "d3c0937";
 
     /// <summary>The names of all supported releases, oldest first.</summary>
-    public static IReadOnlyList<string> Known { get; } = [.. RuleSet.OfOriginals.Select(rules => rules.Name)];
+    public static IReadOnlyList<string> Known { get; } = [.. RuleSet.TypeScriptVersions.Select(rules => rules.Name)];
 
     /// <summary>Finds the rule set of a release. Returns false and a message if the release is not supported.</summary>
     internal static bool TryFind(string version, [NotNullWhen(true)] out RuleSet? rules, out string why)

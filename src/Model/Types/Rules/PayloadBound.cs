@@ -10,12 +10,12 @@ internal abstract class PayloadBound
     public abstract bool Accepts(Literal literal);
 
     /// <summary>Returns the limit that the literal exceeds, such as "at most 64 items", or null if it exceeds no limit.</summary>
-    public abstract string? LimitOf(Literal literal);
+    public abstract string? ExceededLimit(Literal literal);
 
     /// <summary>Returns the error message for an invalid literal: <paramref name="otherwise"/>, preceded by the exceeded limit if there is one.</summary>
-    public string Refusal(Literal literal, string otherwise) => LimitOf(literal) is { } limit ? $"{limit}: {otherwise}" : otherwise;
+    public string ErrorMessage(Literal literal, string otherwise) => ExceededLimit(literal) is { } limit ? $"{limit}: {otherwise}" : otherwise;
 
-    protected static string? LimitOf(Func<Literal, bool> check, Literal literal) => (check.Target as PayloadBound)?.LimitOf(literal);
+    protected static string? ExceededLimit(Func<Literal, bool> check, Literal literal) => (check.Target as PayloadBound)?.ExceededLimit(literal);
 
-    protected static string AtMost(int count, string what) => string.Create(CultureInfo.InvariantCulture, $"at most {count:N0} {what}");
+    protected static string AtMost(int count, string unit) => string.Create(CultureInfo.InvariantCulture, $"at most {count:N0} {unit}");
 }

@@ -26,10 +26,10 @@ internal sealed class PayloadFormat(params (string Name, bool Required, Func<Lit
     }
 
     /// <inheritdoc/>
-    public override string? LimitOf(Literal literal)
+    public override string? ExceededLimit(Literal literal)
     {
         foreach (var (name, _, check) in fields)
-            if ((literal as Literal.Map)?[name] is { } value && LimitOf(check, value) is { } limit) return $"{limit} in '{name}'";
+            if ((literal as Literal.Map)?[name] is { } value && ExceededLimit(check, value) is { } limit) return $"{limit} in '{name}'";
         return null;
     }
 
@@ -68,7 +68,7 @@ internal sealed class PayloadFormat(params (string Name, bool Required, Func<Lit
     {
         public override bool Accepts(Literal literal) => literal is Literal.String { Value.Length: var length } && length >= unitsMin && length <= unitsMax;
 
-        public override string? LimitOf(Literal literal) =>
+        public override string? ExceededLimit(Literal literal) =>
             literal is Literal.String { Value.Length: var length } && length > unitsMax ? AtMost(unitsMax, "characters") : null;
     }
 
@@ -84,11 +84,11 @@ internal sealed class PayloadFormat(params (string Name, bool Required, Func<Lit
             return true;
         }
 
-        public override string? LimitOf(Literal literal)
+        public override string? ExceededLimit(Literal literal)
         {
             if (literal is not Literal.Array array) return null;
             if (array.Items.Length > countMax) return AtMost(countMax, "items");
-            return array.Items.ToArray().Select(each => LimitOf(item, each)).FirstOrDefault(limit => limit is not null);
+            return array.Items.ToArray().Select(each => ExceededLimit(item, each)).FirstOrDefault(limit => limit is not null);
         }
     }
 
@@ -104,12 +104,12 @@ internal sealed class PayloadFormat(params (string Name, bool Required, Func<Lit
             return true;
         }
 
-        public override string? LimitOf(Literal literal)
+        public override string? ExceededLimit(Literal literal)
         {
             if (literal is not Literal.Map map) return null;
             if (map.Count > countMax) return AtMost(countMax, "fields");
             foreach (var (key, each) in map.Entries)
-                if ((key.Length > keyUnitsMax ? AtMost(keyUnitsMax, "characters in a name") : LimitOf(value, each)) is { } limit) return limit;
+                if ((key.Length > keyUnitsMax ? AtMost(keyUnitsMax, "characters in a name") : ExceededLimit(value, each)) is { } limit) return limit;
             return null;
         }
     }

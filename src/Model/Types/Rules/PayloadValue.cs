@@ -12,7 +12,7 @@ namespace Hhs.Model.Types;
     internal static string BytesMaxText => BytesMax.ToString("N0", CultureInfo.InvariantCulture);
 
     /// <summary>Returns true if the value's canonical JSON is at most <see cref="BytesMax"/> bytes long.</summary>
-    internal static bool IsSmall(Literal value) => value switch
+    internal static bool IsWithinLimit(Literal value) => value switch
     {
         Literal.Boolean or Literal.Number => true,
         // Short strings need no measuring, because a UTF-16 code unit takes at most three bytes in canonical JSON.
@@ -20,18 +20,18 @@ namespace Hhs.Model.Types;
         _ => CanonicalJson.Write(value).Length <= BytesMax,
     };
 
-    /// <see cref="IsSmall"/> as a field check whose error message names the limit.
-    internal static readonly Func<Literal, bool> Small = new SmallBound().Accepts;
+    /// <see cref="IsWithinLimit"/> as a field check whose error message names the limit.
+    internal static readonly Func<Literal, bool> WithinLimit = new SizeBound().Accepts;
 
-    private sealed class SmallBound : PayloadBound
+    private sealed class SizeBound : PayloadBound
     {
-        public override bool Accepts(Literal literal) => IsSmall(literal);
+        public override bool Accepts(Literal literal) => IsWithinLimit(literal);
 
-        public override string? LimitOf(Literal literal) => IsSmall(literal) ? null : AtMost(BytesMax, "bytes in a value");
+        public override string? ExceededLimit(Literal literal) => IsWithinLimit(literal) ? null : AtMost(BytesMax, "bytes in a value");
     }
 
     /// <summary>Reads an integer. Returns false if the literal is not an integer within the inclusive range.</summary>
-    internal static bool TryReadWhole(Literal literal, int min, int max, out int value)
+    internal static bool TryReadInteger(Literal literal, int min, int max, out int value)
     {
         value = 0;
         if (literal is not Literal.Number { Value: var number } || number < min || number > max || number != Math.Floor(number)) return false;

@@ -42,7 +42,7 @@ internal sealed record RuleSet(string Name)
     public bool JudgesRefAdvances { get; init; }
 
     /// <summary>The rule set of the native types.</summary>
-    public static readonly RuleSet Ours = new("hhs-actors");
+    public static readonly RuleSet Native = new("hhs-actors");
 
     /// <summary>The rule set of the TypeScript version at commit d3c0937. It also applies to all <c>hhs/*</c> objects that earlier releases stored.</summary>
     public static readonly RuleSet D3c0937 = new("d3c0937") { Spelling = Spelling.D3c0937 };
@@ -50,7 +50,7 @@ internal sealed record RuleSet(string Name)
     /// <summary>The rule set of the TypeScript version since autumn 2026, as of commit 662b96b.</summary>
     public static readonly RuleSet Of662b96b = new("662b96b")
     {
-        Spelling = Spelling.Rfc8785, DepthMax = Limits.OriginalDepthMax, RefusesLoneSurrogates = true,
+        Spelling = Spelling.Rfc8785, DepthMax = Limits.TypeScriptDepthMax, RefusesLoneSurrogates = true,
         BindsSignatures = true, RefusesWeakSignatures = true, IsBesideVersionIfBesideATip = true,
         JudgesBarrierDeletesByVersion = true, HasCapabilitySlots = true, JudgesRefAdvances = true,
     };
@@ -59,11 +59,11 @@ internal sealed record RuleSet(string Name)
     public static RuleSet Newest => Of662b96b;
 
     /// <summary>The rule sets of all supported TypeScript releases, oldest first.</summary>
-    public static readonly IReadOnlyList<RuleSet> OfOriginals = [D3c0937, Of662b96b];
+    public static readonly IReadOnlyList<RuleSet> TypeScriptVersions = [D3c0937, Of662b96b];
 
     /// <summary>Returns the TypeScript rule set with the given name, or null if it is not supported.</summary>
-    public static RuleSet? Find(string name) => OfOriginals.FirstOrDefault(rules => rules.Name == name);
+    public static RuleSet? Find(string name) => TypeScriptVersions.FirstOrDefault(rules => rules.Name == name);
 
     /// <summary>Returns true for the <c>hhs/*</c> types, which the TypeScript version defines.</summary>
-    public static bool IsOfOriginal(string typeId) => typeId.StartsWith("hhs/", StringComparison.Ordinal);
+    public static bool IsTypeScriptType(string typeId) => typeId.StartsWith("hhs/", StringComparison.Ordinal);
 }

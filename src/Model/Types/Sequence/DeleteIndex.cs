@@ -11,10 +11,10 @@ internal sealed class DeleteIndex(FugueTree tree)
 {
     private int[] _firstDelete = [];   // For each element, the first entry that deleted it. 0 means none, because entry 0 is the create entry.
     // For each run, the deleted ranges that overlap an earlier delete.
-    private readonly Dictionary<int, List<(int From, int To, int Entry)>> _deletedAgain = [];
-    private readonly RangeSet _allDeletedAgain = new();
+    private readonly Dictionary<int, List<(int From, int To, int Entry)>> _overlappingByRun = [];
+    private readonly RangeSet _allOverlapping = new();
     // For each version and run, the ranges of _deletedAgain that the version contains. The cache lives as long as the Sight.
-    private ConditionalWeakTable<Sight, Dictionary<int, RangeSet>>? _deletedAgainIn;
+    private ConditionalWeakTable<PatchVersion, Dictionary<int, RangeSet>>? _overlappingByVersion;
 
     /// <summary>The number of delete entries that have been added.</summary>
     public int Count { get; private set; }
@@ -33,20 +33,20 @@ internal sealed class DeleteIndex(FugueTree tree)
     public int FirstDeleteOf(int element) => element < _firstDelete.Length ? _firstDelete[element] : 0;
 
     /// <summary>Returns true if the version contains a delete of the element that is not ignored.</summary>
-    public bool IsDeletedIn(Sight sight, int element)
+    public bool IsDeletedIn(PatchVersion sight, int element)
     {
         int first = FirstDeleteOf(element);
         if (first == 0) return false;
         if (sight.Has(first)) return true;
-        return _allDeletedAgain.Contains(element) && DeletedAgainIn(sight, tree.RunOf(element)).Contains(element);
+        return _allOverlapping.Contains(element) && OverlappingDeletesIn(sight, tree.RunOf(element)).Contains(element);
     }
 
-    private RangeSet DeletedAgainIn(Sight sight, int run)
+    private RangeSet OverlappingDeletesIn(PatchVersion sight, int run)
     {
-        var byRun = (_deletedAgainIn ??= []).GetValue(sight, _ => []);
+        var byRun = (_overlappingByVersion ??= []).GetValue(sight, _ => []);
         if (byRun.TryGetValue(run, out var merged)) return merged;
         byRun.Add(run, merged = new());
-        foreach (var (from, to, _) in _deletedAgain[run].Where(range => sight.Has(range.Entry))) merged.Add(from, to);
+        foreach (var (from, to, _) in _overlappingByRun[run].Where(range => sight.Has(range.Entry))) merged.Add(from, to);
         return merged;
     }
 
@@ -59,8 +59,8 @@ internal sealed class DeleteIndex(FugueTree tree)
             return;
         }
         int run = tree.RunOf(from);
-        if (!_deletedAgain.TryGetValue(run, out var ranges)) _deletedAgain.Add(run, ranges = []);
+        if (!_overlappingByRun.TryGetValue(run, out var ranges)) _overlappingByRun.Add(run, ranges = []);
         ranges.Add((from, to, entry));
-        foreach (var (start, end) in _allDeletedAgain.Add(from, to)) _firstDelete.AsSpan(start..end).Replace(0, entry);
+        foreach (var (start, end) in _allOverlapping.Add(from, to)) _firstDelete.AsSpan(start..end).Replace(0, entry);
     }
 }

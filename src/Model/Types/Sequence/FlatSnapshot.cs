@@ -5,13 +5,13 @@ namespace Hhs.Model.Types.Sequence;
 /// <summary>The visible elements of a list or text at any version, as a flat array. Building the array visits every place in the tree.</summary>
 internal sealed class FlatSnapshot : RunSnapshot
 {
-    private readonly BitArray _shown;
+    private readonly BitArray _visible;
     private readonly int[] _ranks;    // For each place, the number of visible places before it.
     private readonly int[] _places;   // The visible places, in order.
 
-    public FlatSnapshot(FugueTree tree, BitArray shown)
+    public FlatSnapshot(FugueTree tree, BitArray visible)
     {
-        _shown = shown;
+        _visible = visible;
         _ranks = new int[tree.Count];
         var places = new List<int>();
         foreach (var (first, length, _) in tree.Order.Spans())
@@ -19,7 +19,7 @@ internal sealed class FlatSnapshot : RunSnapshot
             for (int place = first; place < first + length; place++)
             {
                 _ranks[place] = places.Count;
-                if (shown[place]) places.Add(place);
+                if (visible[place]) places.Add(place);
             }
         }
         _places = [.. places];
@@ -29,11 +29,11 @@ internal sealed class FlatSnapshot : RunSnapshot
 
     public override int PlaceAt(int index) => _places[index];
 
-    public override bool IsShown(int place) => _shown[place];
+    public override bool IsVisible(int place) => _visible[place];
 
-    public override int ShownBefore(int place) => _ranks[place];
+    public override int VisibleBefore(int place) => _ranks[place];
 
-    public IEnumerable<(int First, int Length)> Stretches()
+    public IEnumerable<(int First, int Length)> VisibleRanges()
     {
         for (int from = 0, to; from < _places.Length; from = to)
         {

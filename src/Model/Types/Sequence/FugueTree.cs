@@ -20,7 +20,7 @@ internal sealed class FugueTree(DagLog log)
     // The left and right children of each place, encoded as AddChild describes. The root's children are in _ofRoot.
     private int[] _left = new int[16], _right = new int[16];
     private readonly List<List<int>> _siblings = [];
-    private int _ofRoot;
+    private int _rootSlot;
 
     /// <summary>The order of all places, and which of them are visible.</summary>
     public SpanTree Order { get; } = new();
@@ -38,10 +38,10 @@ internal sealed class FugueTree(DagLog log)
     public int FirstOfRun(int run) => _runFirst[run];
 
     /// <summary>Returns true if a place, or the root (-1), has a right child that another entry created.</summary>
-    public bool HasRightChild(int place) => place < 0 ? _ofRoot != 0 : _right[place] != 0;
+    public bool HasRightChild(int place) => place < 0 ? _rootSlot != 0 : _right[place] != 0;
 
     /// <summary>Returns the first places of the runs that are right children of a place, or of the root (-1).</summary>
-    public int[] RightChildren(int place) => ChildrenIn(place < 0 ? _ofRoot : _right[place]).ToArray();
+    public int[] RightChildren(int place) => ChildrenIn(place < 0 ? _rootSlot : _right[place]).ToArray();
 
     /// <summary>Returns the exclusive end of the run: its last place plus one.</summary>
     public int EndOfRun(int run) => run + 1 < _runFirst.Count ? _runFirst[run + 1] : Count;
@@ -50,7 +50,7 @@ internal sealed class FugueTree(DagLog log)
     public int RunOf(int place) => _runFirst.CountBelow(place + 1) - 1;
 
     /// <summary>Finds the run that an entry created. Returns false if the entry created none.</summary>
-    public bool TryRun(int entry, out int run)
+    public bool TryFindRun(int entry, out int run)
     {
         run = _runEntry.CountBelow(entry);
         return run < _runEntry.Count && _runEntry[run] == entry;
@@ -71,7 +71,7 @@ internal sealed class FugueTree(DagLog log)
 
         ref int slot = ref SlotOf(parent, side);
         var siblings = ChildrenIn(slot);
-        int at = PlaceAmong(siblings, entry);
+        int at = InsertionIndex(siblings, entry);
         if (side == TreeSide.Right)
         {
             // The first right child directly follows its parent, because only the last place of a run can take a right child.
@@ -95,7 +95,7 @@ internal sealed class FugueTree(DagLog log)
         RunIndex.WriteAscending(_runFirst.Span, to);
         Write(_left.AsSpan(0, Count), to);
         Write(_right.AsSpan(0, Count), to);
-        Write([_ofRoot], to);
+        Write([_rootSlot], to);
         RunIndex.Write(_siblings.Count, to);
         foreach (var siblings in _siblings) RunIndex.Write(CollectionsMarshal.AsSpan(siblings), to);
         Order.WriteTo(to);
@@ -108,31 +108,32 @@ internal sealed class FugueTree(DagLog log)
         if (!RunIndex.TryTakeAscending(ref from, out int[] entries)) return false;
         if (!RunIndex.TryTakeAscending(ref from, out int[] firsts) || entries.Length != firsts.Length) return false;
         (_left, _right) = (new int[Math.Max(16, count)], new int[Math.Max(16, count)]);
-        int[] ofRoot = new int[1];
-        if (!TryTake(ref from, _left) || !TryTake(ref from, _right) || !TryTake(ref from, ofRoot) || !Varint.TryTake(ref from, out int siblings)) return false;
+        int[] rootSlot = new int[1];
+        if (!TryTake(ref from, _left) || !TryTake(ref from, _right) || !TryTake(ref from, rootSlot) || !Varint.TryTake(ref from, out int siblings))
+            return false;
         for (; siblings > 0; siblings--)
         {
-            if (!RunIndex.TryTake(ref from, out int[] some)) return false;
-            _siblings.Add([.. some]);
+            if (!RunIndex.TryTake(ref from, out int[] group)) return false;
+            _siblings.Add([.. group]);
         }
         foreach (int entry in entries) _runEntry.Add(entry);
         foreach (int first in firsts) _runFirst.Add(first);
-        (Count, _ofRoot) = (count, ofRoot[0]);
+        (Count, _rootSlot) = (count, rootSlot[0]);
         return Order.TryTake(ref from, count);
     }
 
     // Writes only the occupied slots, because most places have no child from another entry.
     private static void Write(ReadOnlySpan<int> slots, JsonBuffer to)
     {
-        int[] taken = [.. Enumerable.Range(0, slots.Length).Zip(slots.ToArray()).Where(slot => slot.Second != 0).Select(slot => slot.First)];
-        RunIndex.WriteAscending(taken, to);
-        foreach (int place in taken) RunIndex.Write(slots[place] > 0 ? slots[place] << 1 : (~slots[place] << 1) | 1, to);
+        int[] occupied = [.. Enumerable.Range(0, slots.Length).Zip(slots.ToArray()).Where(slot => slot.Second != 0).Select(slot => slot.First)];
+        RunIndex.WriteAscending(occupied, to);
+        foreach (int place in occupied) RunIndex.Write(slots[place] > 0 ? slots[place] << 1 : (~slots[place] << 1) | 1, to);
     }
 
     private static bool TryTake(ref ReadOnlySpan<byte> from, int[] slots)
     {
-        if (!RunIndex.TryTakeAscending(ref from, out int[] taken) || (taken.Length > 0 && taken[^1] >= slots.Length)) return false;
-        foreach (int place in taken)
+        if (!RunIndex.TryTakeAscending(ref from, out int[] occupied) || (occupied.Length > 0 && occupied[^1] >= slots.Length)) return false;
+        foreach (int place in occupied)
         {
             if (!Varint.TryTake(ref from, out int code)) return false;
             slots[place] = (code & 1) == 0 ? code >> 1 : ~(code >> 1);
@@ -140,7 +141,7 @@ internal sealed class FugueTree(DagLog log)
         return true;
     }
 
-    private int PlaceAmong(ReadOnlySpan<int> siblings, int entry)
+    private int InsertionIndex(ReadOnlySpan<int> siblings, int entry)
     {
         int low = 0, high = siblings.Length;
         while (low < high)
@@ -194,7 +195,7 @@ internal sealed class FugueTree(DagLog log)
 
     private ref int SlotOf(int place, TreeSide side)
     {
-        if (place < 0) return ref _ofRoot;
+        if (place < 0) return ref _rootSlot;
         return ref side == TreeSide.Left ? ref _left[place] : ref _right[place];
     }
 }

@@ -4,10 +4,10 @@ namespace Hhs.Model.Types.Sequence;
 internal sealed class RangeSet
 {
     // Treats overlapping ranges as equal. The stored ranges are disjoint, so a search finds a range that overlaps.
-    private static readonly Comparer<(int From, int To)> Apart =
+    private static readonly Comparer<(int From, int To)> OverlapComparer =
         Comparer<(int From, int To)>.Create((x, y) => x.To <= y.From ? -1 : y.To <= x.From ? 1 : 0);
 
-    private readonly SortedSet<(int From, int To)> _ranges = new(Apart);
+    private readonly SortedSet<(int From, int To)> _ranges = new(OverlapComparer);
 
     public bool Contains(int place) => _ranges.Contains((place, place + 1));
 
@@ -17,21 +17,21 @@ internal sealed class RangeSet
     /// </summary>
     public List<(int From, int To)> Add(int from, int to)
     {
-        List<(int From, int To)> met = [], added = [];
+        List<(int From, int To)> touching = [], added = [];
         while (_ranges.TryGetValue((from - 1, to + 1), out var range))
         {
             _ranges.Remove(range);
-            met.Add(range);
+            touching.Add(range);
         }
-        met.Sort(Apart);
+        touching.Sort(OverlapComparer);
         int next = from;
-        foreach (var range in met)
+        foreach (var range in touching)
         {
             if (next < range.From) added.Add((next, range.From));
             next = range.To;
         }
         if (next < to) added.Add((next, to));
-        _ranges.Add((met.Count == 0 ? from : Math.Min(from, met[0].From), Math.Max(next, to)));
+        _ranges.Add((touching.Count == 0 ? from : Math.Min(from, touching[0].From), Math.Max(next, to)));
         return added;
     }
 }

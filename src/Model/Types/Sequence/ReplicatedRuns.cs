@@ -37,19 +37,19 @@ public abstract class ReplicatedRuns : GuardedObject
             + $"{RunOperation.RangesOfEntryMax} ranges in each, and {RunOperation.RunLengthMax:N0} units in a range")),
     };
 
-    internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) => ElementId.TryRead(payload["element"], out var moved)
-        ? base.StandsOn(payload, at).Concat(Scope.Log.Cover(at, TagFilter.Of(MoveTag(moved)))) : base.StandsOn(payload, at);
+    internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at) => ElementId.TryRead(payload["element"], out var moved)
+        ? base.RequiredAncestors(payload, at).Concat(Scope.Log.Cover(at, TagFilter.Of(MoveTag(moved)))) : base.RequiredAncestors(payload, at);
 
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
+    internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
     {
         "move" => payload,
-        "delete" => payload.With("elements", MadeUpTo(at, (Literal.Map)payload["elements"]!)),
-        _ => base.Before(payload, at, author),
+        "delete" => payload.With("elements", RangesKnownAt(at, (Literal.Map)payload["elements"]!)),
+        _ => base.PreparatoryOperation(payload, at, author),
     };
 
     // Returns only those ranges of a delete operation whose elements were inserted in the history of the version.
-    private Literal.Map MadeUpTo(DagVersion at, Literal.Map elements) =>
-        Literal.Map.FromPairs([.. elements.Entries.ToArray().Where(each => MadeBy(ContentHash.Parse(each.Key), at) is not null)]);
+    private Literal.Map RangesKnownAt(DagVersion at, Literal.Map elements) =>
+        Literal.Map.FromPairs([.. elements.Entries.ToArray().Where(each => RunCreatedBy(ContentHash.Parse(each.Key), at) is not null)]);
 
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => [];
@@ -66,7 +66,7 @@ public abstract class ReplicatedRuns : GuardedObject
     protected sealed override Condition? ConditionOf(string kind, Literal argument, DagVersion at) => kind switch
     {
         // A move never changes the length, because an element is visible at only one position.
-        "length" => ListConditions.Length(argument, (at, from) => new LengthView(this, at, from).Count, Is("delete"), Is("insert")),
+        "length" => ListConditions.Length(argument, (at, from) => new LengthView(this, at, from).Count, HasAction("delete"), HasAction("insert")),
         "elementAt" when ListConditions.TryElement(argument, out int index, out var value) => ElementAt(index, value),
         _ => base.ConditionOf(kind, argument, at),
     };
@@ -74,13 +74,13 @@ public abstract class ReplicatedRuns : GuardedObject
     // Returns the condition that the value is at the given index. Any operation may shift elements and make it false.
     internal abstract Condition? ElementAt(int index, Literal value);
 
-    private static Func<Literal.Map, bool> Is(string action) => operation => operation.Text("action") == action;
+    private static Func<Literal.Map, bool> HasAction(string action) => operation => operation.Text("action") == action;
 
     private sealed class LengthView(ReplicatedRuns runs, DagVersion at, DagVersion from) : RunView(runs, at, from);
 
     internal abstract string RunField { get; }
 
-    internal abstract bool Moves { get; }
+    internal abstract bool SupportsMoves { get; }
 
     // Returns the reason why the inserted elements are invalid, or null if they are valid.
     internal abstract Verdict? CheckRun(Literal.Map insert);
@@ -88,15 +88,15 @@ public abstract class ReplicatedRuns : GuardedObject
     internal abstract int LengthOf(Literal.Map insert);
 
     // Returns true if the inserted run may be split before the offset. A text may not be split inside a surrogate pair.
-    internal abstract bool PartsAt(Literal.Map insert, int offset);
+    internal abstract bool CanSplitAt(Literal.Map insert, int offset);
 
     // Returns true if a run may be split before the element at the given place.
-    internal abstract bool PartsAt(int place);
+    internal abstract bool CanSplitAt(int place);
 
     // Stores the elements of an insert under the next place numbers, and returns their count.
-    internal abstract int Store(Literal.Map insert);
+    internal abstract int StoreElements(Literal.Map insert);
 
-    internal abstract void StoreNothing();
+    internal abstract void StoreMovePlaceholder();
 
     internal TagFilter OperationFilter { get; }
 
@@ -106,7 +106,7 @@ public abstract class ReplicatedRuns : GuardedObject
     // (ref-advances) to this object or its containers.
     internal IEnumerable<TagFilter> AuthorityFilters()
     {
-        if (Scope.Outside is not null) yield return TagFilter.OfKeys(ObjectScope.OutsideKey);
+        if (Scope.ExternalPermissions is not null) yield return TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey);
         for (GuardedObject? each = this; each is not null; each = each.Scope.Container)
         {
             if (each.Authority is not null) yield return TagFilter.OfKeys(each.Scope.Tag(ObjectAuthority.RefVersionKey, "").Key);
@@ -116,31 +116,31 @@ public abstract class ReplicatedRuns : GuardedObject
     internal Tag MoveTag(ElementId element) => Scope.Tag(MovesKey, element.ToString());
 
     /// <inheritdoc/>
-    internal sealed override byte[]? KeepIndex(int worthFrom)
+    internal sealed override byte[]? SaveIndex(int minNewEntries)
     {
         // Store no index if entries can be ignored, because different entries may be ignored when the object is next opened.
         if (_state is null || Counts(Scope.Log.FrontierVersion) is not null) return null;
         _state.CatchUp();
-        if (_state.AppliedAnew < worthFrom) return null;
+        if (_state.NewlyAppliedCount < minNewEntries) return null;
         var bytes = new JsonBuffer();
-        RunIndex.WriteLog(Scope.Log, bytes);
+        RunIndex.WriteHeader(Scope.Log, bytes);
         _state.WriteTo(bytes);
-        Keep(bytes);
+        WriteElements(bytes);
         return bytes.Written.ToArray();
     }
 
     /// <inheritdoc/>
-    internal sealed override void TakeIndex(ReadOnlySpan<byte> kept)
+    internal sealed override void RestoreIndex(ReadOnlySpan<byte> saved)
     {
-        if (_state is not null || Counts(Scope.Log.FrontierVersion) is not null || RunIndex.TryTakeLog(Scope.Log, ref kept) is not { } version) return;
+        if (_state is not null || Counts(Scope.Log.FrontierVersion) is not null || RunIndex.TryTakeLog(Scope.Log, ref saved) is not { } version) return;
         var state = new RunState(this);
-        if (state.TryTake(ref kept, version) && TryTakeKept(kept, state.Tree.Count)) _state = state;
+        if (state.TryTake(ref saved, version) && TryTakeElements(saved, state.Tree.Count)) _state = state;
     }
 
     // Serializes the elements for the stored index, in the order of their place numbers.
-    internal abstract void Keep(JsonBuffer to);
+    internal abstract void WriteElements(JsonBuffer to);
 
-    internal abstract bool TryTakeKept(ReadOnlySpan<byte> from, int count);
+    internal abstract bool TryTakeElements(ReadOnlySpan<byte> from, int count);
 
     internal RunState State
     {
@@ -151,39 +151,39 @@ public abstract class ReplicatedRuns : GuardedObject
         }
     }
 
-    internal RunSnapshot SnapshotOf(RunView view) => NearSnapshot.TryOf(view) ?? (RunSnapshot)FlatSnapshotOf(view);
+    internal RunSnapshot SnapshotOf(RunView view) => RecentSnapshot.TryCreate(view) ?? (RunSnapshot)FlatSnapshotOf(view);
 
     internal FlatSnapshot FlatSnapshotOf(RunView view)
     {
-        ulong shape = (ulong)State.Tree.Count;
+        ulong placeCount = (ulong)State.Tree.Count;
         for (int i = 0; i < _snapshots.Count; i++)
         {
-            var kept = _snapshots[i];
-            if (kept.Shape == shape && Same(kept.At, view.At) && Same(kept.From, view.From)) return kept.Snapshot;
+            var cached = _snapshots[i];
+            if (cached.Shape == placeCount && AreSameVersion(cached.At, view.At) && AreSameVersion(cached.From, view.From)) return cached.Snapshot;
         }
-        var snapshot = new FlatSnapshot(State.Tree, State.ShownAt(view.At, view.Counts));
-        if (_snapshots.Count == SnapshotsKept) _snapshots.RemoveAt(0);
-        _snapshots.Add((shape, view.At, view.From, snapshot));
+        var snapshot = new FlatSnapshot(State.Tree, State.VisibleAt(view.At, view.Counts));
+        if (_snapshots.Count == CachedSnapshots) _snapshots.RemoveAt(0);
+        _snapshots.Add((placeCount, view.At, view.From, snapshot));
         return snapshot;
     }
 
-    private static bool Same(DagVersion one, DagVersion other) => one.Tips.SequenceEqual(other.Tips);
+    private static bool AreSameVersion(DagVersion one, DagVersion other) => one.Tips.SequenceEqual(other.Tips);
 
     private Verdict? CheckDelete(RunOperation.Delete delete, DagVersion at)
     {
         foreach (var (entry, offset, count) in delete.Ranges)
         {
-            if (MadeBy(entry, at) is not { IsMove: false } insert) return Invalid($"entry {entry.Short} is not an insert in the history of the delete");
+            if (RunCreatedBy(entry, at) is not { IsMove: false } insert) return Invalid($"entry {entry.Short} is not an insert in the history of the delete");
             if (offset + count > insert.Length) return Invalid($"entry {entry.Short} has {insert.Length} elements");
-            if (!PartsAt(insert, offset) || !PartsAt(insert, offset + count)) return Invalid("the delete would split a surrogate pair");
+            if (!CanSplitAt(insert, offset) || !CanSplitAt(insert, offset + count)) return Invalid("the delete would split a surrogate pair");
         }
         return null;
     }
 
     private Verdict? CheckMove(RunOperation.Move move, DagVersion at)
     {
-        if (!Moves) return Invalid("this type does not support moving elements");
-        if (MadeBy(move.Element.Entry, at) is not { IsMove: false } insert || move.Element.Offset >= insert.Length)
+        if (!SupportsMoves) return Invalid("this type does not support moving elements");
+        if (RunCreatedBy(move.Element.Entry, at) is not { IsMove: false } insert || move.Element.Offset >= insert.Length)
             return Invalid("the element to move is not in the history of the move");
         return CheckAnchor(move.Anchor, at);
     }
@@ -191,20 +191,22 @@ public abstract class ReplicatedRuns : GuardedObject
     private Verdict? CheckAnchor(TreeAnchor anchor, DagVersion at)
     {
         if (anchor.Parent is not { } parent) return null;
-        if (MadeBy(parent.Entry, at) is not { } made || parent.Offset >= made.Length) return Invalid("the parent is not in the history of the operation");
-        if (anchor.Side == TreeSide.Right) return parent.Offset == made.Length - 1 ? null : Invalid("only the last element of an insert takes a right child");
-        return made.IsMove || PartsAt(made, parent.Offset) ? null : Invalid("the insert would split a surrogate pair");
+        if (RunCreatedBy(parent.Entry, at) is not { } created || parent.Offset >= created.Length)
+            return Invalid("the parent is not in the history of the operation");
+        if (anchor.Side == TreeSide.Right)
+            return parent.Offset == created.Length - 1 ? null : Invalid("only the last element of an insert takes a right child");
+        return created.IsMove || CanSplitAt(created, parent.Offset) ? null : Invalid("the insert would split a surrogate pair");
     }
 
-    private bool PartsAt(Made insert, int offset) =>
-        insert.Payload is { } payload ? PartsAt(payload, offset) : offset == insert.Length || PartsAt(insert.First + offset);
+    private bool CanSplitAt(CreatedRun insert, int offset) =>
+        insert.Payload is { } payload ? CanSplitAt(payload, offset) : offset == insert.Length || CanSplitAt(insert.First + offset);
 
     // Describes the places that an insert or move created. Returns null if the entry is neither, or is not in the history.
     // Uses the in-memory state if it has the entry, and otherwise reads the payload.
-    private Made? MadeBy(ContentHash hash, DagVersion at)
+    private CreatedRun? RunCreatedBy(ContentHash hash, DagVersion at)
     {
         if (!Scope.Log.TryIndex(hash, out int entry) || !Scope.Log.Includes(at, entry)) return null;
-        if (_state is { } state && state.TryMade(entry, out int first, out int length, out bool isMove)) return new(isMove, length, first, null);
+        if (_state is { } state && state.TryGetCreatedRun(entry, out int first, out int length, out bool isMove)) return new(isMove, length, first, null);
         foreach (var tag in Scope.TagsOf(entry, OperationKey))
         {
             if (tag.Value == "delete") continue;
@@ -216,9 +218,9 @@ public abstract class ReplicatedRuns : GuardedObject
     }
 
     // Describes an insert or move. First is valid if it came from the in-memory state; otherwise Payload is set.
-    private readonly record struct Made(bool IsMove, int Length, int First, Literal.Map? Payload);
+    private readonly record struct CreatedRun(bool IsMove, int Length, int First, Literal.Map? Payload);
 
     internal const string OperationKey = "op";
     private const string MovesKey = "moves";
-    private const int SnapshotsKept = 4;
+    private const int CachedSnapshots = 4;
 }

@@ -34,7 +34,7 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
         var counts = Counts(from);
         foreach (int element in State.MovedElements)
         {
-            var moves = State.Moves(element, at, counts);
+            var moves = State.LatestMoves(element, at, counts);
             if (moves.Count < 2 || moves.Select(TargetOf).Distinct().Count() == 1) continue;
             conflicts.Add(new(State.IdOf(element).ToString(), [.. moves.Select(CandidateOf)]));
         }
@@ -56,12 +56,12 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
     {
         var view = View(at, from);
         var item = index < view.Count ? view[index] : null;
-        return (value.Equals(item), ListConditions.SeenElement(view.Count, item));
+        return (value.Equals(item), ListConditions.ObservedElement(view.Count, item));
     }, _ => true);
 
     internal override string RunField => "items";
 
-    internal override bool Moves => true;
+    internal override bool SupportsMoves => true;
 
     internal Literal ItemAt(int element) => _items[element]!;
 
@@ -70,18 +70,18 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
         if (insert["items"] is not Literal.Array { Items.Length: > 0 and <= SequencePayloads.ItemsMax } items) return Invalid("an insert has 1 to 1024 items");
         foreach (var item in items.Items)
         {
-            if (!PayloadValue.IsSmall(item)) return Invalid($"an item is longer than {PayloadValue.BytesMaxText} bytes");
+            if (!PayloadValue.IsWithinLimit(item)) return Invalid($"an item is longer than {PayloadValue.BytesMaxText} bytes");
         }
         return null;
     }
 
     internal override int LengthOf(Literal.Map insert) => ((Literal.Array)insert["items"]!).Items.Length;
 
-    internal override bool PartsAt(Literal.Map insert, int offset) => true;
+    internal override bool CanSplitAt(Literal.Map insert, int offset) => true;
 
-    internal override bool PartsAt(int place) => true;
+    internal override bool CanSplitAt(int place) => true;
 
-    internal override int Store(Literal.Map insert)
+    internal override int StoreElements(Literal.Map insert)
     {
         var items = ((Literal.Array)insert["items"]!).Items;
         foreach (var item in items) _items.Add(item);
@@ -89,16 +89,16 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
     }
 
     // The destination of a move has no item, and is written as zero bytes.
-    internal override void Keep(JsonBuffer to)
+    internal override void WriteElements(JsonBuffer to)
     {
         foreach (var item in _items)
         {
             byte[] text = item is null ? [] : JsonText.Write(item);
-            to.AddCounted(text);
+            to.AddLengthPrefixed(text);
         }
     }
 
-    internal override bool TryTakeKept(ReadOnlySpan<byte> from, int count)
+    internal override bool TryTakeElements(ReadOnlySpan<byte> from, int count)
     {
         var items = new List<Literal?>(count);
         for (int i = 0; i < count; i++)
@@ -113,7 +113,7 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
         return from.Length == 0;
     }
 
-    internal override void StoreNothing() => _items.Add(null);
+    internal override void StoreMovePlaceholder() => _items.Add(null);
 
     private (Literal? Parent, Literal? Side) TargetOf(int move)
     {

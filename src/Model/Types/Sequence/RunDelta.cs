@@ -9,19 +9,20 @@ internal static class RunDelta
     public static IReadOnlyList<RunSplice> Between(RunView start, RunView end, DagVersion bound)
     {
         var state = end.State;
-        var changed = state.Touched(start.At, end.At, bound).Where(place => start.Shows(place) != end.Shows(place)).OrderBy(state.Tree.Order.Before);
+        var changed = state.AffectedPlaces(start.At, end.At, bound).Where(place =>
+            start.ContainsVisible(place) != end.ContainsVisible(place)).OrderBy(state.Tree.Order.RankOf);
         var splices = new List<RunSplice>();
         int added = 0, removed = 0, index = 0, length = 0;
         var places = new List<int>();
         foreach (int place in changed)
         {
-            int at = start.Knows(place) ? start.ShownBefore(place) : end.ShownBefore(place) - added + removed;
+            int at = start.ContainsPlace(place) ? start.VisibleBefore(place) : end.VisibleBefore(place) - added + removed;
             if (at != index + length)
             {
                 Flush();
                 index = at;
             }
-            if (end.Shows(place))
+            if (end.ContainsVisible(place))
             {
                 places.Add(place);
                 added++;

@@ -12,10 +12,10 @@ namespace Hhs.Model.Types.Sequence;
 internal static class RunIndex
 {
     /// <summary>Writes the header that identifies the log: the number of entries, a checksum of their hashes, and the heads.</summary>
-    public static void WriteLog(DagLog log, JsonBuffer to)
+    public static void WriteHeader(DagLog log, JsonBuffer to)
     {
         Write(log.Count, to);
-        BinaryPrimitives.WriteUInt64LittleEndian(to.Room(sizeof(ulong)), NamesOf(log, log.Count));
+        BinaryPrimitives.WriteUInt64LittleEndian(to.Room(sizeof(ulong)), ChecksumOf(log, log.Count));
         to.Advance(sizeof(ulong));
         Write(log.FrontierVersion.Tips, to);
     }
@@ -24,9 +24,9 @@ internal static class RunIndex
     public static DagVersion? TryTakeLog(DagLog log, ref ReadOnlySpan<byte> from)
     {
         if (!Varint.TryTake(ref from, out int count) || count > log.Count || from.Length < sizeof(ulong)) return null;
-        ulong names = BinaryPrimitives.ReadUInt64LittleEndian(from);
+        ulong checksum = BinaryPrimitives.ReadUInt64LittleEndian(from);
         from = from[sizeof(ulong)..];
-        if (!TryTake(ref from, out int[] tips) || names != NamesOf(log, count)) return null;
+        if (!TryTake(ref from, out int[] tips) || checksum != ChecksumOf(log, count)) return null;
         return count == log.Count ? log.FrontierVersion : log.VersionOf(tips);
     }
 
@@ -71,7 +71,7 @@ internal static class RunIndex
     }
 
     // This checksum detects lost or changed entries. It need not resist attacks, because the store is trusted.
-    private static ulong NamesOf(DagLog log, int count)
+    private static ulong ChecksumOf(DagLog log, int count)
     {
         Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];
         ulong sum = (ulong)count;

@@ -70,8 +70,8 @@ internal abstract record RunOperation
             {
                 // Ranges must ascend and must not touch, so that each set of elements has only one encoding.
                 int lowest = i == 0 ? 0 : end + 1;
-                if (!PayloadValue.TryReadWhole(numbers.Items[i], lowest, RunLengthMax, out int offset)) return false;
-                if (!PayloadValue.TryReadWhole(numbers.Items[i + 1], 1, RunLengthMax, out int count)) return false;
+                if (!PayloadValue.TryReadInteger(numbers.Items[i], lowest, RunLengthMax, out int offset)) return false;
+                if (!PayloadValue.TryReadInteger(numbers.Items[i + 1], 1, RunLengthMax, out int count)) return false;
                 end = offset + count;
                 read.Add(new(entry, offset, count));
             }

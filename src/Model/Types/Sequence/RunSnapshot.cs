@@ -10,7 +10,7 @@ internal abstract class RunSnapshot
 
     public abstract int PlaceAt(int index);
 
-    public abstract bool IsShown(int place);
+    public abstract bool IsVisible(int place);
 
-    public abstract int ShownBefore(int place);
+    public abstract int VisibleBefore(int place);
 }

@@ -22,8 +22,8 @@ internal sealed class RunState
     private IntList _ranges;                    // The first place and the exclusive end of each deleted range, in pairs.
     private readonly Dictionary<int, int> _elementOf = [];   // Maps the destination of each move to the moved element.
     private readonly Dictionary<int, List<int>> _spotsOf = [];   // Maps each moved element to the destinations of all its moves.
-    private readonly Dictionary<int, int> _shownSpot = [];   // Maps each moved element to its place at the latest version.
-    private readonly BitArray _gone = new(0);   // Marks the elements that are deleted or ignored at the latest version.
+    private readonly Dictionary<int, int> _currentSpot = [];   // Maps each moved element to its place at the latest version.
+    private readonly BitArray _hidden = new(0);   // Marks the elements that are deleted or ignored at the latest version.
 
     public RunState(ReplicatedRuns runs)
     {
@@ -39,7 +39,7 @@ internal sealed class RunState
     public DagVersion Applied { get; private set; } = DagVersion.Empty;
 
     /// <summary>The number of entries applied since the state was created, loaded or last serialized.</summary>
-    public int AppliedAnew { get; private set; }
+    public int NewlyAppliedCount { get; private set; }
 
     /// <summary>The elements that were ever moved.</summary>
     public IEnumerable<int> MovedElements => _spotsOf.Keys;
@@ -49,30 +49,30 @@ internal sealed class RunState
     {
         var frontier = _log.FrontierVersion;
         if (ReferenceEquals(frontier, Applied)) return;
-        var counts = _runs.Counts(frontier);
-        var touched = new HashSet<int>();
-        foreach (int entry in _log.EntriesBetween(Applied, frontier, _runs.OperationFilter)) Apply(entry, counts, touched);
-        bool isRejudged = counts is not null && HasOtherAuthority(Applied, frontier);
+        var isEffective = _runs.Counts(frontier);
+        var movedElements = new HashSet<int>();
+        foreach (int entry in _log.EntriesBetween(Applied, frontier, _runs.OperationFilter)) Apply(entry, isEffective, movedElements);
+        bool havePermissionsChanged = isEffective is not null && HavePermissionsChanged(Applied, frontier);
         Applied = frontier;
-        if (isRejudged) Reshow(counts);
-        else foreach (int element in touched) ShowMoved(element, counts);
+        if (havePermissionsChanged) RecomputeVisibility(isEffective);
+        else foreach (int element in movedElements) UpdateMovedElement(element, isEffective);
     }
 
     /// <summary>Returns true if permissions may have changed between two versions, so that different operations may be ignored.</summary>
-    public bool HasOtherAuthority(DagVersion before, DagVersion after) =>
+    public bool HavePermissionsChanged(DagVersion before, DagVersion after) =>
         _runs.AuthorityFilters().Any(filter => _log.EntriesBetween(before, after, filter).Count > 0);
 
     /// <summary>Returns a bit for each place, which is set if the place is visible at the version.</summary>
-    public BitArray ShownAt(DagVersion at, Func<int, bool>? counts)
+    public BitArray VisibleAt(DagVersion at, Func<int, bool>? isEffective)
     {
-        var gone = new BitArray(Tree.Count);
-        MarkGone(at, counts, gone);
-        var shown = new BitArray(gone).Not();
+        var hidden = new BitArray(Tree.Count);
+        MarkHidden(at, isEffective, hidden);
+        var shown = new BitArray(hidden).Not();
         foreach (int spot in _elementOf.Keys) shown[spot] = false;
         foreach (int element in _spotsOf.Keys)
         {
             shown[element] = false;
-            if (!gone[element]) shown[SpotOf(element, at, counts)] = true;
+            if (!hidden[element]) shown[SpotOf(element, at, isEffective)] = true;
         }
         return shown;
     }
@@ -81,18 +81,18 @@ internal sealed class RunState
     public int ElementAt(int place) => _elementOf.GetValueOrDefault(place, place);
 
     /// <summary>Returns the place of an element at a version, after its moves. Does not check whether the element is visible.</summary>
-    public int SpotOf(int element, DagVersion at, Func<int, bool>? counts)
+    public int SpotOf(int element, DagVersion at, Func<int, bool>? isEffective)
     {
         if (!_spotsOf.ContainsKey(element)) return element;
-        if (ReferenceEquals(at, Applied) && _shownSpot.TryGetValue(element, out int spot)) return spot;
-        var moves = Moves(element, at, counts);
+        if (ReferenceEquals(at, Applied) && _currentSpot.TryGetValue(element, out int spot)) return spot;
+        var moves = LatestMoves(element, at, isEffective);
         if (moves.Count == 0) return element;
-        return Tree.TryRun(moves[^1], out int run) ? Tree.FirstOfRun(run) : throw new UnreachableException("a move without a spot");
+        return Tree.TryFindRun(moves[^1], out int run) ? Tree.FirstOfRun(run) : throw new UnreachableException("a move without a spot");
     }
 
     /// <summary>Returns the moves of an element that no later move has replaced at the version, in ascending order of their hashes.</summary>
-    public IReadOnlyList<int> Moves(int element, DagVersion at, Func<int, bool>? counts) =>
-        _log.Cover(at, TagFilter.Of(_runs.MoveTag(IdOf(element))), counts);
+    public IReadOnlyList<int> LatestMoves(int element, DagVersion at, Func<int, bool>? isEffective) =>
+        _log.Cover(at, TagFilter.Of(_runs.MoveTag(IdOf(element))), isEffective);
 
     /// <summary>Returns the stable id of a place, which is the same on every replica.</summary>
     public ElementId IdOf(int place)
@@ -102,30 +102,30 @@ internal sealed class RunState
     }
 
     /// <summary>Finds the places that an entry created. Returns false if the entry created none or has not been applied yet.</summary>
-    public bool TryMade(int entry, out int first, out int length, out bool isMove)
+    public bool TryGetCreatedRun(int entry, out int first, out int length, out bool isMove)
     {
         (first, length, isMove) = (0, 0, false);
-        if (!Tree.TryRun(entry, out int run)) return false;
+        if (!Tree.TryFindRun(entry, out int run)) return false;
         first = Tree.FirstOfRun(run);
         (length, isMove) = (Tree.EndOfRun(run) - first, _elementOf.ContainsKey(first));
         return true;
     }
 
     /// <summary>Finds the place with the given id. Returns false if there is none.</summary>
-    public bool TryPlace(ElementId id, out int place)
+    public bool TryFindPlace(ElementId id, out int place)
     {
         place = -1;
-        if (!_log.TryIndex(id.Entry, out int entry) || !Tree.TryRun(entry, out int run)) return false;
+        if (!_log.TryIndex(id.Entry, out int entry) || !Tree.TryFindRun(entry, out int run)) return false;
         place = Tree.FirstOfRun(run) + id.Offset;
         return id.Offset >= 0 && id.Offset < Tree.EndOfRun(run) - Tree.FirstOfRun(run);   // Check the offset, because the sum may have overflowed.
     }
 
     /// <summary>Returns the places whose visibility may differ between two versions.</summary>
-    public SortedSet<int> Touched(DagVersion start, DagVersion end, DagVersion bound)
+    public SortedSet<int> AffectedPlaces(DagVersion start, DagVersion end, DagVersion bound)
     {
         var places = new SortedSet<int>();
         var entries = _log.EntriesBetween(bound, start, _runs.OperationFilter).Concat(_log.EntriesBetween(bound, end, _runs.OperationFilter));
-        foreach (int element in ElementsOf(entries)) TouchAll(element, places);
+        foreach (int element in ElementsOf(entries)) AddPlacesOf(element, places);
         return places;
     }
 
@@ -149,12 +149,12 @@ internal sealed class RunState
     public int FirstDeleteOf(int element) => UpdatedDeleteIndex().FirstDeleteOf(element);
 
     /// <summary>Returns the place at which a version shows the element, or -1 if the element is not visible in that version.</summary>
-    public int SpotIn(Sight sight, int element)
+    public int SpotIn(PatchVersion sight, int element)
     {
         if (!sight.Has(EntryOf(element)) || UpdatedDeleteIndex().IsDeletedIn(sight, element)) return -1;
         if (!_spotsOf.ContainsKey(element)) return element;
-        var moves = Moves(element, sight.At, sight.Counts);
-        return moves.Count > 0 && Tree.TryRun(moves[ConflictWinner.Index], out int run) ? Tree.FirstOfRun(run) : element;
+        var moves = LatestMoves(element, sight.At, sight.Counts);
+        return moves.Count > 0 && Tree.TryFindRun(moves[ConflictWinner.Index], out int run) ? Tree.FirstOfRun(run) : element;
     }
 
     /// <summary>Returns true if the place was never involved in a delete or move, so that it is visible in every version that contains it.</summary>
@@ -167,12 +167,12 @@ internal sealed class RunState
         RunIndex.WriteAscending(_deleteEntry.Span, to);
         RunIndex.WriteAscending(_deleteEnd.Span, to);
         RunIndex.Write(_ranges.Span, to);
-        int[] spots = [.. _elementOf.Keys.Order()], moved = [.. _shownSpot.Keys.Order()];
+        int[] spots = [.. _elementOf.Keys.Order()], moved = [.. _currentSpot.Keys.Order()];
         RunIndex.Write(spots, to);
         RunIndex.Write([.. spots.Select(spot => _elementOf[spot])], to);
         RunIndex.Write(moved, to);
-        RunIndex.Write([.. moved.Select(element => _shownSpot[element])], to);
-        AppliedAnew = 0;
+        RunIndex.Write([.. moved.Select(element => _currentSpot[element])], to);
+        NewlyAppliedCount = 0;
     }
 
     /// <summary>
@@ -198,30 +198,30 @@ internal sealed class RunState
             if (!_spotsOf.TryGetValue(elements[i], out var known)) _spotsOf.Add(elements[i], known = []);
             known.Add(spots[i]);
         }
-        for (int i = 0; i < moved.Length; i++) _shownSpot.Add(moved[i], shown[i]);
+        for (int i = 0; i < moved.Length; i++) _currentSpot.Add(moved[i], shown[i]);
         Applied = version;
-        Grow();
-        for (int i = 0; i < ranges.Length; i += 2) Set(_gone, ranges[i], ranges[i + 1]);
+        EnsureCapacity();
+        for (int i = 0; i < ranges.Length; i += 2) SetBits(_hidden, ranges[i], ranges[i + 1]);
         return true;
     }
 
     // Recomputes the visibility of all places at the latest version, after permissions have changed.
-    private void Reshow(Func<int, bool>? counts)
+    private void RecomputeVisibility(Func<int, bool>? isEffective)
     {
-        _shownSpot.Clear();
-        var shown = ShownAt(Applied, counts);
+        _currentSpot.Clear();
+        var shown = VisibleAt(Applied, isEffective);
         int count = Tree.Count;
         for (int from = 0, to; from < count; from = to)
         {
             for (to = from + 1; to < count && shown[to] == shown[from]; to++) { }
-            Tree.Order.SetShown(from, to, shown[from]);
+            Tree.Order.SetVisible(from, to, shown[from]);
         }
-        _gone.SetAll(false);
-        MarkGone(Applied, counts, _gone);
-        foreach (int element in _spotsOf.Keys) _shownSpot[element] = SpotOf(element, Applied, counts);
+        _hidden.SetAll(false);
+        MarkHidden(Applied, isEffective, _hidden);
+        foreach (int element in _spotsOf.Keys) _currentSpot[element] = SpotOf(element, Applied, isEffective);
     }
 
-    private void TouchAll(int element, SortedSet<int> places)
+    private void AddPlacesOf(int element, SortedSet<int> places)
     {
         places.Add(element);
         if (_spotsOf.TryGetValue(element, out var spots)) places.UnionWith(spots);
@@ -235,7 +235,7 @@ internal sealed class RunState
 
     private IEnumerable<(int From, int To)> RangesNamedBy(int entry)
     {
-        if (TryMade(entry, out int first, out int length, out _)) return [(ElementAt(first), ElementAt(first) + length)];
+        if (TryGetCreatedRun(entry, out int first, out int length, out _)) return [(ElementAt(first), ElementAt(first) + length)];
         return RangesOf(_deleteEntry.CountBelow(entry)).ToArray().Chunk(2).Select(range => (range[0], range[1]));
     }
 
@@ -245,18 +245,18 @@ internal sealed class RunState
         return _deleteIndex;
     }
 
-    private void Apply(int entry, Func<int, bool>? counts, HashSet<int> touched)
+    private void Apply(int entry, Func<int, bool>? isEffective, HashSet<int> movedElements)
     {
-        AppliedAnew++;
+        NewlyAppliedCount++;
         var payload = _runs.Scope.PayloadOf(entry);
-        bool isVoid = counts is not null && !counts(entry);
-        switch (RunOperation.TryRead(GuardedObject.Bare(payload), _runs.RunField))
+        bool isIgnored = isEffective is not null && !isEffective(entry);
+        switch (RunOperation.TryRead(GuardedObject.WithoutEnvelope(payload), _runs.RunField))
         {
             case RunOperation.Insert insert:
-                int length = _runs.Store(payload);
+                int length = _runs.StoreElements(payload);
                 int first = Tree.Add(entry, length, PlaceOf(insert.Anchor.Parent), insert.Anchor.Side);
-                Grow();
-                if (isVoid) Hide(first, first + length);
+                EnsureCapacity();
+                if (isIgnored) Hide(first, first + length);
                 break;
             case RunOperation.Delete delete:
                 foreach (var range in delete.Ranges)
@@ -264,21 +264,21 @@ internal sealed class RunState
                     int from = PlaceOf(new(range.Entry, range.Offset));
                     _ranges.Add(from);
                     _ranges.Add(from + range.Count);
-                    if (!isVoid) Hide(from, from + range.Count);
+                    if (!isIgnored) Hide(from, from + range.Count);
                 }
                 _deleteEntry.Add(entry);
                 _deleteEnd.Add(_ranges.Count);
                 break;
             case RunOperation.Move move:
                 int element = PlaceOf(move.Element);
-                _runs.StoreNothing();
+                _runs.StoreMovePlaceholder();
                 int spot = Tree.Add(entry, 1, PlaceOf(move.Anchor.Parent), move.Anchor.Side);
-                Grow();
-                Tree.Order.SetShown(spot, spot + 1, false);
+                EnsureCapacity();
+                Tree.Order.SetVisible(spot, spot + 1, false);
                 _elementOf.Add(spot, element);
                 if (!_spotsOf.TryGetValue(element, out var spots)) _spotsOf.Add(element, spots = []);
                 spots.Add(spot);
-                touched.Add(element);
+                movedElements.Add(element);
                 break;
             default:
                 throw new UnreachableException("an admitted entry is no operation");
@@ -287,44 +287,44 @@ internal sealed class RunState
 
     private void Hide(int from, int to)
     {
-        Set(_gone, from, to);
-        Tree.Order.SetShown(from, to, false);
-        if (_shownSpot.Count == 0) return;
+        SetBits(_hidden, from, to);
+        Tree.Order.SetVisible(from, to, false);
+        if (_currentSpot.Count == 0) return;
         for (int element = from; element < to; element++)
         {
-            if (_shownSpot.TryGetValue(element, out int spot)) Tree.Order.SetShown(spot, spot + 1, false);
+            if (_currentSpot.TryGetValue(element, out int spot)) Tree.Order.SetVisible(spot, spot + 1, false);
         }
     }
 
-    private void ShowMoved(int element, Func<int, bool>? counts)
+    private void UpdateMovedElement(int element, Func<int, bool>? isEffective)
     {
-        int before = _shownSpot.GetValueOrDefault(element, element);
-        _shownSpot.Remove(element);
-        int now = SpotOf(element, Applied, counts);
-        _shownSpot[element] = now;
-        Tree.Order.SetShown(before, before + 1, false);
-        if (!_gone[element]) Tree.Order.SetShown(now, now + 1, true);
+        int before = _currentSpot.GetValueOrDefault(element, element);
+        _currentSpot.Remove(element);
+        int now = SpotOf(element, Applied, isEffective);
+        _currentSpot[element] = now;
+        Tree.Order.SetVisible(before, before + 1, false);
+        if (!_hidden[element]) Tree.Order.SetVisible(now, now + 1, true);
     }
 
-    private void MarkGone(DagVersion at, Func<int, bool>? counts, BitArray gone)
+    private void MarkHidden(DagVersion at, Func<int, bool>? isEffective, BitArray hidden)
     {
         for (int run = 0; run < Tree.RunCount; run++)
         {
             int entry = Tree.EntryOfRun(run);
-            if (_log.Includes(at, entry) && (counts is null || counts(entry))) continue;
-            for (int place = Tree.FirstOfRun(run); place < Tree.EndOfRun(run); place++) gone[place] = true;
+            if (_log.Includes(at, entry) && (isEffective is null || isEffective(entry))) continue;
+            for (int place = Tree.FirstOfRun(run); place < Tree.EndOfRun(run); place++) hidden[place] = true;
         }
         for (int deletion = 0; deletion < _deleteEntry.Count; deletion++)
         {
             int entry = _deleteEntry[deletion];
-            if (!_log.Includes(at, entry) || (counts is not null && !counts(entry))) continue;
+            if (!_log.Includes(at, entry) || (isEffective is not null && !isEffective(entry))) continue;
             var ranges = RangesOf(deletion);
-            for (int i = 0; i < ranges.Length; i += 2) Set(gone, ranges[i], ranges[i + 1]);
+            for (int i = 0; i < ranges.Length; i += 2) SetBits(hidden, ranges[i], ranges[i + 1]);
         }
     }
 
     // Fills whole bytes for speed, because a small entry can delete a long range, and many entries can delete the same range.
-    private static void Set(BitArray bits, int from, int to)
+    private static void SetBits(BitArray bits, int from, int to)
     {
         while (from < to && from % 8 != 0) bits[from++] = true;
         while (from < to && to % 8 != 0) bits[--to] = true;
@@ -334,11 +334,11 @@ internal sealed class RunState
     private int PlaceOf(ElementId? id)
     {
         if (id is not { } named) return -1;
-        return TryPlace(named, out int place) ? place : throw new UnreachableException("an admitted operation names a place that does not exist");
+        return TryFindPlace(named, out int place) ? place : throw new UnreachableException("an admitted operation names a place that does not exist");
     }
 
-    private void Grow()
+    private void EnsureCapacity()
     {
-        if (Tree.Count > _gone.Length) _gone.Length = Math.Max(Tree.Count, _gone.Length * 2);
+        if (Tree.Count > _hidden.Length) _hidden.Length = Math.Max(Tree.Count, _hidden.Length * 2);
     }
 }

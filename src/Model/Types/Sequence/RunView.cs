@@ -9,7 +9,7 @@ public abstract class RunView
 {
     private readonly ReplicatedRuns _runs;
     private readonly RunState _state;
-    private readonly Func<int, bool>? _counts;
+    private readonly Func<int, bool>? _isEffective;
     private RunSnapshot? _snapshot;
 
     internal RunView(ReplicatedRuns runs, DagVersion at, DagVersion from)
@@ -18,8 +18,8 @@ public abstract class RunView
         var frontier = runs.Scope.Log.FrontierVersion;
         (_runs, At, From) = (runs, at.Tips.SequenceEqual(frontier.Tips) ? frontier : at, from);
         _state = runs.State;
-        _counts = runs.Counts(from);
-        if (!IsLive) _snapshot = runs.SnapshotOf(this);
+        _isEffective = runs.Counts(from);
+        if (!IsCurrent) _snapshot = runs.SnapshotOf(this);
     }
 
     /// <summary>The version whose contents the view shows.</summary>
@@ -29,7 +29,7 @@ public abstract class RunView
     public DagVersion From { get; }
 
     /// <summary>The number of elements: items in a list, or UTF-16 code units in a text.</summary>
-    public int Count => Snapshot is { } s ? s.Count : _state.Tree.Order.ShownCount;
+    public int Count => Snapshot is { } s ? s.Count : _state.Tree.Order.VisibleCount;
 
     /// <summary>Returns the stable id of the element at an index.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such index.</exception>
@@ -39,8 +39,8 @@ public abstract class RunView
     public bool TryIndexOf(ElementId element, out int index)
     {
         index = -1;
-        if (!TrySpot(element, out int spot) || !IsShown(spot)) return false;
-        index = ShownBefore(spot);
+        if (!TryFindSpot(element, out int spot) || !IsVisible(spot)) return false;
+        index = VisibleBefore(spot);
         return true;
     }
 
@@ -62,8 +62,8 @@ public abstract class RunView
     public int IndexOf(SequenceCursor cursor)
     {
         if (cursor.Element is not { } element) return cursor.Side == TreeSide.Left ? Count : 0;
-        if (!TrySpot(element, out int spot)) return 0;
-        return ShownBefore(spot) + (cursor.Side == TreeSide.Right && IsShown(spot) ? 1 : 0);
+        if (!TryFindSpot(element, out int spot)) return 0;
+        return VisibleBefore(spot) + (cursor.Side == TreeSide.Right && IsVisible(spot) ? 1 : 0);
     }
 
     /// <summary>Returns the tree anchor for an insert between the elements at <paramref name="index"/> - 1 and <paramref name="index"/>.</summary>
@@ -72,11 +72,11 @@ public abstract class RunView
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(index, Count);
-        return AnchorBehind(index == 0 ? -1 : PlaceAt(index - 1));
+        return AnchorAfter(index == 0 ? -1 : PlaceAt(index - 1));
     }
 
     /// <summary>Returns the tree anchor for an insert directly after a visible or hidden place. Pass -1 to insert at the start.</summary>
-    internal TreeAnchor AnchorBehind(int left)
+    internal TreeAnchor AnchorAfter(int left)
     {
         int next = NextKnown(left);
         // Fugue's rule: attach to the right of the left neighbour if it has no right child in this version. Otherwise attach to the left of the next place.
@@ -90,15 +90,15 @@ public abstract class RunView
         for (int length; count > 0; index += length, count -= length)
         {
             int place = PlaceAt(index), element = _state.ElementAt(place);
-            length = element == place ? Together(index, place, count) : 1;   // A moved element forms its own range.
+            length = element == place ? ConsecutiveLength(index, place, count) : 1;   // A moved element forms its own range.
             var id = _state.IdOf(element);
             yield return new(id.Entry, id.Offset, length);
         }
     }
 
-    private int Together(int index, int place, int most)
+    private int ConsecutiveLength(int index, int place, int maxLength)
     {
-        int end = place + Math.Min(most, _state.Tree.EndOfRun(_state.Tree.RunOf(place)) - place);
+        int end = place + Math.Min(maxLength, _state.Tree.EndOfRun(_state.Tree.RunOf(place)) - place);
         if (Snapshot is not { } s) return Math.Min(end, _state.Tree.Order.EndOfSpan(place)) - place;
         int length = 1;
         while (place + length < end && index + length < s.Count && s.PlaceAt(index + length) == place + length) length++;
@@ -107,7 +107,7 @@ public abstract class RunView
 
     internal RunState State => _state;
 
-    internal Func<int, bool>? Counts => _counts;
+    internal Func<int, bool>? Counts => _isEffective;
 
     internal ReplicatedRuns Runs => _runs;
 
@@ -115,7 +115,7 @@ public abstract class RunView
     {
         get
         {
-            if (_snapshot?.IsStale ?? !IsLive) _snapshot = _runs.SnapshotOf(this);
+            if (_snapshot?.IsStale ?? !IsCurrent) _snapshot = _runs.SnapshotOf(this);
             return _snapshot;
         }
     }
@@ -124,43 +124,43 @@ public abstract class RunView
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, Count);
-        return Snapshot is { } s ? s.PlaceAt(index) : _state.Tree.Order.ShownAt(index);
+        return Snapshot is { } s ? s.PlaceAt(index) : _state.Tree.Order.VisibleAt(index);
     }
 
-    internal bool IsShown(int place) => Snapshot is { } s ? s.IsShown(place) : _state.Tree.Order.IsShown(place);
+    internal bool IsVisible(int place) => Snapshot is { } s ? s.IsVisible(place) : _state.Tree.Order.IsVisible(place);
 
-    internal bool Shows(int place) => Knows(place) && IsShown(place);
+    internal bool ContainsVisible(int place) => ContainsPlace(place) && IsVisible(place);
 
-    internal int ShownBefore(int place) => Snapshot is { } s ? s.ShownBefore(place) : _state.Tree.Order.ShownBefore(place);
+    internal int VisibleBefore(int place) => Snapshot is { } s ? s.VisibleBefore(place) : _state.Tree.Order.VisibleBefore(place);
 
     // Returns the visible places in order, as ranges of consecutive place numbers.
-    internal IEnumerable<(int First, int Length)> Stretches()
+    internal IEnumerable<(int First, int Length)> VisibleRanges()
     {
-        if (Snapshot is { } s) return (s as FlatSnapshot ?? _runs.FlatSnapshotOf(this)).Stretches();
+        if (Snapshot is { } s) return (s as FlatSnapshot ?? _runs.FlatSnapshotOf(this)).VisibleRanges();
         return _state.Tree.Order.Spans().Where(span => span.IsShown).Select(span => (span.First, span.Length));
     }
 
-    internal int SpotOf(int element) => _state.SpotOf(element, At, _counts);
+    internal int SpotOf(int element) => _state.SpotOf(element, At, _isEffective);
 
-    private bool IsLive => ReferenceEquals(_state.Applied, At) && ReferenceEquals(At, _runs.Scope.Log.FrontierVersion);
+    private bool IsCurrent => ReferenceEquals(_state.Applied, At) && ReferenceEquals(At, _runs.Scope.Log.FrontierVersion);
 
-    private bool TrySpot(ElementId id, out int spot)
+    private bool TryFindSpot(ElementId id, out int spot)
     {
         spot = -1;
-        if (!_state.TryPlace(id, out int place) || !Knows(place)) return false;
+        if (!_state.TryFindPlace(id, out int place) || !ContainsPlace(place)) return false;
         spot = SpotOf(_state.ElementAt(place));
         return true;
     }
 
     // Returns true if the place was created in the history of this view's version.
-    internal bool Knows(int place) =>
+    internal bool ContainsPlace(int place) =>
         Snapshot is null || _runs.Scope.Log.Includes(At, _state.Tree.EntryOfRun(_state.Tree.RunOf(place)));
 
     internal int NextKnown(int place)
     {
         var tree = _state.Tree;
         do place = place < 0 ? tree.Order.First : tree.Order.Next(place);
-        while (place >= 0 && !Knows(place));
+        while (place >= 0 && !ContainsPlace(place));
         return place;
     }
 
@@ -172,7 +172,7 @@ public abstract class RunView
         if (Snapshot is null) return tree.HasRightChild(place);
         foreach (int child in tree.RightChildren(place))
         {
-            if (Knows(child)) return true;
+            if (ContainsPlace(child)) return true;
         }
         return false;
     }

@@ -11,7 +11,7 @@ internal static class SequenceCollections
 
     private static IEnumerable<StateItem> Items(ReplicatedSequence sequence, SequenceView view)
     {
-        foreach (var run in ShownRun.Of(view))
+        foreach (var run in VisibleRun.Of(view))
         {
             string entry = sequence.Scope.Log.HashOf(run.Entry).ToString();
             for (int i = 0; i < run.Length; i++)

@@ -13,20 +13,20 @@ internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : 
     /// <summary>Returns the patch operations for the key list of a typed list, in which each key must appear only once.</summary>
     /// <param name="list">The list of keys.</param>
     /// <param name="patch">The versions to patch between.</param>
-    /// <param name="isKept">Returns true if a key must stay in the list.</param>
-    /// <param name="isWanted">Returns true if a key may be inserted again.</param>
-    public static IEnumerable<Literal.Map> OfKeys(ReplicatedSequence list, Patch patch, Func<Literal, bool> isKept, Func<Literal, bool> isWanted)
+    /// <param name="mustStay">Returns true if a key must stay in the list.</param>
+    /// <param name="mayInsert">Returns true if a key may be inserted again.</param>
+    public static IEnumerable<Literal.Map> OfKeyList(ReplicatedSequence list, Patch patch, Func<Literal, bool> mustStay, Func<Literal, bool> mayInsert)
     {
         var plan = new SequencePatch(list, patch);
         plan.Plan();
-        var going = plan.Going.Keys.ToLookup(list.ItemAt);
-        if (plan.Coming.Count > 0)
+        var deletedByKey = plan.ToDelete.Keys.ToLookup(list.ItemAt);
+        if (plan.ToInsert.Count > 0)
         {
-            var placed = list.View(patch.Now).Items().Where(key => !going.Contains(key)).ToHashSet();
-            plan.Coming.RemoveAll(arrival => !isWanted(list.ItemAt(arrival.Element)) || !placed.Add(list.ItemAt(arrival.Element)));
+            var placed = list.View(patch.Now).Items().Where(key => !deletedByKey.Contains(key)).ToHashSet();
+            plan.ToInsert.RemoveAll(placement => !mayInsert(list.ItemAt(placement.Element)) || !placed.Add(list.ItemAt(placement.Element)));
         }
-        var coming = plan.Coming.Select(arrival => list.ItemAt(arrival.Element)).ToHashSet();
-        foreach (var places in going.Where(key => isKept(key.Key) && !coming.Contains(key.Key))) plan.Going.Remove(places.First());
+        var insertedKeys = plan.ToInsert.Select(placement => list.ItemAt(placement.Element)).ToHashSet();
+        foreach (var places in deletedByKey.Where(key => mustStay(key.Key) && !insertedKeys.Contains(key.Key))) plan.ToDelete.Remove(places.First());
         return plan.Operations();
     }
 

@@ -72,7 +72,7 @@ public static class SequencePayloads
     }
 
     /// <summary>Merges several delete operations into as few payloads as possible.</summary>
-    internal static IReadOnlyList<Literal.Map> Together(IEnumerable<Literal.Map> deletes) => Delete(deletes.SelectMany(RangesOf));
+    internal static IReadOnlyList<Literal.Map> MergeDeletes(IEnumerable<Literal.Map> deletes) => Delete(deletes.SelectMany(RangesOf));
 
     private static IEnumerable<ElementRange> RangesOf(Literal.Map delete) =>
         RunOperation.TryRead(delete, "") is RunOperation.Delete { Ranges: var ranges } ? ranges : throw new ArgumentException("not a delete", nameof(delete));

@@ -17,11 +17,11 @@ public sealed class SequenceType() : NativeType(SequenceType.Id, ["insert", "del
         Operations =
         [
             TypeOperation.At<ReplicatedSequence>("insert INDEX=VALUE...", (given, list, at) =>
-                [SequencePayloads.Insert(list.View(at), TypeOperation.Place(given[0], list.View(at).Count), given[1..])]),
+                [SequencePayloads.Insert(list.View(at), TypeOperation.ToIndex(given[0], list.View(at).Count), given[1..])]),
             TypeOperation.At<ReplicatedSequence>("delete FROM..BEFORE", (given, list, at) =>
-                SequencePayloads.Delete(list.View(at), TypeOperation.Place(given[0], -1), TypeOperation.Place(given[1], -1))),
+                SequencePayloads.Delete(list.View(at), TypeOperation.ToIndex(given[0], -1), TypeOperation.ToIndex(given[1], -1))),
             TypeOperation.At<ReplicatedSequence>("move FROM=BEFORE", (given, list, at) =>
-                [SequencePayloads.Move(list.View(at), TypeOperation.Place(given[0], -1), TypeOperation.Place(given[1], list.View(at).Count))]),
+                [SequencePayloads.Move(list.View(at), TypeOperation.ToIndex(given[0], -1), TypeOperation.ToIndex(given[1], list.View(at).Count))]),
         ],
         Conditions = ["length MIN..MAX", "elementAt INDEX=VALUE"],
         Collection = StateNames.Items,

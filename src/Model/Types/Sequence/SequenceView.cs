@@ -15,7 +15,7 @@ public sealed class SequenceView : RunView
     /// <summary>Returns the items in order.</summary>
     public IEnumerable<Literal> Items()
     {
-        foreach (var (first, length) in Stretches())
+        foreach (var (first, length) in VisibleRanges())
         {
             for (int place = first; place < first + length; place++) yield return ItemOf(place);
         }

@@ -16,13 +16,13 @@ internal sealed class SpanTree
     private int[] _spanOf = new int[16];
     private int _nodeCount = 1;
     private int _root;
-    private readonly List<int> _turned = [];   // The spans whose visibility changed since the counts were last updated.
+    private readonly List<int> _dirtySpans = [];   // The spans whose visibility changed since the counts were last updated.
 
     private struct Node
     {
         public int Left, Right, Parent;
         public int First, Length;
-        public int Shown, Total;   // The numbers of visible positions and of all positions in the subtree.
+        public int Visible, Total;   // The numbers of visible positions and of all positions in the subtree.
         public sbyte Height;
         public bool IsHidden;
     }
@@ -31,12 +31,12 @@ internal sealed class SpanTree
     public int Count => _nodes[_root].Total;
 
     /// <summary>Number of positions that are shown.</summary>
-    public int ShownCount
+    public int VisibleCount
     {
         get
         {
-            SumUp();
-            return _nodes[_root].Shown;
+            UpdateCounts();
+            return _nodes[_root].Visible;
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class SpanTree
         else if (end == first && !_nodes[span].IsHidden)
         {
             // Fast path for typing: the new character extends the span of the previous character.
-            Label(first, length, span);
+            AssignSpan(first, length, span);
             _nodes[span].Length += length;
             FixUp(span);
         }
@@ -80,16 +80,16 @@ internal sealed class SpanTree
         AttachBefore(SplitBefore(position), NewNode(first, length, false));
 
     /// <summary>Returns true if the position is visible.</summary>
-    public bool IsShown(int position) => !_nodes[_spanOf[position]].IsHidden;
+    public bool IsVisible(int position) => !_nodes[_spanOf[position]].IsHidden;
 
     /// <summary>Shows or hides the positions numbered from <paramref name="from"/> up to, but excluding, <paramref name="to"/>.</summary>
-    public void SetShown(int from, int to, bool shown)
+    public void SetVisible(int from, int to, bool visible)
     {
         while (from < to)
         {
             int span = _spanOf[from];
             int end = Math.Min(to, _nodes[span].First + _nodes[span].Length);
-            if (_nodes[span].IsHidden == shown)
+            if (_nodes[span].IsHidden == visible)
             {
                 span = SplitBefore(from);
                 if (end < _nodes[span].First + _nodes[span].Length)
@@ -97,28 +97,28 @@ internal sealed class SpanTree
                     SplitBefore(end);
                     span = _spanOf[from];
                 }
-                _nodes[span].IsHidden = !shown;
-                _turned.Add(span);
+                _nodes[span].IsHidden = !visible;
+                _dirtySpans.Add(span);
             }
             from = end;
         }
     }
 
     /// <summary>Returns the position at an index, counting only visible positions.</summary>
-    public int ShownAt(int index)
+    public int VisibleAt(int index)
     {
-        SumUp();
+        UpdateCounts();
         int node = _root;
         while (true)
         {
-            int left = _nodes[_nodes[node].Left].Shown;
+            int left = _nodes[_nodes[node].Left].Visible;
             if (index < left)
             {
                 node = _nodes[node].Left;
                 continue;
             }
             index -= left;
-            int own = OwnShown(node);
+            int own = OwnVisibleCount(node);
             if (index < own) return _nodes[node].First + index;
             index -= own;
             node = _nodes[node].Right;
@@ -131,20 +131,20 @@ internal sealed class SpanTree
     public int EndOfSpan(int position) => _nodes[_spanOf[position]].First + _nodes[_spanOf[position]].Length;
 
     /// <summary>Returns the number of visible positions before the given position.</summary>
-    public int ShownBefore(int position)
+    public int VisibleBefore(int position)
     {
-        SumUp();
+        UpdateCounts();
         int span = _spanOf[position];
-        int count = _nodes[_nodes[span].Left].Shown + (_nodes[span].IsHidden ? 0 : position - _nodes[span].First);
+        int count = _nodes[_nodes[span].Left].Visible + (_nodes[span].IsHidden ? 0 : position - _nodes[span].First);
         for (int node = span, parent; (parent = _nodes[node].Parent) != 0; node = parent)
         {
-            if (_nodes[parent].Right == node) count += _nodes[_nodes[parent].Left].Shown + OwnShown(parent);
+            if (_nodes[parent].Right == node) count += _nodes[_nodes[parent].Left].Visible + OwnVisibleCount(parent);
         }
         return count;
     }
 
     /// <summary>Returns the number of visible and hidden positions before the given position.</summary>
-    public int Before(int position)
+    public int RankOf(int position)
     {
         int span = _spanOf[position];
         int count = _nodes[_nodes[span].Left].Total + position - _nodes[span].First;
@@ -209,35 +209,35 @@ internal sealed class SpanTree
             total += length;
         }
         _nodeCount = spans + 1;
-        _root = Balance(1, spans);
+        _root = BuildBalanced(1, spans);
         return total == count;
     }
 
     // Builds a balanced subtree from nodes that are numbered in span order, and returns its root, which is the middle node.
-    private int Balance(int from, int to)
+    private int BuildBalanced(int from, int to)
     {
         if (from > to) return 0;
         int root = (from + to) >>> 1;
-        (_nodes[root].Left, _nodes[root].Right) = (Balance(from, root - 1), Balance(root + 1, to));
+        (_nodes[root].Left, _nodes[root].Right) = (BuildBalanced(from, root - 1), BuildBalanced(root + 1, to));
         if (_nodes[root].Left != 0) _nodes[_nodes[root].Left].Parent = root;
         if (_nodes[root].Right != 0) _nodes[_nodes[root].Right].Parent = root;
         Update(root);
         return root;
     }
 
-    private void SumUp()
+    private void UpdateCounts()
     {
-        if (_turned.Count == 0) return;
-        if (_turned.Count > _nodeCount / 16) SumUp(_root);
-        else foreach (int span in _turned) FixUp(span);
-        _turned.Clear();
+        if (_dirtySpans.Count == 0) return;
+        if (_dirtySpans.Count > _nodeCount / 16) UpdateCounts(_root);
+        else foreach (int span in _dirtySpans) FixUp(span);
+        _dirtySpans.Clear();
     }
 
-    private void SumUp(int node)
+    private void UpdateCounts(int node)
     {
         if (node == 0) return;
-        SumUp(_nodes[node].Left);
-        SumUp(_nodes[node].Right);
+        UpdateCounts(_nodes[node].Left);
+        UpdateCounts(_nodes[node].Right);
         Update(node);
     }
 
@@ -266,12 +266,12 @@ internal sealed class SpanTree
     {
         if (_nodeCount == _nodes.Length) Array.Resize(ref _nodes, _nodeCount * 2);
         int node = _nodeCount++;
-        _nodes[node] = new() { First = first, Length = length, IsHidden = hidden, Height = 1, Total = length, Shown = hidden ? 0 : length };
-        Label(first, length, node);
+        _nodes[node] = new() { First = first, Length = length, IsHidden = hidden, Height = 1, Total = length, Visible = hidden ? 0 : length };
+        AssignSpan(first, length, node);
         return node;
     }
 
-    private void Label(int first, int length, int span)
+    private void AssignSpan(int first, int length, int span)
     {
         if (first + length > _spanOf.Length) Array.Resize(ref _spanOf, Math.Max(_spanOf.Length * 2, first + length));
         Array.Fill(_spanOf, span, first, length);
@@ -362,7 +362,7 @@ internal sealed class SpanTree
     // Rotates a child above its parent, and returns the child.
     private int Rotate(int parent, int child)
     {
-        int grand = _nodes[parent].Parent;
+        int grandparent = _nodes[parent].Parent;
         int moved;
         if (_nodes[parent].Left == child)
         {
@@ -378,10 +378,10 @@ internal sealed class SpanTree
         }
         if (moved != 0) _nodes[moved].Parent = parent;
         _nodes[parent].Parent = child;
-        _nodes[child].Parent = grand;
-        if (grand == 0) _root = child;
-        else if (_nodes[grand].Left == parent) _nodes[grand].Left = child;
-        else _nodes[grand].Right = child;
+        _nodes[child].Parent = grandparent;
+        if (grandparent == 0) _root = child;
+        else if (_nodes[grandparent].Left == parent) _nodes[grandparent].Left = child;
+        else _nodes[grandparent].Right = child;
         Update(parent);
         Update(child);
         return child;
@@ -394,8 +394,8 @@ internal sealed class SpanTree
         ref readonly var right = ref _nodes[n.Right];
         n.Height = (sbyte)(Math.Max(left.Height, right.Height) + 1);
         n.Total = left.Total + right.Total + n.Length;
-        n.Shown = left.Shown + right.Shown + (n.IsHidden ? 0 : n.Length);
+        n.Visible = left.Visible + right.Visible + (n.IsHidden ? 0 : n.Length);
     }
 
-    private int OwnShown(int node) => _nodes[node].IsHidden ? 0 : _nodes[node].Length;
+    private int OwnVisibleCount(int node) => _nodes[node].IsHidden ? 0 : _nodes[node].Length;
 }

@@ -13,7 +13,7 @@ namespace Hhs.Model.Types.Set;
 [EditorBrowsable(Never)] public sealed class NativeSet : GuardedObject, IConflictView
 {
     internal NativeSet(ObjectScope scope, Literal.Map create)
-        : base(scope, create) => Elements = new(scope.GovernedBy(this), SetCreate.OfOurs(create), this);
+        : base(scope, create) => Elements = new(scope.GovernedBy(this), SetCreate.ReadNative(create), this);
 
     /// <inheritdoc/>
     public override string TypeId => NativeSetType.Id;
@@ -37,12 +37,13 @@ namespace Hhs.Model.Types.Set;
     internal override IEnumerable<StateCollection> StateSince(DagVersion before, DagVersion at) =>
         WithAuthority(SetCollections.Since(Elements, before, at), at);
 
-    internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) => base.StandsOn(payload, at).Concat(Elements.StandsOn(payload, at));
+    internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at) =>
+        base.RequiredAncestors(payload, at).Concat(Elements.RequiredAncestors(payload, at));
 
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) =>
-        Elements.Before(payload, at, author) ?? base.Before(payload, at, author);
+    internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) =>
+        Elements.PreparatoryOperation(payload, at, author) ?? base.PreparatoryOperation(payload, at, author);
 
-    internal override ReplicatedObject? Nested(ContentHash id) => Elements.Nested(id);
+    internal override ReplicatedObject? FindNested(ContentHash id) => Elements.FindNested(id);
 
     /// <inheritdoc/>
     protected override Verdict CheckOperation(Literal.Map operation, DagVersion at) => Elements.Check(operation, at);

@@ -19,10 +19,10 @@ public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "dele
     public const string Id = "hhs-actors/set_v1";
 
     /// <inheritdoc/>
-    public override TypeDescription Description => OfSets;
+    public override TypeDescription Description => SharedDescription;
 
     /// <summary>The description that both set types share. They differ only in whether the TypeScript version can read them.</summary>
-    internal static readonly TypeDescription OfSets = new("set", "a set")
+    internal static readonly TypeDescription SharedDescription = new("set", "a set")
     {
         Create = made => SetPayloads.Create(new SetOptions
         {
@@ -33,7 +33,7 @@ public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "dele
         Value = (set, at) => new Literal.Array([.. ReplicatedSet.In(set)!.View(at).Contents().Select(one => one.Element)]),
         Row = "element",
         Operations = [new("add VALUE", given => SetPayloads.Add(given[0])), TypeOperation.On<ReplicatedObject>("remove VALUE", (given, on) =>
-            ReplicatedSet.In(on) is { } set ? set.DeleteOf(set.HashOf(given[0])) : SetPayloads.Delete(CanonicalJson.Hash(given[0])))],
+            ReplicatedSet.In(on) is { } set ? set.CreateDelete(set.HashOf(given[0])) : SetPayloads.Delete(CanonicalJson.Hash(given[0])))],
         Conditions = ["has VALUE", "lacks VALUE"],
         Collection = StateNames.Elements,
         Patch = (set, patch) => SetPatch.Of(ReplicatedSet.In(set)!, patch),
@@ -44,7 +44,7 @@ public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "dele
 
     /// <inheritdoc/>
     public MemberState? Start(Literal.Map create, ContentHash id, int entry) =>
-        SetCreate.OfOurs(create) is { ContentType: null } read ? SetState.Initial(read, id, entry) : null;
+        SetCreate.ReadNative(create) is { ContentType: null } read ? SetState.Initial(read, id, entry) : null;
 
     /// <inheritdoc/>
     protected override Reject? CheckFields(Literal.Map create, TypeRegistry types) =>

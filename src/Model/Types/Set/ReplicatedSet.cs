@@ -53,25 +53,26 @@ namespace Hhs.Model.Types.Set;
     /// </remarks>
     public ContentHash HashOf(Literal element)
     {
-        var names = NamesOf(element);
-        if (names.Count == 1) return names[0];
+        var hashes = PossibleHashesOf(element);
+        if (hashes.Count == 1) return hashes[0];
         var now = View(Scope.Log.FrontierVersion);
-        return names.Where(name => IsHere(name.ToString()) && now.HasByHash(name)).DefaultIfEmpty(names[0]).First();
+        return hashes.Where(name => IsInLocalCopy(name.ToString()) && now.HasByHash(name)).DefaultIfEmpty(hashes[0]).First();
     }
 
     /// <summary>Returns the hashes that an element can have in this set. The hash under the set's own rules comes first.</summary>
-    internal IReadOnlyList<ContentHash> NamesOf(Literal element)
+    internal IReadOnlyList<ContentHash> PossibleHashesOf(Literal element)
     {
-        if (!IsOfAllVersions || !TwoTexts.Of(element).HasFlag(TextDifference.Escapes)) return [NameOf(element)];
+        if (!IsSharedByAllReleases || !SpellingDifferences.Of(element).HasFlag(TextDifference.Escapes)) return [CanonicalHashOf(element)];
         var other = Scope.Rules.Spelling == Spelling.Rfc8785 ? Spelling.D3c0937 : Spelling.Rfc8785;
-        return [NameOf(element), CanonicalJson.Hash(element, other)];
+        return [CanonicalHashOf(element), CanonicalJson.Hash(element, other)];
     }
 
     // While an entry is validated, hash the element in that entry's own JSON spelling. All replicas then compute the same hash, whichever rules they assume.
-    private ContentHash NameOf(Literal element) => CanonicalJson.Hash(element, IsOfAllVersions && Scope.Judged is { } judged ? judged : Scope.Rules.Spelling);
+    private ContentHash CanonicalHashOf(Literal element) =>
+        CanonicalJson.Hash(element, IsSharedByAllReleases && Scope.ValidatingSpelling is { } judged ? judged : Scope.Rules.Spelling);
 
     /// <summary>True if all releases of the TypeScript version can share the set, because they differ for it only in how they escape strings.</summary>
-    internal bool IsOfAllVersions => Authority is null && !Create.SupportBarrierDelete && Scope.Rules != RuleSet.Ours;
+    internal bool IsSharedByAllReleases => Authority is null && !Create.SupportBarrierDelete && Scope.Rules != RuleSet.Native;
 
     /// <summary>True if every delete must be a barrier, which wins over concurrent adds.</summary>
     internal bool HasBarrierDeletesOnly => Create.SupportBarrierDelete && Scope.Rules.JudgesBarrierDeletesByVersion;
@@ -80,10 +81,10 @@ namespace Hhs.Model.Types.Set;
     /// Returns a delete operation that this set accepts.
     /// If the set supports barrier deletes and its rule set is not yet known, the delete is a barrier, because every rule set accepts that.
     /// </summary>
-    internal Literal.Map DeleteOf(ContentHash element, bool barrier = false)
+    internal Literal.Map CreateDelete(ContentHash element, bool barrier = false)
     {
         if (!Create.SupportBarrierDelete) return SetPayloads.Delete(element, barrier ? true : null);
-        return SetPayloads.Delete(element, barrier || HasBarrierDeletesOnly || !Scope.AreRulesFound);
+        return SetPayloads.Delete(element, barrier || HasBarrierDeletesOnly || !Scope.IsRuleSetDecided);
     }
 
     /// <summary>
@@ -101,56 +102,56 @@ namespace Hhs.Model.Types.Set;
     /// <inheritdoc/>
     /// <remarks>Membership itself never conflicts, so the result contains only the conflicts of the nested objects in the set.</remarks>
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from) => Create.ContentType is null ? []
-        : [.. View(at, from).ElementHashes().SelectMany(id => TryGetChild(id, out var child) ? Conflict.Within(child, at, from) : [])];
+        : [.. View(at, from).ElementHashes().SelectMany(id => TryGetChild(id, out var child) ? Conflict.OfNested(child, at, from) : [])];
 
     /// <inheritdoc/>
     public Literal.Map Resolve(Conflict conflict, int choice) =>
         conflict.Path.Count > 0 && TryGetChild(conflict.Path[0], out var child)
-            ? SetPayloads.Update(child.Id, conflict.ResolveWithin(child, choice)) : throw new ArgumentException("no such nested object", nameof(conflict));
+            ? SetPayloads.Update(child.Id, conflict.ResolveNested(child, choice)) : throw new ArgumentException("no such nested object", nameof(conflict));
 
     internal override IEnumerable<StateCollection> StateAt(DagVersion at) => SetCollections.Of(this, at);
 
     internal override IEnumerable<StateCollection> StateSince(DagVersion before, DagVersion at) => SetCollections.Since(this, before, at);
 
-    internal override ReplicatedObject? Nested(ContentHash id) => TryGetChild(id, out var child) ? child : null;
+    internal override ReplicatedObject? FindNested(ContentHash id) => TryGetChild(id, out var child) ? child : null;
 
-    internal override Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) =>
-        payload.Text("action") == "update" ? base.WhyNotAllowed(payload, at) : Authority?.WhyNotAllowed(payload, at);
+    internal override Reject? CheckPermission(Literal.Map payload, DagVersion at) =>
+        payload.Text("action") == "update" ? base.CheckPermission(payload, at) : Authority?.WhyNotAllowed(payload, at);
 
-    internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at)
+    internal override IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at)
     {
         string? element = payload.Text("action") switch
         {
-            "add" when Create.ContentType is null => NameOf(payload["element"]!).ToString(),
+            "add" when Create.ContentType is null => CanonicalHashOf(payload["element"]!).ToString(),
             "delete" => payload.Text("elementHash"),
             _ => null,
         };
-        var below = (Authority?.Advances(at) ?? []).Concat(base.StandsOn(payload, at));
-        return element is null ? below : below.Concat(Scope.Log.Cover(at, TagFilter.Of(Scope.Tag(ElementsKey, element))));
+        var dependencies = (Authority?.Advances(at) ?? []).Concat(base.RequiredAncestors(payload, at));
+        return element is null ? dependencies : dependencies.Concat(Scope.Log.Cover(at, TagFilter.Of(Scope.Tag(ElementsKey, element))));
     }
 
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
+    internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
     {
         "add" when Create.ContentType is null && Create.AcceptRedundantAdd => payload,
         "delete" when Create.AcceptRedundantDelete => payload,
-        _ => base.Before(payload, at, author) ?? (Authority is null ? null
-            : OriginalSignature.Sign(Authority.SameAgain(at), author, Scope, Scope.Log.PositionOf(at))),
+        _ => base.PreparatoryOperation(payload, at, author) ?? (Authority is null ? null
+            : TypeScriptSignature.Sign(Authority.NoOpAdvance(at), author, Scope, Scope.Log.PositionOf(at))),
     };
 
-    internal override Literal.Map SignedAt(Literal.Map payload, DagVersion at, SecretKey author) => Authority is null || payload.Text("action") == "update"
-        ? base.SignedAt(payload, at, author) : OriginalSignature.Sign(payload, author, Scope, Scope.Log.PositionOf(at));
+    internal override Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) => Authority is null || payload.Text("action") == "update"
+        ? base.SignAgainAt(payload, at, author) : TypeScriptSignature.Sign(payload, author, Scope, Scope.Log.PositionOf(at));
 
-    internal override RuleSet? RulesToldBy(Literal.Map payload, Position prevEntryHashes)
+    internal override RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes)
     {
-        if (payload.Text("action") == "update") return base.RulesToldBy(payload, prevEntryHashes);
-        if (Authority is not null) return Authority.RulesToldBy(payload, prevEntryHashes);
+        if (payload.Text("action") == "update") return base.RulesRevealedBy(payload, prevEntryHashes);
+        if (Authority is not null) return Authority.DetectRules(payload, prevEntryHashes);
         // Only the TypeScript version at commit d3c0937 wrote plain deletes in a set that supports barrier deletes.
         bool isPlainDelete = payload.Text("action") == "delete" && payload["barrier"] != Literal.Boolean.True;
         return Create.SupportBarrierDelete && isPlainDelete ? RuleSet.D3c0937 : null;
     }
 
-    internal override bool IsOfOneVersion(Literal.Map payload) =>
-        payload.Text("action") == "update" ? base.IsOfOneVersion(payload) : Authority is null && Create.SupportBarrierDelete;
+    internal override bool IsVersionSpecific(Literal.Map payload) =>
+        payload.Text("action") == "update" ? base.IsVersionSpecific(payload) : Authority is null && Create.SupportBarrierDelete;
 
     internal override RuleSet? ObservedRules => Authority?.ObservedRules;
 
@@ -175,12 +176,12 @@ namespace Hhs.Model.Types.Set;
     private Verdict CheckAdd(Literal.Map payload, DagVersion at)
     {
         if (!(Authority is null ? AddFormat : AuthoredAddFormat).Accepts(payload))
-            return Invalid((Authority is null ? AddFormat : AuthoredAddFormat).Refusal(payload, "an add has a field missing, unknown or out of bounds"));
+            return Invalid((Authority is null ? AddFormat : AuthoredAddFormat).ErrorMessage(payload, "an add has a field missing, unknown or out of bounds"));
         if (!Create.SupportBarrierAdd && payload.Has("barrier")) return Invalid("barrier add is not supported by this set");
         var element = payload["element"]!;
-        if (!Create.AcceptRedundantAdd && NameOf(element) is var hash)
+        if (!Create.AcceptRedundantAdd && CanonicalHashOf(element) is var hash)
         {
-            if (!IsHere(hash.ToString())) return new Verdict.Waiting(Dependency.OnEntry(hash));
+            if (!IsInLocalCopy(hash.ToString())) return new Verdict.Waiting(Dependency.OnEntry(hash));
             if (View(at).HasByHash(hash)) return Invalid("the element exists in the set already");
         }
         if (Create.ContentType is { } contentType && CheckNestedCreate(contentType, element) is { } why) return why;
@@ -198,13 +199,13 @@ namespace Hhs.Model.Types.Set;
     private Verdict CheckDelete(Literal.Map payload, DagVersion at)
     {
         var format = Authority is null ? DeleteFormat : AuthoredDeleteFormat;
-        if (!format.Accepts(payload)) return Invalid(format.Refusal(payload, "a delete has a field missing, unknown or out of bounds"));
+        if (!format.Accepts(payload)) return Invalid(format.ErrorMessage(payload, "a delete has a field missing, unknown or out of bounds"));
         if (!Create.SupportBarrierDelete && payload.Has("barrier")) return Invalid("barrier delete is not supported by this set");
         if (HasBarrierDeletesOnly && payload["barrier"] != Literal.Boolean.True) return Invalid("a delete in this set has to be a barrier");
         string element = payload.Text("elementHash")!;
         if (!Create.AcceptRedundantDelete)
         {
-            if (!IsHere(element)) return new Verdict.Waiting(Dependency.OnEntry(Id));
+            if (!IsInLocalCopy(element)) return new Verdict.Waiting(Dependency.OnEntry(Id));
             if (!View(at).HasByTagValue(element)) return Invalid($"element '{Reject.Excerpt(element)}' does not exist in the set");
         }
         return Authority?.Check(payload, at) ?? Verdict.Valid;
@@ -212,12 +213,13 @@ namespace Hhs.Model.Types.Set;
 
     private Verdict CheckUpdate(Literal.Map payload, DagVersion at)
     {
-        if (!UpdateFormat.Accepts(payload)) return Invalid(UpdateFormat.Refusal(payload, "an update has a field missing, unknown or out of bounds"));
+        if (!UpdateFormat.Accepts(payload)) return Invalid(UpdateFormat.ErrorMessage(payload, "an update has a field missing, unknown or out of bounds"));
         if (Create.ContentType is null) return Invalid("an update needs a set of nested objects");
-        string named = payload.Text("elementHash")!;
-        if (Scope.Held is not null) return new Verdict.Waiting(Dependency.OnEntry(Id));   // A partial copy has no nested objects.
-        if (!Create.AcceptUpdateForDeleted && !View(at).HasByTagValue(named)) return Invalid($"element '{Reject.Excerpt(named)}' does not exist in the set");
-        if (!ContentHash.TryParse(named, out var id)) return Invalid($"'{Reject.Excerpt(named)}' is not the id of a nested object");
+        string elementHash = payload.Text("elementHash")!;
+        if (Scope.PartialData is not null) return new Verdict.Waiting(Dependency.OnEntry(Id));   // A partial copy has no nested objects.
+        if (!Create.AcceptUpdateForDeleted && !View(at).HasByTagValue(elementHash))
+            return Invalid($"element '{Reject.Excerpt(elementHash)}' does not exist in the set");
+        if (!ContentHash.TryParse(elementHash, out var id)) return Invalid($"'{Reject.Excerpt(elementHash)}' is not the id of a nested object");
         if (TryGetChild(id, out var child))
         {
             var inner = child.Check(payload["updatePayload"]!, at);
@@ -226,12 +228,14 @@ namespace Hhs.Model.Types.Set;
 
         // This point is reached only with acceptUpdateForDeleted. A concurrent entry that has not arrived yet may create the nested object.
         // The TypeScript version changes its verdict when that entry arrives, so wait for it.
-        return Scope.Log.Contains(id) ? Invalid($"'{Reject.Excerpt(named)}' is not a nested object of this set") : new Verdict.Waiting(Dependency.OnEntry(id));
+        return Scope.Log.Contains(id)
+            ? Invalid($"'{Reject.Excerpt(elementHash)}' is not a nested object of this set")
+            : new Verdict.Waiting(Dependency.OnEntry(id));
     }
 
     // Returns false if the element is outside a partial copy's range.
     // Full copies validate operations on such an element, and the next snapshot includes the result.
-    private bool IsHere(string element) => Scope.Held?.Has(Scope.Tag(ElementsKey, element)) ?? true;
+    private bool IsInLocalCopy(string element) => Scope.PartialData?.Has(Scope.Tag(ElementsKey, element)) ?? true;
 
     /// <summary>Gets the nested object with the given id. Returns false if no entry of this set created it.</summary>
     public bool TryGetChild(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? child)
@@ -249,7 +253,7 @@ namespace Hhs.Model.Types.Set;
 
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() =>
-        Create.InitialElements.Select(NameOf).Distinct().Select(element => new Tag(ElementsKey, element));
+        Create.InitialElements.Select(CanonicalHashOf).Distinct().Select(element => new Tag(ElementsKey, element));
 
     // Returns the same index tags as the TypeScript version, plus `deletes`.
     // That tag marks the entries that remove an element, so that a view need not read any payload.
@@ -263,8 +267,8 @@ namespace Hhs.Model.Types.Set;
     private Tag ElementTag(Literal.Map add, ContentHash entry)
     {
         if (Create.ContentType is not null) return new(ElementsKey, entry);
-        bool isGiven = Scope.Held is not null && NamesOf(add["element"]!).Contains(entry);
-        return new(ElementsKey, isGiven ? entry : NameOf(add["element"]!));
+        bool isSynthetic = Scope.PartialData is not null && PossibleHashesOf(add["element"]!).Contains(entry);
+        return new(ElementsKey, isSynthetic ? entry : CanonicalHashOf(add["element"]!));
     }
 
     private IEnumerable<Tag> DescribeAny(Literal.Map payload, ContentHash entry)
@@ -301,26 +305,27 @@ namespace Hhs.Model.Types.Set;
         "has" or "lacks" when Create.ContentType is not null => ChildCondition(kind == "has", argument),
         "holds" => Authority?.HoldsCondition(argument),
         "inside" => ConditionInside(argument, at, id => TryGetChild(id, out var child) ? child : null),
-        _ => ElementConditions.Of(kind, argument, Falsifies(Scope.Rules.Spelling), Scope.Rules.Spelling)?.On((version, from) => View(version, from).HasByHash),
+        _ => ElementConditions.Of(kind, argument, Falsifies(Scope.Rules.Spelling), Scope.Rules.Spelling)?.ForObject((version, from) =>
+            View(version, from).HasByHash),
     };
 
     /// <summary>
     /// Returns a test for whether an operation could make a membership condition false.
     /// The test's third argument is true for <c>has</c> and false for <c>lacks</c>.
     /// </summary>
-    internal static Func<Literal.Map, Literal, bool, bool> Falsifies(Spelling spelling) => (operation, element, wanted) => wanted
+    internal static Func<Literal.Map, Literal, bool, bool> Falsifies(Spelling spelling) => (operation, element, mustBePresent) => mustBePresent
         ? operation.Text("action") == "delete" && operation.Text("elementHash") == CanonicalJson.Hash(element, spelling).ToString()
         : operation.Text("action") == "add" && element.Equals(operation["element"]);
 
     // An add's payload does not reveal the id of the nested object that it creates, so any add may make "lacks" false.
-    private Condition? ChildCondition(bool wanted, Literal argument)
+    private Condition? ChildCondition(bool mustBePresent, Literal argument)
     {
         if (argument is not Literal.String text || !ContentHash.TryParse(text.Value, out var id)) return null;
         return new((at, from) =>
         {
             bool isIn = View(at, from).HasByHash(id);
-            return (isIn == wanted, isIn);
-        }, operation => wanted
+            return (isIn == mustBePresent, isIn);
+        }, operation => mustBePresent
             ? operation.Text("action") == "delete" && operation.Text("elementHash") == text.Value
             : operation.Text("action") == "add");
     }

@@ -17,8 +17,8 @@ internal sealed class SetCollections
     public static IEnumerable<StateCollection> Of(ReplicatedSet set, DagVersion at)
     {
         var collections = new SetCollections(set, at);
-        if (set.Create.ContentType is null) return collections.Own;
-        return collections.Own.Concat(collections.Present().SelectMany(each => OfChild(each.Element)));
+        if (set.Create.ContentType is null) return collections.OwnCollections;
+        return collections.OwnCollections.Concat(collections.PresentElements().SelectMany(each => OfChild(each.Element)));
 
         IEnumerable<StateCollection> OfChild(ContentHash id) => set.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : [];
     }
@@ -26,22 +26,22 @@ internal sealed class SetCollections
     /// <summary>Returns the collections that may have changed since the version <paramref name="before"/>.</summary>
     public static IEnumerable<StateCollection> Since(ReplicatedSet set, DagVersion before, DagVersion at)
     {
-        SetCollections now = new(set, at), then = new(set, before);
-        if (set.Create.ContentType is null) return now.Own;
+        SetCollections now = new(set, at), earlier = new(set, before);
+        if (set.Create.ContentType is null) return now.OwnCollections;
         var touched = now.Touched(before, ReplicatedSet.ElementsKey).Concat(now.Touched(before, ReplicatedSet.ChildrenKey)).Distinct();
-        return now.Own.Concat(touched.SelectMany(OfChild));
+        return now.OwnCollections.Concat(touched.SelectMany(OfChild));
 
         IEnumerable<StateCollection> OfChild(ContentHash id) =>
-            set.TryGetChild(id, out var child) ? NestedCollections.Since(child, then._view.HasByHash(id), now._view.HasByHash(id), before, at) : [];
+            set.TryGetChild(id, out var child) ? NestedCollections.Since(child, earlier._view.HasByHash(id), now._view.HasByHash(id), before, at) : [];
     }
 
-    private IEnumerable<StateCollection> Own
+    private IEnumerable<StateCollection> OwnCollections
     {
         get
         {
-            yield return new(StateNames.Elements, IsKeyed: true, () => Present().Select(each => ItemOf(each.Element, each.Entry)))
+            yield return new(StateNames.Elements, IsKeyed: true, () => PresentElements().Select(each => ItemOf(each.Element, each.Entry)))
             {
-                TouchedSince = before => Touched(before, ReplicatedSet.ElementsKey).Select(element => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(element)),
+                ChangedKeysSince = before => Touched(before, ReplicatedSet.ElementsKey).Select(element => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(element)),
                 Find = key => key.Length == ContentHash.SizeBytes ? Find(ContentHash.FromDigest(key.Span)) : null,
             };
             if (_set.Authority is { } authority) yield return AuthorityCollection.Of(authority, _at);
@@ -50,7 +50,7 @@ internal sealed class SetCollections
 
     // Returns the elements in the storage order of their payloads.
     // In any other order, each payload costs as much to read as all its stored neighbours together.
-    private List<(int Entry, ContentHash Element)> Present()
+    private List<(int Entry, ContentHash Element)> PresentElements()
     {
         var present = new List<(int Entry, ContentHash Element)>();
         foreach (var tag in _set.Scope.TagsWithKey(ReplicatedSet.ElementsKey))

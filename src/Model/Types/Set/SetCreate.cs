@@ -55,7 +55,7 @@ namespace Hhs.Model.Types.Set;
     }
 
     /// <summary>Reads the create payload of an <c>hhs-actors/set_v1</c> set. The payload must already be validated.</summary>
-    internal static SetCreate OfOurs(Literal.Map create) => new(create, AuthorityRules.Read(create));
+    internal static SetCreate ReadNative(Literal.Map create) => new(create, AuthorityRules.Read(create));
 
     // Returns the reason why a create payload is invalid, or null. Source: docs/protocol/sets.md#create-payloads.
     private static string? Check(Literal literal, ObjectScope? parent)
@@ -63,7 +63,7 @@ namespace Hhs.Model.Types.Set;
         var required = ((literal as Literal.Map)?["capRequirements"] as Literal.Map)?.Entries.ToArray().Select(each => each.Key) ?? [];
         var operations = required.Except(["refAdvance", "refAdvanceCreators"]);
         if (AuthorityRules.CheckNames("capRequirements", operations, ["add", "delete"]) is { } why) return why.Detail;
-        if (!Format.Accepts(literal)) return Format.Refusal(literal, "the create payload of a set has a field missing, unknown or out of bounds");
+        if (!Format.Accepts(literal)) return Format.ErrorMessage(literal, "the create payload of a set has a field missing, unknown or out of bounds");
         var map = (Literal.Map)literal;
         if (parent is not null && map.Text("parent") is { } named && named != parent.Id.ToString())
             return "the create payload names another parent than the object it is nested in";
@@ -76,10 +76,10 @@ namespace Hhs.Model.Types.Set;
     /// <summary>Returns the reason why the options contradict each other, or null if they are compatible.</summary>
     internal static string? CheckOptions(Literal.Map map)
     {
-        bool nests = map.Has("contentType");
-        if (!nests && map.Has("acceptUpdateForDeleted")) return "acceptUpdateForDeleted needs contentType";
-        if (nests && map.Has("acceptRedundantAdd")) return "acceptRedundantAdd does not go with contentType";
-        if (nests && map["initialElements"] is Literal.Array { Items.Length: > 0 }) return "initialElements must be empty with contentType";
+        bool hasNestedObjects = map.Has("contentType");
+        if (!hasNestedObjects && map.Has("acceptUpdateForDeleted")) return "acceptUpdateForDeleted needs contentType";
+        if (hasNestedObjects && map.Has("acceptRedundantAdd")) return "acceptRedundantAdd does not go with contentType";
+        if (hasNestedObjects && map["initialElements"] is Literal.Array { Items.Length: > 0 }) return "initialElements must be empty with contentType";
         return IsTrue(map, "supportBarrierAdd") && IsTrue(map, "supportBarrierDelete") ? "supportBarrierAdd and supportBarrierDelete exclude each other" : null;
     }
 
@@ -95,7 +95,7 @@ namespace Hhs.Model.Types.Set;
         return new(reference, requirements, PayloadFormat.Texts(settings["refAdvance"]), settings["refAdvanceCreators"] != Literal.Boolean.False);
     }
 
-    private bool Flag(string name, bool absent) => Payload.TryGet(name, out var value) ? value == Literal.Boolean.True : absent;
+    private bool Flag(string name, bool defaultValue) => Payload.TryGet(name, out var value) ? value == Literal.Boolean.True : defaultValue;
 
     private static bool IsTrue(Literal.Map map, string name) => map[name] == Literal.Boolean.True;
 

@@ -9,26 +9,26 @@ internal static class SetPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedSet set, Patch patch)
     {
-        var sights = patch.Sights(set.Scope, set.Authority);
-        SetView was = ViewOf(sights.From), wanted = ViewOf(sights.To), shown = ViewOf(sights.Now);
-        foreach (var element in Changed(ReplicatedSet.ElementsKey).Select(about => about.Key))
+        var sights = patch.VersionsFor(set.Scope, set.Authority);
+        SetView fromView = ViewOf(sights.From), toView = ViewOf(sights.To), currentView = ViewOf(sights.Now);
+        foreach (var element in Changed(ReplicatedSet.ElementsKey).Select(entries => entries.Key))
         {
-            bool comes = wanted.HasByHash(element);
-            if (comes == was.HasByHash(element) || comes == shown.HasByHash(element)) continue;
-            if (set.Create.ContentType is not null) patch.PassOver("a set of objects");
-            else if (comes) yield return SetPayloads.Add(wanted.ElementOf(element)!, set.Create.SupportBarrierAdd ? false : null);
-            else yield return set.DeleteOf(element);
+            bool shouldBePresent = toView.HasByHash(element);
+            if (shouldBePresent == fromView.HasByHash(element) || shouldBePresent == currentView.HasByHash(element)) continue;
+            if (set.Create.ContentType is not null) patch.ReportUnsupported("a set of objects");
+            else if (shouldBePresent) yield return SetPayloads.Add(toView.ElementOf(element)!, set.Create.SupportBarrierAdd ? false : null);
+            else yield return set.CreateDelete(element);
         }
-        foreach (var about in Changed(ReplicatedSet.ChildrenKey))
+        foreach (var entries in Changed(ReplicatedSet.ChildrenKey))
         {
-            if (!shown.HasByHash(about.Key) || !set.TryGetChild(about.Key, out var child)) continue;
-            foreach (var operation in patch.ForNested(child, about)) yield return SetPayloads.Update(child.Id, operation);
+            if (!currentView.HasByHash(entries.Key) || !set.TryGetChild(entries.Key, out var child)) continue;
+            foreach (var operation in patch.OperationsForNested(child, entries)) yield return SetPayloads.Update(child.Id, operation);
         }
 
-        SetView ViewOf(Sight sight) => new(set, sight.At, sight.JudgedFrom) { Counted = sight.Counts };
+        SetView ViewOf(PatchVersion sight) => new(set, sight.At, sight.JudgedFrom) { EntryFilter = sight.Counts };
 
         IEnumerable<IGrouping<ContentHash, int>> Changed(string key) =>
-            from entry in patch.Changed(set.Scope, set.Authority, key)
+            from entry in patch.ChangedEntries(set.Scope, set.Authority, key)
             from tag in set.Scope.TagsOf(entry, key)
             where tag.ValueAsHash is not null
             group entry by tag.ValueAsHash!.Value;

@@ -28,7 +28,7 @@ public static class SetPayloads
         if (options.Authority is { } rules)
         {
             fields.Add(new("capabilityRef", rules.CapabilityRef));
-            fields.Add(new("capRequirements", Requirements(rules, nests: options.ContentType is not null)));
+            fields.Add(new("capRequirements", Requirements(rules, hasNestedObjects: options.ContentType is not null)));
         }
         return Literal.Map.FromPairs([.. fields]);
     }
@@ -57,9 +57,9 @@ public static class SetPayloads
 
     // The TypeScript version has no permission for updates of nested objects.
     // The requirement is written anyway, so that such a set is rejected instead of being left unprotected.
-    private static Literal.Map Requirements(AuthorityRules rules, bool nests)
+    private static Literal.Map Requirements(AuthorityRules rules, bool hasNestedObjects)
     {
-        var required = AuthorityRules.SpelledOut(rules.Requirements, nests ? ["add", "delete", "update"] : ["add", "delete"]);
+        var required = AuthorityRules.ExpandAll(rules.Requirements, hasNestedObjects ? ["add", "delete", "update"] : ["add", "delete"]);
         var fields = required.Select(r => KeyValuePair.Create(r.Key, (Literal)r.Value)).ToList();
         if (rules.RefAdvance.Count > 0) fields.Add(new("refAdvance", new Literal.Array([.. rules.RefAdvance.Select(cap => (Literal)cap)])));
         if (!rules.RefAdvanceCreators) fields.Add(new("refAdvanceCreators", false));

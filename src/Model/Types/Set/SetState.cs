@@ -58,7 +58,7 @@ namespace Hhs.Model.Types.Set;
 
     /// <inheritdoc/>
     public override MemberCondition? ConditionOf(string kind, Literal argument) =>
-        ElementConditions.Of(kind, argument, ReplicatedSet.Falsifies(Spelling.Ours))?.Of<SetState>(state => state.HasByHash);
+        ElementConditions.Of(kind, argument, ReplicatedSet.Falsifies(Spelling.Ours))?.ForMember<SetState>(state => state.HasByHash);
 
     private bool HasByHash(ContentHash element) => _elements.TryGetValue(element, out var candidates) && ValueOf(candidates) is not null;
 

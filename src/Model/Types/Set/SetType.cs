@@ -13,7 +13,7 @@ public sealed class SetType : IFoldedType
     public string TypeId => Id;
 
     /// <inheritdoc/>
-    public TypeDescription Description => NativeSetType.OfSets;
+    public TypeDescription Description => NativeSetType.SharedDescription;
 
     /// <inheritdoc/>
     public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) =>

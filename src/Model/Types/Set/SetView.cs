@@ -8,16 +8,16 @@ namespace Hhs.Model.Types.Set;
 [EditorBrowsable(Never)] public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
 {
     private readonly ObjectScope _scope = set.Scope;
-    private readonly Lazy<Func<int, bool>?> _counts = new(() => set.Scope.Counting(set.Authority, from), isThreadSafe: false);
+    private readonly Lazy<Func<int, bool>?> _isEffective = new(() => set.Scope.EffectiveEntries(set.Authority, from), isThreadSafe: false);
     // Caches an entry that has many tags and deletes nothing. That is the create entry, which is checked once for each initial element.
-    private int _beginning = -1;
+    private int _initialEntry = -1;
 
     /// <summary>Overrides the set's permissions with a filter that returns false for ignored entries. Null means that no entry is ignored.</summary>
-    internal Func<int, bool>? Counted { init => _counts = new(() => value, isThreadSafe: false); }
+    internal Func<int, bool>? EntryFilter { init => _isEffective = new(() => value, isThreadSafe: false); }
 
     /// <summary>Returns true if the entry applies in this view, and false if it is ignored. A set without permissions ignores no entries.</summary>
     /// <exception cref="MissingDependencyException">The permissions object, or one of its entries, is not available locally.</exception>
-    public bool Counts(int entry) => _counts.Value?.Invoke(entry) ?? true;
+    public bool Counts(int entry) => _isEffective.Value?.Invoke(entry) ?? true;
 
     /// <summary>Returns true if the set contains the value.</summary>
     /// <exception cref="InvalidOperationException">The set holds nested objects. Call <see cref="HasByHash"/> with an object's id instead.</exception>
@@ -37,18 +37,19 @@ namespace Hhs.Model.Types.Set;
 
     private int? AddOf(Tag elements, Tag deletes)
     {
-        _scope.Held?.Require(elements);
-        var latest = _scope.Log.Cover(at, TagFilter.Of(elements), _counts.Value);
+        _scope.PartialData?.Require(elements);
+        var latest = _scope.Log.Cover(at, TagFilter.Of(elements), _isEffective.Value);
         if (set.HasBarrierDeletesOnly)
         {
-            bool isDeleted = latest.Any(entry => IsDelete(entry, deletes)) || _scope.ConcurrentCover(from, at, BarrierOn(elements), _counts.Value).Count > 0;
+            bool isDeleted = latest.Any(entry => IsDelete(entry, deletes))
+                || _scope.ConcurrentCover(from, at, BarrierOn(elements), _isEffective.Value).Count > 0;
             return isDeleted || latest.Count == 0 ? null : latest[0];
         }
         foreach (int entry in latest)
         {
             if (IsDelete(entry, deletes)) continue;
             if (!set.Create.SupportBarrierDelete) return entry;
-            if (_scope.Log.ConcurrentCover(from, _scope.Log.VersionOf(entry), BarrierOn(elements), _counts.Value).Count == 0) return entry;
+            if (_scope.Log.ConcurrentCover(from, _scope.Log.VersionOf(entry), BarrierOn(elements), _isEffective.Value).Count == 0) return entry;
         }
         return null;
     }
@@ -57,7 +58,7 @@ namespace Hhs.Model.Types.Set;
     {
         if (AddOf(elements, deletes) is not null) return true;
         if (!set.Create.SupportBarrierAdd) return false;
-        foreach (int entry in _scope.ConcurrentCover(from, at, BarrierOn(elements), _counts.Value))
+        foreach (int entry in _scope.ConcurrentCover(from, at, BarrierOn(elements), _isEffective.Value))
         {
             if (!IsDelete(entry, deletes)) return true;
         }
@@ -116,16 +117,16 @@ namespace Hhs.Model.Types.Set;
 
     /// <summary>The initial elements by hash. They are cached because there can be 1024, and each is looked up separately.</summary>
     internal Dictionary<ContentHash, Literal> Initial => field ??= set.Create.InitialElements
-        .SelectMany(element => set.NamesOf(element).Select(name => (name, element)))
+        .SelectMany(element => set.PossibleHashesOf(element).Select(name => (name, element)))
         .DistinctBy(each => each.name).ToDictionary(each => each.name, each => each.element);
 
     private TagFilter BarrierOn(Tag elements) => TagFilter.Of(elements, _scope.Tag(ReplicatedSet.BarrierTag.Key, ReplicatedSet.BarrierTag.Value));
 
     private bool IsDelete(int entry, Tag deletes)
     {
-        if (entry == _beginning) return false;
+        if (entry == _initialEntry) return false;
         var tags = _scope.Log.TagsOf(entry);
-        if (tags.Count > FewTags && !tags.Any(tag => tag.Key == deletes.Key)) _beginning = entry;
+        if (tags.Count > FewTags && !tags.Any(tag => tag.Key == deletes.Key)) _initialEntry = entry;
         return tags.Contains(deletes);
     }
 

@@ -39,13 +39,13 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
         {
             var view = View(at, from);
             string? part = index < view.Count ? view.Substring(index, Math.Min(units.Length, view.Count - index)) : null;
-            return (part == units, ListConditions.SeenElement(view.Count, part is null ? null : (Literal)part));
+            return (part == units, ListConditions.ObservedElement(view.Count, part is null ? null : (Literal)part));
         }, _ => true);
     }
 
     internal override string RunField => "text";
 
-    internal override bool Moves => false;
+    internal override bool SupportsMoves => false;
 
     internal override Verdict? CheckRun(Literal.Map insert) => insert.Text("text") is { Length: > 0 and <= TextPayloads.UnitsMax }
         ? null : Invalid(string.Create(CultureInfo.InvariantCulture, $"an insert has 1 to {TextPayloads.UnitsMax:N0} UTF-16 units of text"));
@@ -53,15 +53,15 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
     internal override int LengthOf(Literal.Map insert) => insert.Text("text")!.Length;
 
     // Payload strings contain no lone surrogates, so a low surrogate is always the second half of a pair.
-    internal override bool PartsAt(Literal.Map insert, int offset)
+    internal override bool CanSplitAt(Literal.Map insert, int offset)
     {
         string text = insert.Text("text")!;
         return offset == text.Length || !char.IsLowSurrogate(text[offset]);
     }
 
-    internal override bool PartsAt(int place) => !char.IsLowSurrogate(_units[place]);
+    internal override bool CanSplitAt(int place) => !char.IsLowSurrogate(_units[place]);
 
-    internal override int Store(Literal.Map insert)
+    internal override int StoreElements(Literal.Map insert)
     {
         string text = insert.Text("text")!;
         if (_count + text.Length > _units.Length) Array.Resize(ref _units, Math.Max(_units.Length * 2, _count + text.Length));
@@ -70,9 +70,9 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
         return text.Length;
     }
 
-    internal override void Keep(JsonBuffer to) => to.Add(MemoryMarshal.AsBytes(_units.AsSpan(0, _count)));
+    internal override void WriteElements(JsonBuffer to) => to.Add(MemoryMarshal.AsBytes(_units.AsSpan(0, _count)));
 
-    internal override bool TryTakeKept(ReadOnlySpan<byte> from, int count)
+    internal override bool TryTakeElements(ReadOnlySpan<byte> from, int count)
     {
         if (from.Length != count * sizeof(char)) return false;
         (_units, _count) = (new char[Math.Max(16, count)], count);
@@ -80,7 +80,7 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
         return true;
     }
 
-    internal override void StoreNothing() => throw new System.Diagnostics.UnreachableException("texts have no moves");
+    internal override void StoreMovePlaceholder() => throw new System.Diagnostics.UnreachableException("texts have no moves");
 
     internal ReadOnlySpan<char> Units(int first, int length) => _units.AsSpan(first, length);
 }

@@ -13,7 +13,7 @@ internal static class TextCollections
     private static IEnumerable<StateItem> Items(ReplicatedText text, TextView view)
     {
         var json = new JsonBuffer();
-        foreach (var run in ShownRun.Of(view))
+        foreach (var run in VisibleRun.Of(view))
         {
             json.Clear();
             json.Add("[\""u8);

@@ -17,7 +17,7 @@ public static class TextPayloads
     public static Literal.Map Insert(TextView view, int index, string text)
     {
         if (text.Length is 0 or > UnitsMax) throw new ArgumentException($"1 to {UnitsMax} UTF-16 units at a time", nameof(text));
-        Whole(view, index);
+        RequireCharacterBoundary(view, index);
         return SequencePayloads.Insert(view.AnchorAt(index), "text", text);
     }
 
@@ -34,13 +34,13 @@ public static class TextPayloads
     /// <exception cref="ArgumentException">The range is empty or outside the view, or it starts or ends inside a surrogate pair.</exception>
     public static IReadOnlyList<Literal.Map> Delete(TextView view, int index, int count)
     {
-        Whole(view, index);
-        Whole(view, index + count);
+        RequireCharacterBoundary(view, index);
+        RequireCharacterBoundary(view, index + count);
         return SequencePayloads.Delete(view, index, count);
     }
 
     /// <summary>Splits a text into chunks that each fit into one insert. No chunk ends inside a surrogate pair.</summary>
-    internal static IEnumerable<string> PartsOf(string text)
+    internal static IEnumerable<string> SplitIntoInserts(string text)
     {
         int from = 0;
         do
@@ -53,7 +53,7 @@ public static class TextPayloads
         while (from < text.Length);
     }
 
-    private static void Whole(TextView view, int index)
+    private static void RequireCharacterBoundary(TextView view, int index)
     {
         if (index > 0 && index < view.Count && char.IsLowSurrogate(view[index]))
             throw new ArgumentException("the index is between the halves of a surrogate pair", nameof(index));

@@ -17,9 +17,9 @@ public sealed class TextType() : NativeType(TextType.Id, ["insert", "delete"])
         Operations =
         [
             TypeOperation.At<ReplicatedText>("insert INDEX=TEXT", (given, text, at) =>
-                [TextPayloads.Insert(text.View(at), TypeOperation.Place(given[0], text.View(at).Count), ((Literal.String)given[1]).Value)]),
+                [TextPayloads.Insert(text.View(at), TypeOperation.ToIndex(given[0], text.View(at).Count), ((Literal.String)given[1]).Value)]),
             TypeOperation.At<ReplicatedText>("delete FROM..BEFORE", (given, text, at) =>
-                TextPayloads.Delete(text.View(at), TypeOperation.Place(given[0], -1), TypeOperation.Place(given[1], -1))),
+                TextPayloads.Delete(text.View(at), TypeOperation.ToIndex(given[0], -1), TypeOperation.ToIndex(given[1], -1))),
         ],
         Conditions = ["length MIN..MAX", "elementAt INDEX=VALUE"],
         Collection = StateNames.Runs,

@@ -13,7 +13,7 @@ public sealed class TextView : RunView
     /// <summary>The whole text.</summary>
     public string Text => string.Create(Count, this, static (units, view) =>
     {
-        foreach (var (first, length) in view.Stretches())
+        foreach (var (first, length) in view.VisibleRanges())
         {
             view._text.Units(first, length).CopyTo(units);
             units = units[length..];

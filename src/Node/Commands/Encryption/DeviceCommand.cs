@@ -29,7 +29,7 @@ internal static class DeviceCommand
 
         var command = new Command("device", "List your devices, add this one, or revoke a lost one")
         {
-            add, DeviceRemoveCommand.Make(), DeviceList.Name(),
+            add, DeviceRemoveCommand.Make(), DeviceList.NameCommand(),
         };
         command.SetAction((parsed, _) => DeviceList.ShowAsync(new(parsed)));
         return command;
@@ -37,68 +37,68 @@ internal static class DeviceCommand
 
     private static async Task<int> AddAsync(CommandContext context, HhsSettings settings, CancellationToken cancel)
     {
-        var words = PersonInput.ReadWords(context.Report);
+        var phraseKey = RecoveryPhraseInput.ReadPhrase(context.Report);
         if (settings.Peers.Count + settings.Trackers.Count == 0)
         {
             await using var stored = await context.StartStoredAsync();
-            if ((await TellAsync(context.Report, stored, stored.Devices.AddAsync(words))).Count == 0)
-                context.Report.Write(() => new JsonObject { ["done"] = Nothing }, () => $"{Nothing}: {HowToGetThem}");
+            if ((await PrintResultsAsync(context.Report, stored, stored.Devices.AddAsync(phraseKey))).Count == 0)
+                context.Report.Write(() => new JsonObject { ["done"] = NoObjectsMessage }, () => $"{NoObjectsMessage}: {DownloadHint}");
             return ExitCode.Ok;
         }
         // Add peers and trackers only after subscribing to their failures, so that no failure is missed.
         await using var node = await context.StartAsync(settings with
         {
-            Peers = [], Trackers = [], Objects = settings.Objects with { FetchTimeout = SearchTime.Longest(settings) },
+            Peers = [], Trackers = [], Objects = settings.Objects with { FetchTimeout = SearchTimeout.MaxDuration(settings) },
         });
-        var trouble = PeerTrouble.Watch(node, context.Report.Json);
+        var errors = PeerErrors.Watch(node, context.Report.Json);
         foreach (var peer in settings.Peers) node.AddPeer(peer);
         foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
-        var line = new FetchingLine(context.Report);
-        var devices = new OwnDevices(node, node.Keeper.Home) { Fetching = line.Tell };
-        var telling = TellAsync(context.Report, new(node.Borrow(), node.Identity), devices.AddAsync(words), line.Clear);
-        for (var time = new SearchTime(node, settings, trouble); await Task.WhenAny(telling, Task.Delay(BetweenLooks, cancel)) != telling;)
+        var line = new RestoreProgressLine(context.Report);
+        var devices = new OwnDevices(node, node.PrivateIndex.Home) { OnProgress = line.Update };
+        var printing = PrintResultsAsync(context.Report, new(node.Borrow(), node.Identity), devices.AddAsync(phraseKey), line.Clear);
+        for (var timeout = new SearchTimeout(node, settings, errors); await Task.WhenAny(printing, Task.Delay(PollInterval, cancel)) != printing;)
         {
             cancel.ThrowIfCancellationRequested();
-            if (trouble.Hopeless(settings.Peers) is { } why) throw new CommandException(ExitCode.Network, why);
-            if (!devices.HasFoundHome && await time.IsOverAsync()) throw Nobody(node, trouble, time);
+            if (errors.PermanentError(settings.Peers) is { } why) throw new CommandException(ExitCode.Network, why);
+            if (!devices.HasFoundHome && await timeout.HasExpiredAsync()) throw NoPeerError(node, errors, timeout);
         }
-        var told = await telling;
-        if (told.Count == 0) context.Report.Write(() => new JsonObject { ["done"] = Nothing }, () => Nothing);
-        var here = told.Where(one => one.WhyNot is null).Select(one => one.Object.Id).ToList();
-        foreach (var id in here) JoinCommand.KeepInviters(node, await node.OpenAsync(id, cancel), settings);
-        await node.HandOverAsync(here);
+        var results = await printing;
+        if (results.Count == 0) context.Report.Write(() => new JsonObject { ["done"] = NoObjectsMessage }, () => NoObjectsMessage);
+        var restored = results.Where(one => one.WhyNot is null).Select(one => one.Object.Id).ToList();
+        foreach (var id in restored) JoinCommand.SaveInviters(node, await node.OpenAsync(id, cancel), settings);
+        await node.FlushToPeersAsync(restored);
         return ExitCode.Ok;
     }
 
-    private static CommandException Nobody(HhsNode node, PeerTrouble trouble, SearchTime time) => time.WasConnected || trouble.Declined
+    private static CommandException NoPeerError(HhsNode node, PeerErrors errors, SearchTimeout timeout) => timeout.WasConnected || errors.Declined
         ? CommandException.NotFound("no connected peer knows your private objects: give the --peer that another device of yours synced with. "
             + $"A relay with an allow list needs --allow {node.KeyId}, too")
-        : new(ExitCode.Network, $"no peer could be reached{(trouble.Any is { } why ? $": {why}" : "")}");
+        : new(ExitCode.Network, $"no peer could be reached{(errors.AnyError is { } why ? $": {why}" : "")}");
 
     // Prints for each object whether this device can read it, or why it cannot, and returns all results.
-    private static async Task<IReadOnlyList<(HomeObject Object, Reject? WhyNot)>> TellAsync(
-        Report report, StoredObjects store, IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, Action? before = null)
+    private static async Task<IReadOnlyList<(HomeObject Object, Reject? WhyNot)>> PrintResultsAsync(
+        Report report, StoredObjects store, IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> outcomes, Action? beforePrint = null)
     {
-        var told = new List<(HomeObject, Reject?)>();
-        await foreach (var (one, why) in said)
+        var results = new List<(HomeObject, Reject?)>();
+        await foreach (var (one, why) in outcomes)
         {
-            before?.Invoke();
+            beforePrint?.Invoke();
             string name = one.Name ?? one.Id.ToString();
-            bool reads = why is null && (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId != SealedType.Id;
+            bool canRead = why is null && (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId != SealedType.Id;
             string text = why switch
             {
-                null => reads ? $"this device reads {name}" : $"this device reads {name} once a user with its key is connected",
-                _ when why == HomeFetch.Nobody => $"not {name}: {why.Value.Detail}. Repeat this when a device that has it is connected",
+                null => canRead ? $"this device reads {name}" : $"this device reads {name} once a user with its key is connected",
+                _ when why == HomeFetch.NoPeerHasIt => $"not {name}: {why.Value.Detail}. Repeat this when a device that has it is connected",
                 { } refused => $"not {name}: {CommandAdvice.AddTo(refused.Detail)}",
             };
-            report.Write(() => new JsonObject { ["object"] = one.Id.ToString(), ["name"] = name, ["reads"] = reads, ["done"] = text },
+            report.Write(() => new JsonObject { ["object"] = one.Id.ToString(), ["name"] = name, ["reads"] = canRead, ["done"] = text },
                 () => Report.Visible(text));
-            told.Add((one, why));
+            results.Add((one, why));
         }
-        return told;
+        return results;
     }
 
-    private const string Nothing = "no private objects of yours are here";
-    private const string HowToGetThem = "--peer downloads them from a relay, or from another device";
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
+    private const string NoObjectsMessage = "no private objects of yours are here";
+    private const string DownloadHint = "--peer downloads them from a relay, or from another device";
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 }

@@ -16,8 +16,8 @@ internal static class DeviceList
     {
         [var only] => only,
         [_, ..] several => throw CommandException.BadInput($"several devices are called '{text}': give one of the keys {string.Join(", ", several)}"),
-        _ when home.Names.Called(HomeNames.Device, text) is [var removed] => removed,
-        _ when HomeNames.WhyNot(text) is null => throw CommandException.BadInput($"none of your devices is called '{text}': 'hhs device' lists them"),
+        _ when home.Names.KeysNamed(HomeNames.Device, text) is [var removed] => removed,
+        _ when HomeNames.Validate(text) is null => throw CommandException.BadInput($"none of your devices is called '{text}': 'hhs device' lists them"),
         _ => Keys.ParseId(text),
     };
 
@@ -25,13 +25,13 @@ internal static class DeviceList
     {
         var report = context.Report;
         await using var store = await context.OpenStoredAsync();
-        await store.Keeper.CompleteAsync();   // Update the device list first, because a device set up by an earlier release has no name yet.
+        await store.HomeSync.UpdateAsync();   // Update the device list first, because a device set up by an earlier release has no name yet.
         var devices = await store.Devices.ListAsync();
         if (devices.Count > 0) Show(report, devices);
-        var own = new OwnPerson(store.Journal, store.Identity);
-        string phrase = own.Phrase == PhrasePlace.None ? "you have no private objects here: 'hhs device add' brings yours to this device"
-            : PhraseNotes.Warning(store.Journal) ?? "your recovery phrase is not on this device";
-        report.Write(() => new JsonObject { ["phraseIsHere"] = own.Phrase == PhrasePlace.Here, ["note"] = phrase }, () => $"\n{phrase}");
+        var own = new DeviceUser(store.Journal, store.Identity);
+        string phrase = own.Phrase == PhraseLocation.None ? "you have no private objects here: 'hhs device add' brings yours to this device"
+            : RecoveryPhraseNotes.Warning(store.Journal) ?? "your recovery phrase is not on this device";
+        report.Write(() => new JsonObject { ["phraseIsHere"] = own.Phrase == PhraseLocation.Here, ["note"] = phrase }, () => $"\n{phrase}");
         foreach (string note in await NotesAsync(store)) report.Write(() => new JsonObject { ["note"] = note }, () => Report.Visible(note));
         return ExitCode.Ok;
     }
@@ -46,7 +46,7 @@ internal static class DeviceList
         }
     }
 
-    public static Command Name()
+    public static Command NameCommand()
     {
         var device = Argument();
         var name = new Argument<string>("NAME") { Description = "Its new name, such as phone. Only your devices see it" };
@@ -55,13 +55,13 @@ internal static class DeviceList
         return command;
     }
 
-    private static async Task<int> NameAsync(CommandContext context, string named, string name)
+    private static async Task<int> NameAsync(CommandContext context, string deviceText, string name)
     {
-        if (HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput(why);
+        if (HomeNames.Validate(name) is { } error) throw CommandException.BadInput(error);
         await using var store = await context.OpenStoredAsync();
-        var key = await store.Devices.NameAsync(Resolve(await store.Home.ReadAsync(), named), name);
-        string? now = (await store.Home.ReadAsync()).Names.Of(key);
-        context.Report.Write(() => new JsonObject { ["device"] = key.ToString(), ["name"] = now }, () => $"{key} is called {now}");
+        var key = await store.Devices.NameAsync(Resolve(await store.Home.ReadAsync(), deviceText), name);
+        string? newName = (await store.Home.ReadAsync()).Names.Of(key);
+        context.Report.Write(() => new JsonObject { ["device"] = key.ToString(), ["name"] = newName }, () => $"{key} is called {newName}");
         return ExitCode.Ok;
     }
 
@@ -71,11 +71,11 @@ internal static class DeviceList
         var notes = new List<string>();
         if ((await store.Devices.ListAsync()) is [{ IsRemoved: true }, ..])
             notes.Add("this device was removed. If you have it back, 'hhs device add' gives it access again, with a new key");
-        if (PendingPhrase.In(store.Journal) is not null) notes.Add("the change to a new recovery phrase is not finished: run 'hhs id --new-words' again");
+        if (PendingPhrase.Load(store.Journal) is not null) notes.Add("the change to a new recovery phrase is not finished: run 'hhs id --new-words' again");
         foreach (var one in await new PhraseChange(store.Host, store.Home).AnnouncedAsync())
             notes.Add($"your device {one.Device} says that you have a new recovery phrase. If so, type it here: 'hhs id --new-words'");
-        foreach (var one in home.Objects.Where(one => !one.IsTrusted && !store.Home.Fetch.IsHere(one.Id)))
-            notes.Add($"{one.Name ?? "an object"} is not here: {CommandAdvice.AddTo(OwnDevices.Doubtful(one.Id).Detail)}");
+        foreach (var one in home.Objects.Where(one => !one.IsTrusted && !store.Home.Fetch.IsStored(one.Id)))
+            notes.Add($"{one.Name ?? "an object"} is not here: {CommandAdvice.AddTo(OwnDevices.UntrustedRejection(one.Id).Detail)}");
         return notes;
     }
 

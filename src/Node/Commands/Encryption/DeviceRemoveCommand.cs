@@ -18,49 +18,50 @@ internal static class DeviceRemoveCommand
         return command;
     }
 
-    private static async Task<int> RunAsync(CommandContext context, string named, bool isMeant, string[] peers, CancellationToken cancel)
+    private static async Task<int> RunAsync(CommandContext context, string deviceText, bool isConfirmed, string[] peers, CancellationToken cancel)
     {
         var report = context.Report;
         if (!context.HasStore)
             throw CommandException.NotFound($"there is no store in {context.DataDirectory}: run 'hhs device add' first, or give another --data");
-        var words = PersonInput.ReadWords(report);
+        var phraseKey = RecoveryPhraseInput.ReadPhrase(report);
         await using var node = await KnownPeers.StartAsync(context, PrivateObjects.In, peers, cancel);
-        var home = node.Keeper.Home;
+        var home = node.PrivateIndex.Home;
         bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
         // Resolve the name from the local copy, which the user has seen, because a thief may have renamed devices since.
         var record = await home.ReadAsync();
-        var device = DeviceList.Resolve(record, named);
-        bool needsConsent = !isMeant && SameDevice.KeysOf(record, device).Any(new MemberKeys(node.Journal, node.Identity).Has);
-        if (needsConsent && (report.Json || !Question.IsYes(IsThis)))
+        var device = DeviceList.Resolve(record, deviceText);
+        bool needsConsent = !isConfirmed && SameDevice.KeysOf(record, device).Any(new MemberKeys(node.Journal, node.Identity).Has);
+        if (needsConsent && (report.Json || !YesNoPrompt.Confirm(ThisDeviceQuestion)))
             throw new CommandException(ExitCode.Refused, "that is the device that you are using, so nothing was removed. If you mean it, add --yes");
 
-        var removed = await new DeviceRemoval(node, home, words).RunAsync(device, cancel);
-        foreach (var one in removed.Objects) Tell(report, one);
-        foreach (var one in removed.Elsewhere) Tell(report, one);
-        TellWritten(report, removed.Written);
+        var removed = await new DeviceRemoval(node, home, phraseKey).RunAsync(device, cancel);
+        foreach (var one in removed.Objects) PrintResult(report, one);
+        foreach (var one in removed.Elsewhere) PrintResult(report, one);
+        PrintWrittenNames(report, removed.Written);
         if (!report.Json) DeviceList.Show(report, await new OwnDevices(node, home).ListAsync());
 
-        var untaken = await KnownPeers.HandOverAsync(node, [.. removed.Objects.Select(one => one.Object.Id)]);
-        if (!isConnected) report.Warn(Unasked);
-        else if (untaken.Count > 0) report.Warn(
-            $"no peer has received the removal in {string.Join(", ", untaken.Select(id => NameOf(home.Fetch.Local(id))))} yet: leave 'hhs serve' running");
-        return removed.Objects.Any(one => one.WhyNot is not null) ? ExitCode.Refused : ExitCode.Ok;
+        var unconfirmed = await KnownPeers.SendToPeersAsync(node, [.. removed.Objects.Select(one => one.Object.Id)]);
+        if (!isConnected) report.Warn(NoPeerWarning);
+        else if (unconfirmed.Count > 0) report.Warn(
+            $"no peer has received the removal in {string.Join(", ", unconfirmed.Select(id => NameOf(home.Fetch.WithLocalName(id))))} yet: "
+            + "leave 'hhs serve' running");
+        return removed.Objects.Any(one => one.FailureReason is not null) ? ExitCode.Refused : ExitCode.Ok;
     }
 
-    private static void Tell(Report report, DeviceRemoval.InObject one)
+    private static void PrintResult(Report report, DeviceRemoval.ObjectRemoval one)
     {
         string name = NameOf(one.Object);
-        string text = one.WhyNot is { } why ? $"the device still reads {name}: {CommandAdvice.AddTo(why)}" : $"the device is removed from {name}";
+        string text = one.FailureReason is { } why ? $"the device still reads {name}: {CommandAdvice.AddTo(why)}" : $"the device is removed from {name}";
         if (one.Closed.Count > 0) text += $". Invitations that were revoked: {one.Closed.Count}";
         if (one.Open.Count > 0) text += $". Invitations that are still open: {one.Open.Count}, which 'hhs members {name}' lists";
         report.Write(() => new JsonObject
         {
-            ["object"] = one.Object.Id.ToString(), ["name"] = name, ["reads"] = one.WhyNot is not null, ["done"] = text,
+            ["object"] = one.Object.Id.ToString(), ["name"] = name, ["reads"] = one.FailureReason is not null, ["done"] = text,
             ["closed"] = JsonLine.Array(one.Closed, link => link.Link.ToString()), ["open"] = JsonLine.Array(one.Open, link => link.Link.ToString()),
         }, () => Report.Visible(text));
     }
 
-    private static void Tell(Report report, HomeObject elsewhere)
+    private static void PrintResult(Report report, HomeObject elsewhere)
     {
         string name = NameOf(elsewhere);
         string text = $"{name} is not here: the device still reads it until another device of yours that has it receives the removal";
@@ -70,23 +71,23 @@ internal static class DeviceRemoveCommand
 
     // Lists the names and objects that the revoked device wrote, so that the user can check them.
     // Its own name, and objects that it merely stored, are left out.
-    private static void TellWritten(Report report, IReadOnlyList<HomeField> written)
+    private static void PrintWrittenNames(Report report, IReadOnlyList<HomeField> written)
     {
         string[] names = [.. written.Where(field => field.Kind is HomeNames.Person or HomeNames.Device && field.Key != field.Device.ToString())
             .Select(field => $"{field.Value.Text("name")} ({field.Key})")];
         string[] objects = [.. written.Where(field => field.Object is not null).Select(field => field.Value.Text("name") ?? field.Kind).Distinct()];
         if (names.Length + objects.Length == 0) return;
-        List<string> said = ["A thief may have changed these, so check them."];
-        if (names.Length > 0) said.Add($"Names that the device gave: {string.Join(", ", names)}.");
-        if (objects.Length > 0) said.Add($"Objects that it listed as yours: {string.Join(", ", objects)}.");
+        List<string> sentences = ["A thief may have changed these, so check them."];
+        if (names.Length > 0) sentences.Add($"Names that the device gave: {string.Join(", ", names)}.");
+        if (objects.Length > 0) sentences.Add($"Objects that it listed as yours: {string.Join(", ", objects)}.");
         report.Write(() => new JsonObject { ["namesGiven"] = JsonLine.Array(names, name => name), ["objectsNamed"] = JsonLine.Array(objects, name => name) },
-            () => Report.Visible(string.Join(' ', said)));
+            () => Report.Visible(string.Join(' ', sentences)));
     }
 
     private static string NameOf(HomeObject one) => one.Name ?? one.Id.ToString();
 
-    private const string IsThis = "That is the device that you are using. It will read nothing new in your private objects. Remove it?";
+    private const string ThisDeviceQuestion = "That is the device that you are using. It will read nothing new in your private objects. Remove it?";
 
-    private const string Unasked = "no peer could be reached. The device can read others' changes until they receive the removal, so sync soon. "
+    private const string NoPeerWarning = "no peer could be reached. The device can read others' changes until they receive the removal, so sync soon. "
         + "Its changes that have not arrived here yet are ignored: 'hhs members OBJECT undo' shows how to restore them";
 }

@@ -9,7 +9,7 @@ internal static class MembersCommand
 {
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
+        var target = ObjectCommand.ObjectArgument();
         var command = new Command("members", "List, add or remove the users of a private object") { target };
         command.SetAction((parsed, _) => ShowAsync(new(parsed), parsed.GetValue(target)!));
         foreach (var each in (Command[])[Add(Changes), Remove(Changes), Name(Changes), UndoCommand.Make(target), Close(Changes)]) command.Subcommands.Add(each);
@@ -20,15 +20,15 @@ internal static class MembersCommand
 
     private static Command Add(Func<ParseResult, MemberChanges> changes)
     {
-        var who = new Argument<string>("CARD or KEYID")
+        var user = new Argument<string>("CARD or KEYID")
         {
             Description = "The card that 'hhs id --card' shows on the user's device. For a guest or former user, also the key id or your name for them",
         };
         var read = new Option<bool>("--read") { Description = "As a reader" };
         var write = new Option<bool>("--write") { Description = "As a writer. This is the default, except for a guest who was invited to read" };
         var manage = new Option<bool>("--manage") { Description = "As a manager, who may also add and remove users" };
-        var add = new Command("add", "Add a user, who can then read or write") { who, read, write, manage };
-        add.SetAction((parsed, cancel) => changes(parsed).AddAsync(parsed.GetValue(who)!, Right(parsed), cancel));
+        var add = new Command("add", "Add a user, who can then read or write") { user, read, write, manage };
+        add.SetAction((parsed, cancel) => changes(parsed).AddAsync(parsed.GetValue(user)!, Right(parsed), cancel));
         return add;
 
         MemberRight? Right(ParseResult parsed)
@@ -41,41 +41,41 @@ internal static class MembersCommand
 
     private static Command Remove(Func<ParseResult, MemberChanges> changes)
     {
-        var (who, peer) = (Person(), KnownPeers.Option());
-        var remove = new Command("remove", "Remove a user with all their devices. They keep what was readable before, and get nothing new") { who, peer };
-        remove.SetAction((parsed, cancel) => changes(parsed).RemoveAsync(parsed.GetValue(who)!, parsed.GetValue(peer)!, cancel));
+        var (user, peer) = (UserArgument(), KnownPeers.Option());
+        var remove = new Command("remove", "Remove a user with all their devices. They keep what was readable before, and get nothing new") { user, peer };
+        remove.SetAction((parsed, cancel) => changes(parsed).RemoveAsync(parsed.GetValue(user)!, parsed.GetValue(peer)!, cancel));
         return remove;
     }
 
     private static Command Name(Func<ParseResult, MemberChanges> changes)
     {
-        var (who, name) = (Person(), new Argument<string>("NAME") { Description = "Such as Bob" });
-        var command = new Command("name", "Give a user a name, which only your devices see") { who, name };
-        command.SetAction((parsed, cancel) => changes(parsed).NameAsync(parsed.GetValue(who)!, parsed.GetValue(name)!, cancel));
+        var (user, name) = (UserArgument(), new Argument<string>("NAME") { Description = "Such as Bob" });
+        var command = new Command("name", "Give a user a name, which only your devices see") { user, name };
+        command.SetAction((parsed, cancel) => changes(parsed).NameAsync(parsed.GetValue(user)!, parsed.GetValue(name)!, cancel));
         return command;
     }
 
     private static Command Close(Func<ParseResult, MemberChanges> changes)
     {
-        var link = new Argument<string>("KEYID") { Description = "Key id of the invitation, as 'hhs members OBJECT' shows it" };
+        var invitation = new Argument<string>("KEYID") { Description = "Key id of the invitation, as 'hhs members OBJECT' shows it" };
         var peer = KnownPeers.Option();
-        var close = new Command("close", "Revoke an invitation of 'hhs share': nobody else can join with it") { link, peer };
-        close.SetAction((parsed, cancel) => changes(parsed).CloseAsync(parsed.GetValue(link)!, parsed.GetValue(peer)!, cancel));
+        var close = new Command("close", "Revoke an invitation of 'hhs share': nobody else can join with it") { invitation, peer };
+        close.SetAction((parsed, cancel) => changes(parsed).CloseAsync(parsed.GetValue(invitation)!, parsed.GetValue(peer)!, cancel));
         return close;
     }
 
-    private static Argument<string> Person() => new("KEYID") { Description = "Key id of the user or of one of their devices, or your name for the user" };
+    private static Argument<string> UserArgument() => new("KEYID") { Description = "Key id of the user or of one of their devices, or your name for the user" };
 
     private static async Task<int> ShowAsync(CommandContext context, string target)
     {
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, null);
         var members = await handle.MembersAsync();
-        var table = new MemberTable(context.Report, target, await People.OfAsync(handle), new MemberKeys(store.Journal, store.Identity).Ids);
-        table.Members(members);
+        var table = new MemberTable(context.Report, target, await PersonNames.OfAsync(handle), new MemberKeys(store.Journal, store.Identity).Ids);
+        table.PrintMembers(members);
         await EndedAccess.WarnAsync(context.Report, store.Home, await handle.StatusAsync());
-        table.Late(await handle.LateGuestsAsync());
-        table.Links(await handle.LinksAsync(), await OwnNotes.Of(handle).LinksAsync());
+        table.PrintLateGuests(await handle.LateGuestsAsync());
+        table.PrintInvitations(await handle.LinksAsync(), await OwnNotes.Of(handle).LinksAsync());
         return ExitCode.Ok;
     }
 }

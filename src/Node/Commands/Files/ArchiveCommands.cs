@@ -8,15 +8,15 @@ namespace Hhs.Node.Commands.Files;
 /// <summary>Implements <c>hhs export --archive</c>, and the import of such an archive by <c>hhs import</c>.</summary>
 internal static class ArchiveCommands
 {
-    public static async Task<int> ImportAsync(ParseResult parsed, CommandContext context, string path, Option[] unfit, CancellationToken cancel)
+    public static async Task<int> ImportAsync(ParseResult parsed, CommandContext context, string path, Option[] unsupported, CancellationToken cancel)
     {
-        if (unfit is [var option, ..])
+        if (unsupported is [var option, ..])
             throw CommandException.BadInput($"{Path.GetFileName(path)} is an archive, which names its own objects: leave {option.Name} out");
         await using var node = await context.StartOfflineAsync();
-        var report = await node.ImportArchiveAsync(path, Caller.Progress<long>(parsed, "entries"), cancel);
-        foreach (var o in report.Objects) Tell(context.Report, o, $"{o.New} new entries of {o.Entries}");
-        Tell(context.Report, report.Attachments, $", {report.Attachments.Count(file => file.New > 0)} with new pieces");
-        Damage.Warn(context.Report, node.Journal, report.Objects.Select(o => o.Id));
+        var report = await node.ImportArchiveAsync(path, CallerContext.Progress<long>(parsed, "entries"), cancel);
+        foreach (var o in report.Objects) Print(context.Report, o, $"{o.New} new entries of {o.Entries}");
+        Print(context.Report, report.Attachments, $", {report.Attachments.Count(file => file.New > 0)} with new pieces");
+        DamageCheck.Warn(context.Report, node.Journal, report.Objects.Select(o => o.Id));
         if (report.Stopped is not { } cause) return ExitCode.Ok;
         var (code, message) = cause is InvalidDataException ? (ExitCode.Failed, cause.Message) : Failure.Of(cause);
         throw new CommandException(code, $"{message}. The listed entries are stored. Import the archive again, or an intact copy, to add the rest");
@@ -29,35 +29,35 @@ internal static class ArchiveCommands
         await using var node = await context.OpenOfflineAsync();
         var names = new ObjectNames(node.Journal);
         ContentHash[] ids = [.. objects.Select(names.Resolve)];
-        var report = await Damage.RepeatOnNewDamageAsync(node.Journal, () =>
+        var report = await DamageCheck.RetryOnNewDamageAsync(node.Journal, () =>
         {
-            if (!acceptsLoss) Damage.Check(context.Report, node.Journal, ids, isAccepted: false);
-            return ArchiveFiles.ExportCheckedAsync(node, ids, path, withAttachments, Caller.Progress<long>(parsed, "entries"), CheckDraft, cancel);
+            if (!acceptsLoss) DamageCheck.Check(context.Report, node.Journal, ids, isAccepted: false);
+            return ArchiveFiles.ExportCheckedAsync(node, ids, path, withAttachments, CallerContext.Progress<long>(parsed, "entries"), CheckDraft, cancel);
         });
-        foreach (var o in report.Objects) Tell(context.Report, o, $"{o.Entries} entries in {Path.GetFileName(path)}");
-        Tell(context.Report, report.Attachments, $" in {Path.GetFileName(path)}");
-        if (report.IncompleteAttachments is > 0 and var lacking)
+        foreach (var o in report.Objects) Print(context.Report, o, $"{o.Entries} entries in {Path.GetFileName(path)}");
+        Print(context.Report, report.Attachments, $" in {Path.GetFileName(path)}");
+        if (report.IncompleteAttachments is > 0 and var incomplete)
         {
             context.Report.Warn(
-                $"the archive lacks {NamedFiles.Count(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
+                $"the archive lacks {AttachmentNames.CountText(incomplete)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
         }
         return ExitCode.Ok;
 
         // Check for damage again, because the archive includes the referenced objects too, and the export may be the first read of a damaged entry.
         void CheckDraft(ArchiveReport draft) =>
-            Damage.Check(context.Report, node.Journal, draft.Objects.Concat(draft.Attachments).Select(o => o.Id), acceptsLoss);
+            DamageCheck.Check(context.Report, node.Journal, draft.Objects.Concat(draft.Attachments).Select(o => o.Id), acceptsLoss);
     }
 
     // Prints one line for all attachments, because there can be thousands and they have no names in the archive.
-    private static void Tell(Report output, IReadOnlyList<ArchivedObject> files, string said)
+    private static void Print(Report output, IReadOnlyList<ArchivedObject> files, string suffix)
     {
         if (files.Count == 0) return;
         output.Write(
             () => new JsonObject { ["attachments"] = files.Count, ["new"] = files.Count(file => file.New > 0) },
-            () => NamedFiles.Count(files.Count) + said);
+            () => AttachmentNames.CountText(files.Count) + suffix);
     }
 
-    private static void Tell(Report output, ArchivedObject o, FormattableString said) => output.Write(
+    private static void Print(Report output, ArchivedObject o, FormattableString suffix) => output.Write(
         () => new JsonObject { ["object"] = o.Id.ToString(), ["name"] = o.Name, ["entries"] = o.Entries, ["new"] = o.New },
-        () => $"{o.Id}  {(o.Name is null ? "" : Report.Visible(o.Name) + "  ")}{said.ToString(CultureInfo.InvariantCulture)}");
+        () => $"{o.Id}  {(o.Name is null ? "" : Report.Visible(o.Name) + "  ")}{suffix.ToString(CultureInfo.InvariantCulture)}");
 }

@@ -22,8 +22,9 @@ internal static class AttachmentsCommand
             if (parsed.GetValue(free) && name is not null) throw CommandException.BadInput("--free deletes the files that no object names: leave OBJECT out");
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync();
-            if (parsed.GetValue(free)) Tell(context.Report, await store.Kept.FreeAsync(cancel));
-            else Tell(context.Report, await store.Kept.ListAsync(name is null ? null : await ResolveAsync(context.Report, store, name, "listed"), cancel));
+            if (parsed.GetValue(free)) Print(context.Report, await store.AttachmentManager.FreeAsync(cancel));
+            else Print(context.Report,
+                await store.AttachmentManager.ListAsync(name is null ? null : await ResolveAsync(context.Report, store, name, "listed"), cancel));
             return ExitCode.Ok;
         });
         return command;
@@ -32,48 +33,48 @@ internal static class AttachmentsCommand
     /// <summary>
     /// Resolves the object whose attachments a command uses. Warns if this device cannot read all of the object, so that attachments may be missed.
     /// </summary>
-    public static async Task<ContentHash> ResolveAsync(Report report, StoredObjects store, string name, string done)
+    public static async Task<ContentHash> ResolveAsync(Report report, StoredObjects store, string name, string verb)
     {
         var handle = await ObjectCommand.OpenAsync(store, name, child: null);
         if (handle.TypeId == SealedType.Id)
             throw new CommandException(ExitCode.Refused, $"'{name}' is end-to-end encrypted, and this device has no access, or no key yet");
-        await MissingData.WarnAsync(report, store.Home, await handle.StatusAsync(), name, done);
+        await MissingData.WarnAsync(report, store.Home, await handle.StatusAsync(), name, verb);
         return handle.Id;
     }
 
     /// <summary>Returns the JSON description of an attachment, without its encryption key.</summary>
     public static JsonObject Json(Attachment file) => new() { ["id"] = file.Id.ToString(), ["name"] = file.Name, ["size"] = file.Size, ["type"] = file.Type };
 
-    private static void Tell(Report report, IReadOnlyList<KeptAttachment> all)
+    private static void Print(Report report, IReadOnlyList<ListedAttachment> all)
     {
         if (report.Json)
         {
-            foreach (var kept in all) report.Write(() => Json(kept), () => "");
+            foreach (var stored in all) report.Write(() => Json(stored), () => "");
             return;
         }
         if (all.Count > 0) report.Table(["name", "size", "here", "at a peer", "id"], all.Select(Row));
-        long here = all.Sum(kept => kept.Here), size = all.Sum(kept => kept.Attachment.Size);
-        Console.Out.WriteLine($"{NamedFiles.Count(all.Count)}; {Sizes.Text(here)} of {Sizes.Text(size)} here");
+        long storedBytes = all.Sum(stored => stored.StoredBytes), size = all.Sum(stored => stored.Attachment.Size);
+        Console.Out.WriteLine($"{AttachmentNames.CountText(all.Count)}; {Sizes.Text(storedBytes)} of {Sizes.Text(size)} here");
     }
 
-    private static JsonObject Json(KeptAttachment kept)
+    private static JsonObject Json(ListedAttachment stored)
     {
-        var json = Json(kept.Attachment);
-        (json["here"], json["isElsewhere"], json["isPreview"]) = (kept.Here, kept.IsElsewhere, kept.IsPreview);
+        var json = Json(stored.Attachment);
+        (json["here"], json["isElsewhere"], json["isPreview"]) = (stored.StoredBytes, stored.IsElsewhere, stored.IsPreview);
         return json;
     }
 
-    private static string[] Row(KeptAttachment kept) =>
+    private static string[] Row(ListedAttachment stored) =>
     [
-        kept.Attachment.SafeName + (kept.IsPreview ? " (preview)" : ""),
-        Sizes.Text(kept.Attachment.Size),
-        kept.Here == kept.Attachment.Size ? "all" : $"{100 * kept.Here / kept.Attachment.Size} %",
-        kept.IsElsewhere ? "yes" : "not known",
-        kept.Attachment.Id.ToString(),
+        stored.Attachment.SafeName + (stored.IsPreview ? " (preview)" : ""),
+        Sizes.Text(stored.Attachment.Size),
+        stored.StoredBytes == stored.Attachment.Size ? "all" : $"{100 * stored.StoredBytes / stored.Attachment.Size} %",
+        stored.IsElsewhere ? "yes" : "not known",
+        stored.Attachment.Id.ToString(),
     ];
 
-    private static void Tell(Report report, FreedAttachments freed) => report.Write(
+    private static void Print(Report report, FreedAttachments freed) => report.Write(
         () => new JsonObject { ["freed"] = freed.Count, ["bytes"] = freed.Bytes, ["inDoubt"] = freed.InDoubt },
-        () => $"deleted {NamedFiles.Count(freed.Count)}, {Sizes.Text(freed.Bytes)}"
+        () => $"deleted {AttachmentNames.CountText(freed.Count)}, {Sizes.Text(freed.Bytes)}"
             + (freed.InDoubt == 0 ? "" : $"; kept {freed.InDoubt} that an object may name which this device cannot read whole"));
 }

@@ -14,7 +14,7 @@ internal static class BackupCommands
     public static Command Backup()
     {
         var file = new Argument<string>("FILE") { Description = "The backup: a file that does not exist yet", CustomParser = Paths.Parse! };
-        var accept = Damage.AcceptOption();
+        var accept = DamageCheck.AcceptOption();
         var command = new Command("backup", "Back up the store into one file, also while a node runs") { file, accept };
         command.SetAction((parsed, cancel) =>
             Task.Run(() => BackupAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(accept), cancel)));
@@ -25,7 +25,7 @@ internal static class BackupCommands
     {
         var file = new Argument<string>("FILE") { Description = "A file of 'hhs backup', or another copy of a store", CustomParser = Paths.Parse! };
         var replace = new Option<bool>("--replace") { Description = "Replace the existing store. The old one is kept beside it" };
-        var accept = Damage.AcceptOption();
+        var accept = DamageCheck.AcceptOption();
         var command = new Command("restore", "Restore the store from a backup") { file, replace, accept };
         command.SetAction((parsed, cancel) =>
             RestoreAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(replace), parsed.GetValue(accept), cancel));
@@ -37,15 +37,15 @@ internal static class BackupCommands
         string store = StoreOf(context);
         if (!File.Exists(store)) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
         if (Path.Exists(file)) throw CommandException.BadInput($"{file} exists already: give another name");
-        WholeFile.RequireFolder(file);
+        AtomicFile.RequireFolder(file);
         GuardedFiles.RequireNoNodeFile(file);
-        var report = SqliteBackup.Write(store, file, draft => Damage.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel), cancel);
+        var report = SqliteBackup.Write(store, file, draft => DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel), cancel);
         string? identity = IdentityFile.PathOf(context.Settings);
         context.Report.Write(
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },
-            () => $"{Told(report)} are in {file}. The identity is not: keep a copy of {identity} in a safe place.");
+            () => $"{Summarize(report)} are in {file}. The identity is not: keep a copy of {identity} in a safe place.");
         if (report.IsPhraseUnwritten) context.Report.Warn("the backup has no recovery phrase, and you have not saved yours. Write it down: 'hhs id --words'");
-        if (report.HasReferences) await WarnOfAttachmentsAsync(context, file, cancel);
+        if (report.HasAttachmentReferences) await WarnOfAttachmentsAsync(context, file, cancel);
         return ExitCode.Ok;
     }
 
@@ -56,11 +56,12 @@ internal static class BackupCommands
         try
         {
             string path = IdentityFile.PathOf(context.Settings)!;
-            string? passphrase = IdentityFile.HasPassphrase(path) ? context.Passphrase.Given() : "";
+            string? passphrase = IdentityFile.HasPassphrase(path) ? context.Passphrase.ReadSupplied() : "";
             var identity = (passphrase is null ? null : IdentityFile.TryLoad(path, () => passphrase)) ?? SecretKey.Generate(SystemRandom.Instance);
             await using var copy = new StoredObjects(SqliteJournal.OpenCopy(file), identity, context.Settings, isSerial: false);
-            var (lacking, unread) = await copy.Kept.LackingAsync(cancel);
-            if (lacking > 0) context.Report.Warn($"the backup lacks {NamedFiles.Count(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
+            var (lacking, unread) = await copy.AttachmentManager.CountMissingAsync(cancel);
+            if (lacking > 0)
+                context.Report.Warn($"the backup lacks {AttachmentNames.CountText(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
             if (unread > 0) context.Report.Warn("the backup may lack attachments of private objects, which could not be read: see 'hhs attachments'");
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
@@ -74,15 +75,15 @@ internal static class BackupCommands
         string store = StoreOf(context);
         if (!File.Exists(file)) throw CommandException.NotFound($"there is no file {file}");
         DataFolder.Prepare(context.DataDirectory);
-        using var turn = await StoreTurn.TakeAsync(context.DataDirectory);
+        using var reservation = await StoreAccess.ReserveAsync(context.DataDirectory);
         if (File.Exists(store) && !replace)
             throw CommandException.BadInput($"there is a store in {context.DataDirectory} already: add --replace to move it aside and restore {file}");
         var (report, replaced) = SqliteBackup.Restore(
-            file, store, context.Report.Warn, draft => Damage.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel));
+            file, store, context.Report.Warn, draft => DamageCheck.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel));
         string identity = IdentityFile.PathOf(context.Settings)!;
-        bool known = File.Exists(identity);
-        string aside = replaced is null ? "" : $" The store that was there is now {replaced}.";
-        string noIdentity = known ? "" : $" There is no {identity}: put yours there, or the next command makes a new one.";
+        bool hasIdentity = File.Exists(identity);
+        string replacedNote = replaced is null ? "" : $" The store that was there is now {replaced}.";
+        string noIdentity = hasIdentity ? "" : $" There is no {identity}: put yours there, or the next command makes a new one.";
         context.Report.Write(
             () => new JsonObject
             {
@@ -90,9 +91,9 @@ internal static class BackupCommands
                 ["objects"] = report.Objects,
                 ["entries"] = report.Entries,
                 ["replaced"] = replaced,
-                ["identity"] = known ? identity : null,
+                ["identity"] = hasIdentity ? identity : null,
             },
-            () => $"{Told(report)} are in {store}.{aside}{noIdentity} Sync before you write or seal: peers have the changes since the backup.");
+            () => $"{Summarize(report)} are in {store}.{replacedNote}{noIdentity} Sync before you write or seal: peers have the changes since the backup.");
         if (report.HasWholePhrase) context.Report.Warn($"{file} is of an older release, and has your recovery phrase. Make a new backup, and delete that file");
         if (report.IsPhraseUnwritten) WarnOfPhrase(context);
         return ExitCode.Ok;
@@ -101,13 +102,13 @@ internal static class BackupCommands
     private static void WarnOfPhrase(CommandContext context)
     {
         using var journal = JournalStore.Open(context.Settings.Journal, context.DataDirectory, context.Report.Warn);
-        if (PhraseNotes.Warning(journal) is { } warning) context.Report.Warn(warning);
+        if (RecoveryPhraseNotes.Warning(journal) is { } warning) context.Report.Warn(warning);
     }
 
     private static string StoreOf(CommandContext context) => context.Settings.Journal.Provider == JournalProvider.Sqlite
         ? Path.Combine(context.DataDirectory, JournalStore.FileName)
         : throw CommandException.BadInput("this command is for the SQLite store in the data folder: back up a database with its own tools");
 
-    private static string Told(SqliteBackup.Report report) =>
+    private static string Summarize(SqliteBackup.Report report) =>
         string.Create(CultureInfo.InvariantCulture, $"{report.Entries} entries of {report.Objects} objects");
 }

@@ -22,19 +22,20 @@ internal static class ExportCommand
         format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // Workbooks can be imported, but not exported.
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
-        var accept = Damage.AcceptOption();
-        var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", Caller.Prepare)
+        var accept = DamageCheck.AcceptOption();
+        var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", CallerContext.Prepare)
         {
             objects, to, archive, without, format, separator, mark, accept,
         };
-        Caller.AddTo(command);
+        CallerContext.AddTo(command);
         command.SetAction((parsed, cancel) =>
         {
             string[] named = parsed.GetValue(objects)!;
             bool acceptsLoss = parsed.GetValue(accept);
             if (parsed.GetValue(archive) == "-") throw CommandException.BadInput("an archive cannot be written to standard output: name a file");
-            if (parsed.GetValue(archive) is { } whole)
-                return ArchiveCommands.ExportAsync(parsed, new(parsed), Caller.PathOf(parsed, whole), named, !parsed.GetValue(without), acceptsLoss, cancel);
+            if (parsed.GetValue(archive) is { } archivePath)
+                return ArchiveCommands.ExportAsync(parsed, new(parsed), CallerContext.PathOf(parsed, archivePath),
+                    named, !parsed.GetValue(without), acceptsLoss, cancel);
             if (parsed.GetValue(without)) throw CommandException.BadInput("--without-attachments is for --archive FILE: a table has only the references");
             if (named.Length > 1) throw CommandException.BadInput("only one object can be exported as a table: name one, or use --archive FILE");
             var options = new ExportOptions
@@ -43,7 +44,7 @@ internal static class ExportCommand
                 Separator = parsed.GetValue(separator),
                 Decimal = parsed.GetValue(mark) ?? DecimalMark.Point,
             };
-            string? path = parsed.GetValue(to) is { } file and not ("-" or "/dev/stdout") ? Caller.PathOf(parsed, file) : null;
+            string? path = parsed.GetValue(to) is { } file and not ("-" or "/dev/stdout") ? CallerContext.PathOf(parsed, file) : null;
             bool isNamedAsWorkbook = path?.EndsWith(".xlsx", StringComparison.OrdinalIgnoreCase) == true;
             if (options.Format == FileFormat.Xlsx || (options.Format is null && isNamedAsWorkbook))
                 throw CommandException.BadInput("workbooks can only be imported: write a .csv, which spreadsheets open");
@@ -57,32 +58,32 @@ internal static class ExportCommand
     {
         await using var node = await context.OpenOfflineAsync();
         var id = new ObjectNames(node.Journal).Resolve(name);
-        var source = await Damage.RepeatOnNewDamageAsync(node.Journal, () =>
+        var source = await DamageCheck.RetryOnNewDamageAsync(node.Journal, () =>
         {
             RefuseKnownLoss();
             return node.OpenAsync(id);
         });
-        await MissingData.WarnAsync(context.Report, node.Keeper.Home, await source.StatusAsync(cancel), name, "exported");
+        await MissingData.WarnAsync(context.Report, node.PrivateIndex.Home, await source.StatusAsync(cancel), name, "exported");
         if (path is null)
         {
             // Printed rows cannot be taken back, so a retry would duplicate them. Retry only if the second attempt is certain to refuse the damaged object.
-            await (acceptsLoss ? PrintAsync() : Damage.RepeatOnNewDamageAsync(node.Journal, PrintAsync));
+            await (acceptsLoss ? PrintAsync() : DamageCheck.RetryOnNewDamageAsync(node.Journal, PrintAsync));
             CheckLoss();
             return ExitCode.Ok;
         }
-        int count = await Damage.RepeatOnNewDamageAsync(node.Journal, () =>
+        int count = await DamageCheck.RetryOnNewDamageAsync(node.Journal, () =>
         {
             RefuseKnownLoss();
             return ObjectFiles.ExportCheckedAsync(source, path, options, CheckLoss, cancel);
         });
-        string what = source.TypeId == TextType.Id ? "lines" : "rows";
-        context.Report.Write(() => new JsonObject { ["file"] = path, ["rows"] = count }, () => $"{path}: {ImportTold.Count(count, what)}");
+        string unit = source.TypeId == TextType.Id ? "lines" : "rows";
+        context.Report.Write(() => new JsonObject { ["file"] = path, ["rows"] = count }, () => $"{path}: {ImportSummary.Count(count, unit)}");
         return ExitCode.Ok;
 
         async Task<int> PrintAsync()
         {
             RefuseKnownLoss();
-            await using var output = new Blocks();
+            await using var output = new BufferedOutput();
             return await source.ExportAsync(output, options, cancel);
         }
 
@@ -92,6 +93,6 @@ internal static class ExportCommand
         }
 
         // This is also called after the export, because the export may be the first read of a damaged entry.
-        void CheckLoss() => Damage.Check(context.Report, node.Journal, [id], acceptsLoss);
+        void CheckLoss() => DamageCheck.Check(context.Report, node.Journal, [id], acceptsLoss);
     }
 }

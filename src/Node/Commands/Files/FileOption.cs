@@ -23,7 +23,7 @@ internal sealed class FileOption
     public void AddTo(Command command)
     {
         command.Options.Add(_files);
-        Caller.AddTo(command);
+        CallerContext.AddTo(command);
     }
 
     /// <summary>Returns the number of files on the command line.</summary>
@@ -40,13 +40,13 @@ internal sealed class FileOption
             throw CommandException.BadInput($"{_files.Name} and {other} exclude each other");
         foreach (string name in parsed.GetValue(_files)!)
         {
-            string path = Caller.PathOf(parsed, name);
+            string path = CallerContext.PathOf(parsed, name);
             // In a running node, a name such as /dev/stdin would refer to the node's own stream.
-            if (name == "-" || WholeFile.IsDevice(path)) throw CommandException.BadInput($"{name} is a pipe or a device: save it as a file first");
+            if (name == "-" || AtomicFile.IsDevice(path)) throw CommandException.BadInput($"{name} is a pipe or a device: save it as a file first");
             if (Directory.Exists(path)) throw CommandException.BadInput($"{path} is a folder: name files in it");
             if (!File.Exists(path)) throw CommandException.NotFound($"there is no file {path}");
         }
-        return Caller.Add(arguments);
+        return CallerContext.Add(arguments);
     }
 
     /// <summary>
@@ -58,16 +58,16 @@ internal sealed class FileOption
         bool isWriting = false;
         try
         {
-            foreach (string name in parsed.GetValue(_files) ?? []) added.Add(await AddAsync(parsed, store, Caller.PathOf(parsed, name), cancel));
+            foreach (string name in parsed.GetValue(_files) ?? []) added.Add(await AddAsync(parsed, store, CallerContext.PathOf(parsed, name), cancel));
             isWriting = true;
             return await write([.. added.Select(file => file.ToLiteral())]);
         }
         // Delete the attachments only if the write has certainly not happened. After any other error, the write may still be stored.
         catch (Exception failure) when (added.Count > 0 && (!isWriting || Failure.Of(failure).Code is ExitCode.Refused or ExitCode.BadInput))
         {
-            var named = isWriting ? await store.Kept.ListAsync(handle.Root, CancellationToken.None) : [];
-            var unnamed = added.Where(file => file.Size > 0).Select(file => file.Id).Except(named.Select(kept => kept.Attachment.Id));
-            foreach (var id in unnamed) await store.Kept.AbandonAsync(id);
+            var referenced = isWriting ? await store.AttachmentManager.ListAsync(handle.Root, CancellationToken.None) : [];
+            var unreferenced = added.Where(file => file.Size > 0).Select(file => file.Id).Except(referenced.Select(stored => stored.Attachment.Id));
+            foreach (var id in unreferenced) await store.AttachmentManager.AbortAddAsync(id);
             throw;
         }
     }

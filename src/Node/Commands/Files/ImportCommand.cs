@@ -53,23 +53,23 @@ internal static class ImportCommand
         {
             FileName, Into, Key, DryRun, Format, Encoding, Separator, Decimal, Dates, Text, Number, Header, Sheet, Name,
         };
-        Caller.AddTo(command);
+        CallerContext.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }
 
     private static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel) =>
-        Caller.Add(arguments, await KeptInput.ReadAsync(parsed.GetValue(FileName)!, CommandContext.DataDirectoryOf(parsed), cancel));
+        CallerContext.Add(arguments, await SpooledInput.ReadAsync(parsed.GetValue(FileName)!, CommandContext.DataDirectoryOf(parsed), cancel));
 
     /// <summary>Creates an option whose values are the members of an enum, in kebab case.</summary>
     public static Option<T?> Choice<T>(string name, string description) where T : struct, Enum => new(name)
     {
-        Description = description, HelpName = string.Join('|', Enum.GetNames<T>().Select(Typed)),
+        Description = description, HelpName = string.Join('|', Enum.GetNames<T>().Select(ToKebabCase)),
         CustomParser = result =>
         {
             string text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";
-            foreach (var value in Enum.GetValues<T>()) if (Typed(value.ToString()).Equals(text, StringComparison.OrdinalIgnoreCase)) return value;
-            result.AddError($"{name} must be {string.Join(" or ", Enum.GetNames<T>().Select(Typed))}: '{text}' is not.");
+            foreach (var value in Enum.GetValues<T>()) if (ToKebabCase(value.ToString()).Equals(text, StringComparison.OrdinalIgnoreCase)) return value;
+            result.AddError($"{name} must be {string.Join(" or ", Enum.GetNames<T>().Select(ToKebabCase))}: '{text}' is not.");
             return null;
         },
     };
@@ -91,16 +91,16 @@ internal static class ImportCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var context = new CommandContext(parsed);
-        string? input = Caller.InputOf(parsed);
-        string path = input ?? Caller.PathOf(parsed, parsed.GetValue(FileName)!);
+        string? input = CallerContext.InputOf(parsed);
+        string path = input ?? CallerContext.PathOf(parsed, parsed.GetValue(FileName)!);
         if (Directory.Exists(path)) throw CommandException.BadInput($"{path} is a folder: name a file in it");
         if (!File.Exists(path)) throw CommandException.NotFound($"there is no file {path}");
         if (input is null) RequireImportable(path);
         if (ArchiveFiles.IsArchive(path))
         {
             Option[] forRows = [Into, DryRun, Key];
-            Option[] unfit = [.. forRows.Where(option => parsed.GetResult(option) is { Implicit: false })];
-            return await ArchiveCommands.ImportAsync(parsed, context, path, unfit, cancel);
+            Option[] unsupported = [.. forRows.Where(option => parsed.GetResult(option) is { Implicit: false })];
+            return await ArchiveCommands.ImportAsync(parsed, context, path, unsupported, cancel);
         }
         string? into = parsed.GetValue(Into);
         if (into is null && input is not null)
@@ -108,24 +108,24 @@ internal static class ImportCommand
         string name = into ?? Path.GetFileNameWithoutExtension(path);
         await using var node = await context.StartOfflineAsync();
         var target = await FindAsync(node, name);
-        if (target is not null) Damage.Warn(context.Report, node.Journal, target.Id);
+        if (target is not null) DamageCheck.Warn(context.Report, node.Journal, target.Id);
         var file = SourceFile.At(path) with { Name = input is null ? Path.GetFileName(path) : "standard input" };
         try
         {
-            var progress = Caller.Progress<int>(parsed, "rows");
-            var report = await ObjectFiles.ImportAsync(target, () => MakeAsync(node, name), null, file, OptionsOf(parsed), progress, cancel);
-            ImportTold.Write(context.Report, report, name, What(target), parsed.GetValue(DryRun));
+            var progress = CallerContext.Progress<int>(parsed, "rows");
+            var report = await ObjectFiles.ImportAsync(target, () => CreateMapAsync(node, name), null, file, OptionsOf(parsed), progress, cancel);
+            ImportSummary.Write(context.Report, report, name, UnitOf(target), parsed.GetValue(DryRun));
             return report.NotTaken > 0 ? ExitCode.Failed : ExitCode.Ok;
         }
-        catch (ImportException unclear)
+        catch (ImportException error)
         {
-            throw CommandException.BadInput($"{file.Name}: {Told(unclear)}");
+            throw CommandException.BadInput($"{file.Name}: {DescribeError(error)}");
         }
         catch (ImportStoppedException stopped)
         {
             var (code, message) = Failure.Of(stopped.InnerException!);
             var done = stopped.Report;
-            string stored = ImportTold.Count(done.Added + done.Changed, What(target));
+            string stored = ImportSummary.Count(done.Added + done.Changed, UnitOf(target));
             string upTo = done.Line == 0 ? "" : $", up to line {done.Line}";
             throw new CommandException(code, $"{message.TrimEnd('.')}. Stored before that: {stored}{upTo}. To resume without duplicates, repeat the command");
         }
@@ -166,30 +166,30 @@ internal static class ImportCommand
         var names = new ObjectNames(node.Journal);
         if ((ObjectNames.TryParse(name, out _) ? names.Resolve(name) : names.Find(name)) is { } found) return await node.OpenAsync(found);
         // Only the name's syntax is checked, because a concurrent import may have taken the name by now.
-        return LocalNames.WhyNot(name) is { } why ? throw CommandException.BadInput(why) : null;
+        return LocalNames.WhyInvalid(name) is { } why ? throw CommandException.BadInput(why) : null;
     }
 
     // Creates the map, or opens it if a concurrent import has created a map with this name meanwhile.
-    private static async Task<ObjectHandle> MakeAsync(HhsNode node, string name) =>
+    private static async Task<ObjectHandle> CreateMapAsync(HhsNode node, string name) =>
         (await (await node.MapAsync<Dictionary<string, object>>(name)).RecordAsync()).Object;
 
-    private static string What(ObjectHandle? target) => target?.TypeId switch { null or RecordType.Id => "items", LogType.Id => "records", _ => "elements" };
+    private static string UnitOf(ObjectHandle? target) => target?.TypeId switch { null or RecordType.Id => "items", LogType.Id => "records", _ => "elements" };
 
-    private static string Told(ImportException unclear)
+    private static string DescribeError(ImportException error)
     {
-        if (unclear.Option is not { } option) return unclear.Cause;
+        if (error.Option is not { } option) return error.Cause;
         bool isName = option is nameof(ImportOptions.Key) or nameof(ImportOptions.Sheet);
-        var choices = unclear.Choices.DefaultIfEmpty("NAME").Select(choice => $"--{Typed(option)} {AsArgument(choice)}");
-        return $"{unclear.Cause}: add {string.Join(", or ", choices)}";
+        var choices = error.Choices.DefaultIfEmpty("NAME").Select(choice => $"--{ToKebabCase(option)} {AsArgument(choice)}");
+        return $"{error.Cause}: add {string.Join(", or ", choices)}";
 
         string AsArgument(string choice)
         {
-            if (!isName) return Typed(choice);
+            if (!isName) return ToKebabCase(choice);
             return choice.All(char.IsLetterOrDigit) ? choice : $"\"{choice}\"";
         }
     }
 
     // Converts an enum name to its command-line form: DayFirst becomes day-first.
-    private static string Typed(string name) =>
+    private static string ToKebabCase(string name) =>
         string.Concat(name.Select((c, i) => char.IsAsciiLetterUpper(c) ? (i == 0 ? "" : "-") + char.ToLowerInvariant(c) : c.ToString()));
 }

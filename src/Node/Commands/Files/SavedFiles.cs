@@ -18,20 +18,20 @@ internal sealed class SavedFiles(string folder)
         return (await store.SaveAsync(file, folder, progress, cancel), true);
     }
 
-    private static async Task<bool> IsSameAsync(AttachmentStore store, Attachment file, FileInfo there, CancellationToken cancel)
+    private static async Task<bool> IsSameAsync(AttachmentStore store, Attachment file, FileInfo existing, CancellationToken cancel)
     {
-        if (!there.Exists || there.Length != file.Size || there.LinkTarget is not null) return false;
+        if (!existing.Exists || existing.Length != file.Size || existing.LinkTarget is not null) return false;
         if (file.Size == 0) return true;
-        await using var saved = there.OpenRead();
+        await using var saved = existing.OpenRead();
         await using var stored = await store.OpenAsync(file, cancel);
-        byte[] ours = new byte[BytesAtOnce], theirs = new byte[BytesAtOnce];
-        for (int count; (count = await stored.ReadAsync(ours, cancel)) > 0;)
+        byte[] storedBytes = new byte[BufferBytes], savedBytes = new byte[BufferBytes];
+        for (int count; (count = await stored.ReadAsync(storedBytes, cancel)) > 0;)
         {
-            int read = await saved.ReadAtLeastAsync(theirs.AsMemory(0, count), count, throwOnEndOfStream: false, cancel);
-            if (!ours.AsSpan(0, count).SequenceEqual(theirs.AsSpan(0, read))) return false;
+            int read = await saved.ReadAtLeastAsync(savedBytes.AsMemory(0, count), count, throwOnEndOfStream: false, cancel);
+            if (!storedBytes.AsSpan(0, count).SequenceEqual(savedBytes.AsSpan(0, read))) return false;
         }
         return true;
     }
 
-    private const int BytesAtOnce = 65_536;
+    private const int BufferBytes = 65_536;
 }

@@ -15,30 +15,30 @@ internal static class ActorsCommand
             Description = "Where to begin: an actor such as mesh or objects, or an object's name or id",
             DefaultValueFactory = _ => "",
         };
-        var most = new Option<int>("--most")
+        var childrenMax = new Option<int>("--most")
         {
             Description = "How many children of each actor to show; the others are counted",
             HelpName = "N",
             DefaultValueFactory = _ => 20,
             CustomParser = Numbers.Parser("--most", "20", 0, 100_000),
         };
-        var command = new Command("actors", "Show the actors of the running node, with their states and mailboxes") { path, most };
+        var command = new Command("actors", "Show the actors of the running node, with their states and mailboxes") { path, childrenMax };
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);
-            if (CommandIo.Current is not { } io) throw await context.NoNodeAsync();
-            var found = Find(io.Node, parsed.GetValue(path)!, parsed.GetValue(most));
-            var tree = ShownActors.Named(found, new ObjectNames(io.Node.Journal).All.ToLookup(n => n.Id, n => n.Name));
-            if (context.Report.Json) context.Report.Write(() => ShownActors.Json(tree), () => "");
-            else context.Report.Table(ShownActors.Columns, ShownActors.Rows(tree));
+            if (CommandIo.Current is not { } io) throw await context.NoNodeErrorAsync();
+            var found = Find(io.Node, parsed.GetValue(path)!, parsed.GetValue(childrenMax));
+            var tree = ActorTreeDisplay.WithObjectNames(found, new ObjectNames(io.Node.Journal).All.ToLookup(n => n.Id, n => n.Name));
+            if (context.Report.Json) context.Report.Write(() => ActorTreeDisplay.Json(tree), () => "");
+            else context.Report.Table(ActorTreeDisplay.Columns, ActorTreeDisplay.Rows(tree));
             return ExitCode.Ok;
         });
         return command;
     }
 
-    private static ActorInfo Find(HhsNode node, string path, int most)
+    private static ActorInfo Find(HhsNode node, string path, int childrenMax)
     {
-        if (node.Actors(path, most) is { } found) return found;
+        if (node.Actors(path, childrenMax) is { } found) return found;
         string name;
         try
         {
@@ -49,7 +49,7 @@ internal static class ActorsCommand
             throw CommandException.NotFound($"there is no actor and no object '{path}': 'hhs actors' shows the node's parts, 'hhs list' its objects");
         }
         // In a cluster node, the objects' actors are one level deeper, below objects/registry.
-        return node.Actors($"objects/{name}", most) ?? node.Actors($"objects/registry/{name}", most)
+        return node.Actors($"objects/{name}", childrenMax) ?? node.Actors($"objects/registry/{name}", childrenMax)
             ?? throw CommandException.NotFound($"object {path} has no actor here: it is unloaded (passivated), or on another node of the cluster");
     }
 }

@@ -26,7 +26,7 @@ internal static class TopCommand
                 Show(context.Report, await TopSample.TakeAsync(io.Node, cancel));
                 return ExitCode.Ok;
             }
-            if (!IsLive(parsed) || !ControlClient.IsServed(context.DataDirectory)) throw await context.NoNodeAsync();
+            if (!IsLive(parsed) || !ControlClient.IsServed(context.DataDirectory)) throw await context.NoNodeErrorAsync();
             await AnsiConsole.Live(new Text("Measuring for a second")).StartAsync(live => RefreshAsync(context, live, cancel));
             return ExitCode.Ok;
         });
@@ -39,18 +39,18 @@ internal static class TopCommand
 
     private static async Task RefreshAsync(CommandContext context, LiveDisplayContext live, CancellationToken cancel)
     {
-        while (await AskAsync(context.DataDirectory, cancel) is { } sample) live.UpdateTarget(Picture(sample));
-        if (!cancel.IsCancellationRequested) throw await context.NoNodeAsync();
+        while (await RequestSampleAsync(context.DataDirectory, cancel) is { } sample) live.UpdateTarget(Render(sample));
+        if (!cancel.IsCancellationRequested) throw await context.NoNodeErrorAsync();
     }
 
     // Requests one sample from the node. Returns null if no node is running, or after Ctrl-C, which is the normal way to end the command.
-    private static async Task<TopSample?> AskAsync(string folder, CancellationToken cancel)
+    private static async Task<TopSample?> RequestSampleAsync(string folder, CancellationToken cancel)
     {
-        using StringWriter answer = new(), errors = new();
+        using StringWriter output = new(), errors = new();
         try
         {
-            int? code = await ControlClient.TryRunAsync(folder, ["top", "--once", "--json"], answer, errors, cancel);
-            if (code == ExitCode.Ok) return JsonSerializer.Deserialize<TopSample>(answer.ToString(), JsonLine.Options);
+            int? code = await ControlClient.TryRunAsync(folder, ["top", "--once", "--json"], output, errors, cancel);
+            if (code == ExitCode.Ok) return JsonSerializer.Deserialize<TopSample>(output.ToString(), JsonLine.Options);
             if (code is null || cancel.IsCancellationRequested) return null;
             throw new CommandException(code.Value, errors.ToString().Trim());
         }
@@ -74,10 +74,10 @@ internal static class TopCommand
 
     // The rows are limited to fit the terminal. Twelve lines are reserved: two for the summary,
     // and for each table four for the frame and one for the count of omitted rows.
-    private static Rows Picture(TopSample sample)
+    private static Rows Render(TopSample sample)
     {
-        int most = Math.Max(1, (AnsiConsole.Profile.Height - 12) / 2);
-        var fitting = sample with { Sessions = [.. sample.Sessions.Take(most)], Objects = [.. sample.Objects.Take(most)] };
+        int rowsMax = Math.Max(1, (AnsiConsole.Profile.Height - 12) / 2);
+        var fitting = sample with { Sessions = [.. sample.Sessions.Take(rowsMax)], Objects = [.. sample.Objects.Take(rowsMax)] };
         return new(
         [
             .. Summary(sample).Select(line => (IRenderable)new Text(line)),
@@ -106,7 +106,7 @@ internal static class TopCommand
     private static IReadOnlyList<IReadOnlyList<string>> ObjectRows(TopSample sample) =>
         [.. sample.Objects.Select(o => (string[])[o.Id, o.Name, Number(o.EntriesPerSecond)])];
 
-    private static string Count(int count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";
+    private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     private static string Number(double number) => number.ToString(number < 10 ? "0.#" : "0", CultureInfo.InvariantCulture);
 }

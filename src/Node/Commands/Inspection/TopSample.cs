@@ -25,20 +25,20 @@ internal sealed record TopSample(
     double ReceivedPerSecond,
     double SentPerSecond,
     IReadOnlyList<TopSample.Session> Sessions,
-    IReadOnlyList<TopSample.Growing> Objects)
+    IReadOnlyList<TopSample.GrowingObject> Objects)
 {
     /// <summary>A session with a connected peer.</summary>
     public sealed record Session(string KeyId, string Remote, bool Inbound, double? RoundTripMs);
 
     /// <summary>An object that gained entries during the sample.</summary>
-    public sealed record Growing(string Id, string Name, double EntriesPerSecond);
+    public sealed record GrowingObject(string Id, string Name, double EntriesPerSecond);
 
     /// <summary>Measures a node's activity for one second.</summary>
     public static async Task<TopSample> TakeAsync(HhsNode node, CancellationToken cancel)
     {
         using var rates = new NodeRates();
         var before = (await node.ObjectsAsync()).ToDictionary(o => o.Id, o => o.Entries);
-        await Task.Delay(Span, cancel);
+        await Task.Delay(Duration, cancel);
         var now = await node.ObjectsAsync();
         var sessions = await node.PeersAsync();
         double commits = rates["hhs.journal.commits"];
@@ -46,14 +46,14 @@ internal sealed record TopSample(
             .Select(o => (o.Id, Grown: o.Entries - before.GetValueOrDefault(o.Id)))
             .Where(o => o.Grown > 0)
             .OrderByDescending(o => o.Grown)
-            .Take(Most)
+            .Take(RowsMax)
             .ToArray();
         var names = growing.Length == 0 ? null : new ObjectNames(node.Journal).All.ToLookup(n => n.Id, n => n.Name);
-        var slowest = sessions.OrderByDescending(s => s.RoundTrip).Take(Most);
+        var slowest = sessions.OrderByDescending(s => s.RoundTrip).Take(RowsMax);
         return new(
             SessionCount: sessions.Count,
             ObjectCount: now.Count,
-            Awake: AwakeIn(node),
+            Awake: CountLoadedObjects(node),
             Entries: now.Sum(o => o.Entries),
             EntriesPerSecond: rates.PerSecond(rates["hhs.journal.entries"]),
             CommitsPerSecond: rates.PerSecond(commits),
@@ -61,12 +61,12 @@ internal sealed record TopSample(
             ReceivedPerSecond: rates.PerSecond(rates["hhs.transport.bytes_received"]),
             SentPerSecond: rates.PerSecond(rates["hhs.transport.bytes_sent"]),
             Sessions: [.. slowest.Select(s => new Session(s.KeyId.ToString(), Report.Visible(s.Remote), s.Inbound, s.RoundTrip?.TotalMilliseconds))],
-            Objects: [.. growing.Select(o => new Growing(o.Id.ToString(), Report.Visible(string.Join(", ", names![o.Id])), rates.PerSecond(o.Grown)))]);
+            Objects: [.. growing.Select(o => new GrowingObject(o.Id.ToString(), Report.Visible(string.Join(", ", names![o.Id])), rates.PerSecond(o.Grown)))]);
     }
 
     // One child is subtracted, because the registry has one extra actor for the passivated objects.
-    private static int AwakeIn(HhsNode node) => ((node.Actors("objects/registry", most: 0) ?? node.Actors("objects", most: 0))?.ChildCount ?? 1) - 1;
+    private static int CountLoadedObjects(HhsNode node) => ((node.Actors("objects/registry", most: 0) ?? node.Actors("objects", most: 0))?.ChildCount ?? 1) - 1;
 
-    private const int Most = 20;
-    private static readonly TimeSpan Span = TimeSpan.FromSeconds(1);
+    private const int RowsMax = 20;
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(1);
 }

@@ -76,7 +76,7 @@ internal static class VerifyCommand
         return await AnsiConsole.Progress().StartAsync(progress =>
         {
             var bar = progress.AddTask("checking entries", maxValue: Math.Max(1, total));
-            return Task.Run(() => journal.VerifyAll(new Reported(done => bar.Value = done)));
+            return Task.Run(() => journal.VerifyAll(new InlineProgress(done => bar.Value = done)));
         });
     }
 }

@@ -17,22 +17,22 @@ internal static class AccessInvitationDelivery
         CommandContext context, HhsNode node, ObjectHandle handle, IReadOnlyList<PeerAddress> peers, string target, CancellationToken cancel)
     {
         // A running node reports connection errors itself.
-        var trouble = CommandIo.Current is null ? PeerTrouble.Watch(node, context.Report.Json) : null;
+        var errors = CommandIo.Current is null ? PeerErrors.Watch(node, context.Report.Json) : null;
         foreach (var peer in peers) node.AddPeer(peer);
         var waited = Stopwatch.StartNew();
         var wait = new SyncWait(SyncGoal.Both)
         {
             // Only the named peers count. A running node has other peers too, but a guest does not connect to those.
             Keys = [.. peers.Select(peer => peer.KeyId)],
-            Patience = context.Settings.Objects.FetchTimeout,
-            EndsAsync = async _ => (trouble?.IsHeardOf(peers, []) ?? waited.Elapsed > ConnectsWithin)
+            Timeout = context.Settings.Objects.FetchTimeout,
+            ShouldStopAsync = async _ => (errors?.WereAllTried(peers, []) ?? waited.Elapsed > ConnectTimeout)
                 && !(await node.PeersAsync(cancel)).Any(session => peers.Any(peer => peer.KeyId == session.KeyId.Hash)),
         };
-        if (await wait.ForAsync(handle, cancel))
+        if (await wait.WaitAsync(handle, cancel))
         {
             // Remember these peers, so that a later removal of a member syncs with them first.
-            JoinCommand.KeepInviters(node, handle, context.Settings with { Peers = [.. peers], Trackers = [] });
-            await node.HandOverAsync([]);
+            JoinCommand.SaveInviters(node, handle, context.Settings with { Peers = [.. peers], Trackers = [] });
+            await node.FlushToPeersAsync([]);
             return true;
         }
         context.Report.Warn("the peers that the invitation names have not received it yet, so nobody can join there: "
@@ -40,5 +40,5 @@ internal static class AccessInvitationDelivery
         return false;
     }
 
-    private static readonly TimeSpan ConnectsWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 }

@@ -21,13 +21,13 @@ internal sealed class AccessInvitationOptions
     }
 
     /// <summary>Returns true if <c>--read</c> or <c>--write</c> was given.</summary>
-    public bool IsAsked(ParseResult parsed) => parsed.GetValue(_read) || parsed.GetValue(_write);
+    public bool IsRequested(ParseResult parsed) => parsed.GetValue(_read) || parsed.GetValue(_write);
 
     /// <summary>Returns the access invitation that the options describe, or null if they ask for none.</summary>
-    public NewAccessInvitation? Of(ParseResult parsed, bool isPrivate)
+    public NewAccessInvitation? Read(ParseResult parsed, bool isPrivate)
     {
         var (uses, expires, name) = (parsed.GetValue(_uses), parsed.GetValue(_expires), parsed.GetValue(_for));
-        if (!IsAsked(parsed))
+        if (!IsRequested(parsed))
         {
             if (uses is null && expires is null && name is null) return null;
             throw CommandException.BadInput("--for, --uses and --expires are for an invitation that gives access: add --read or --write");
@@ -35,15 +35,15 @@ internal sealed class AccessInvitationOptions
         if (!isPrivate)
             throw new CommandException(ExitCode.Refused, "the object is not private: anybody with an invitation can read it, so leave out --read and --write");
         if (name is not null && uses > 1) throw CommandException.BadInput("--for names one person: leave out --uses");
-        if (name is not null && HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput($"--for: {why}");
-        return new(new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : Duration(expires), name));
+        if (name is not null && HomeNames.Validate(name) is { } error) throw CommandException.BadInput($"--for: {error}");
+        return new(new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : ParseDuration(expires), name));
     }
 
     /// <summary>The note printed with an invitation to a private object that gives no access.</summary>
-    public const string ToldOfNone = "It gives no access: a guest reads nothing until you run 'hhs members OBJECT add CARD'. "
+    public const string NoAccessNote = "It gives no access: a guest reads nothing until you run 'hhs members OBJECT add CARD'. "
         + "With --read or --write, the invitation itself gives access.";
 
-    private static TimeSpan Duration(string text)
+    private static TimeSpan ParseDuration(string text)
     {
         if (text.Length < 2) throw BadDuration(text);
         bool isNumber = int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out int count);
@@ -70,13 +70,13 @@ internal sealed class NewAccessInvitation(AccessInvitationTerms terms)
     public SecretKey Key { get; } = SecretKey.Generate(SystemRandom.Instance);
 
     /// <summary>Records the invitation in the object, and stores its expiry time and the guest's name.</summary>
-    public Task OpenAsync(ObjectHandle handle) => handle.OpenLinkAsync(Key, terms);
+    public Task OpenAsync(ObjectHandle handle) => handle.OpenInvitationAsync(Key, terms);
 
     /// <summary>Gets the note that tells the user what the invitation allows, and how to revoke it.</summary>
-    public string Told => $"It lets {Whom} {(terms.Right == MemberRight.Write ? "read and write" : "read")} at once. "
+    public string Note => $"It lets {GuestsText} {(terms.Right == MemberRight.Write ? "read and write" : "read")} at once. "
         + $"Anybody who sees it can use it. 'hhs members OBJECT close {Key.KeyId}' revokes it."
         + (terms.For is null ? "" : $" You will see that user as {terms.For}, if the name is still free.")
         + (terms.Expires is null ? "" : " When it expires, one of your devices revokes it, as soon as that device is online.");
 
-    private string Whom => terms.Uses == 1 ? "one person" : $"{terms.Uses} people";
+    private string GuestsText => terms.Uses == 1 ? "one person" : $"{terms.Uses} people";
 }

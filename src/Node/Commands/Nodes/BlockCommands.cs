@@ -9,14 +9,14 @@ namespace Hhs.Node.Commands.Nodes;
 internal static class BlockCommands
 {
     public static Command Block() =>
-        On(new Command("block", "Block a peer: close its connections, and refuse new ones"), "blocked", BlockAsync);
+        WithAction(new Command("block", "Block a peer: close its connections, and refuse new ones"), "blocked", BlockAsync);
 
-    public static Command Unblock() => On(new Command("unblock", "Accept a blocked peer again"), "unblocked", UnblockAsync);
+    public static Command Unblock() => WithAction(new Command("unblock", "Accept a blocked peer again"), "unblocked", UnblockAsync);
 
     private static async Task<string> BlockAsync(HhsNode node, KeyId key)
     {
         if (key == node.KeyId) throw CommandException.BadInput($"{key} is the key of this node: 'hhs peers' shows the keys of others");
-        await PeerKeys.RequireNoPersonAsync(node, [key]);
+        await PeerKeys.RejectUserKeysAsync(node, [key]);
         node.Block(key);
         return $"blocked {key}";
     }
@@ -29,18 +29,18 @@ internal static class BlockCommands
             : $"{key} was not blocked{(blocked.Length == 0 ? "" : $"; still blocked: {string.Join(", ", blocked)}")}");
     }
 
-    private static Command On(Command command, string done, Func<HhsNode, KeyId, Task<string>> act)
+    private static Command WithAction(Command command, string done, Func<HhsNode, KeyId, Task<string>> action)
     {
-        var who = new Argument<string>("KEYID") { Description = "Key id (or public key), as 'hhs peers' shows it" };
-        command.Arguments.Add(who);
+        var keyArgument = new Argument<string>("KEYID") { Description = "Key id (or public key), as 'hhs peers' shows it" };
+        command.Arguments.Add(keyArgument);
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);
-            var key = Keys.ParseId(parsed.GetValue(who)!);
+            var key = Keys.ParseId(parsed.GetValue(keyArgument)!);
             await using var node = await context.OpenOfflineAsync();
             bool wasBlocked = node.Journal.TryGetSetting(StoreKeys.Blocked + key, out var _);
-            string said = await act(node, key);
-            context.Report.Write(() => new JsonObject { ["done"] = done, ["keyId"] = key.ToString(), ["wasBlocked"] = wasBlocked }, () => said);
+            string message = await action(node, key);
+            context.Report.Write(() => new JsonObject { ["done"] = done, ["keyId"] = key.ToString(), ["wasBlocked"] = wasBlocked }, () => message);
             return ExitCode.Ok;
         });
         return command;

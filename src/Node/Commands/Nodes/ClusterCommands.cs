@@ -10,22 +10,22 @@ internal static class ClusterCommands
     public static Command Make()
     {
         var status = new Command("status", "Show the nodes of the cluster, with their shards and objects");
-        status.SetAction((parsed, _) => OnNodeAsync(parsed, async (context, node) =>
+        status.SetAction((parsed, _) => RunOnNodeAsync(parsed, async (context, node) =>
         {
             var (json, rows) = await Membership.DescribeAsync(node);
             if (context.Report.Json) context.Report.Write(() => json, () => "");
             else context.Report.Table(["node", "status", "reachable", "shards", "objects", ""], rows);
         }));
         var objects = new Command("objects", "List the ids of the objects that are loaded on this node");
-        objects.SetAction((parsed, _) => OnNodeAsync(parsed, async (context, node) =>
+        objects.SetAction((parsed, _) => RunOnNodeAsync(parsed, async (context, node) =>
         {
-            var here = await Membership.ObjectsAsync(node);
-            if (context.Report.Json) context.Report.Write(() => new JsonObject { ["objects"] = JsonLine.Array(here, id => id.ToString()) }, () => "");
-            else foreach (var id in here) Console.Out.WriteLine(id);
+            var loaded = await Membership.ObjectsAsync(node);
+            if (context.Report.Json) context.Report.Write(() => new JsonObject { ["objects"] = JsonLine.Array(loaded, id => id.ToString()) }, () => "");
+            else foreach (var id in loaded) Console.Out.WriteLine(id);
         }));
         var address = new Argument<string>("NODE") { Description = "HOST:PORT, as 'hhs cluster status' shows it" };
         var down = new Command("down", "Remove (down) a node that is certainly dead. If it still runs, it stops") { address };
-        down.SetAction((parsed, _) => OnNodeAsync(parsed, (_, node) =>
+        down.SetAction((parsed, _) => RunOnNodeAsync(parsed, (_, node) =>
         {
             Membership.Down(node, parsed.GetValue(address)!);
             return Task.CompletedTask;
@@ -33,10 +33,10 @@ internal static class ClusterCommands
         return new Command("cluster", "Show or change the cluster of the running node") { status, objects, down };
     }
 
-    private static async Task<int> OnNodeAsync(ParseResult parsed, Func<CommandContext, HhsNode, Task> work)
+    private static async Task<int> RunOnNodeAsync(ParseResult parsed, Func<CommandContext, HhsNode, Task> work)
     {
         var context = new CommandContext(parsed);
-        if (CommandIo.Current is not { } io) throw await context.NoNodeAsync();
+        if (CommandIo.Current is not { } io) throw await context.NoNodeErrorAsync();
         await work(context, io.Node);
         return ExitCode.Ok;
     }

@@ -19,8 +19,8 @@ internal sealed class ClusterOptions
 
     public void ApplyTo(CommandContext context, ParseResult parsed)
     {
-        if (parsed.GetValue(_listen) is { } listen) context.Put("hhs.cluster.listen", Quoted(listen));
-        if (parsed.GetValue(_seeds) is { Length: > 0 } seeds) context.Put("hhs.cluster.seeds", $"[{string.Join(", ", seeds.Select(Quoted))}]");
+        if (parsed.GetValue(_listen) is { } listen) context.SetConfig("hhs.cluster.listen", Quoted(listen));
+        if (parsed.GetValue(_seeds) is { Length: > 0 } seeds) context.SetConfig("hhs.cluster.seeds", $"[{string.Join(", ", seeds.Select(Quoted))}]");
     }
 
     private static string Quoted(string text) =>

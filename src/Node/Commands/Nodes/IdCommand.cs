@@ -19,52 +19,52 @@ internal static class IdCommand
     public static Command Make()
     {
         var command = new Command("id", "Show this device's keys, its card or your recovery phrase. Creates a missing identity") { Card, Words };
-        NewWords.AddTo(command, Card, Words);
-        NewPassphrase.AddTo(command, Card, Words, NewWords.Asked);
+        NewPhraseCommand.AddTo(command, Card, Words);
+        NewPassphraseCommand.AddTo(command, Card, Words, NewPhraseCommand.MainOption);
         command.SetAction((parsed, cancel) =>
         {
-            if (NewWords.IsAsked(parsed)) return NewWords.RunAsync(parsed, cancel);
-            if (IsOnStore(parsed)) return RunOnStoreAsync(new(parsed), parsed.GetValue(Words));
-            return Task.FromResult(NewPassphrase.IsAsked(parsed) ? NewPassphrase.Run(new(parsed)) : Run(new(parsed)));
+            if (NewPhraseCommand.IsRequested(parsed)) return NewPhraseCommand.RunAsync(parsed, cancel);
+            if (NeedsStore(parsed)) return RunOnStoreAsync(new(parsed), parsed.GetValue(Words));
+            return Task.FromResult(NewPassphraseCommand.IsRequested(parsed) ? NewPassphraseCommand.Run(new(parsed)) : Run(new(parsed)));
         });
         return command;
     }
 
     /// <summary>Returns true if the options ask for the card or the recovery phrase, which need the store.</summary>
-    public static bool IsOnStore(ParseResult parsed) => parsed.GetValue(Card) || parsed.GetValue(Words) || NewWords.IsAsked(parsed);
+    public static bool NeedsStore(ParseResult parsed) => parsed.GetValue(Card) || parsed.GetValue(Words) || NewPhraseCommand.IsRequested(parsed);
 
     private static int Run(CommandContext context)
     {
         string file = IdentityFile.PathOf(context.Settings)!;
-        var known = IdentityFile.PublicKeyOf(file);
-        var key = known ?? IdentityFile.LoadOrCreate(file).PublicKey;
+        var existing = IdentityFile.PublicKeyOf(file);
+        var key = existing ?? IdentityFile.LoadOrCreate(file).PublicKey;
         context.Report.Write(
-            () => new JsonObject { ["keyId"] = key.KeyId.ToString(), ["publicKey"] = key.ToBase64(), ["file"] = file, ["created"] = known is null },
-            () => $"key id      {key.KeyId}\npublic key  {key.ToBase64()}\nfile        {file}{(known is null ? " (new)" : "")}");
+            () => new JsonObject { ["keyId"] = key.KeyId.ToString(), ["publicKey"] = key.ToBase64(), ["file"] = file, ["created"] = existing is null },
+            () => $"key id      {key.KeyId}\npublic key  {key.ToBase64()}\nfile        {file}{(existing is null ? " (new)" : "")}");
         return ExitCode.Ok;
     }
 
-    private static async Task<int> RunOnStoreAsync(CommandContext context, bool isWords)
+    private static async Task<int> RunOnStoreAsync(CommandContext context, bool showsPhrase)
     {
         await using var store = await context.StartStoredAsync();
-        var own = new OwnPerson(store.Journal, store.Identity);
-        if (!isWords)
+        var own = new DeviceUser(store.Journal, store.Identity);
+        if (!showsPhrase)
         {
-            string card = CardText.Write(own.Ensure().Card);
+            string card = CardText.Write(own.GetOrCreate().Card);
             context.Report.Write(() => new JsonObject { ["card"] = card }, () => card);
             return ExitCode.Ok;
         }
-        own.Ensure();
-        if (own.Secret is not { } person) throw new CommandException(ExitCode.Refused, PhraseNotes.WhyNotHere(store.Journal));
-        PersonInput.Show(context.Report, person);
+        own.GetOrCreate();
+        if (own.Secret is not { } person) throw new CommandException(ExitCode.Refused, RecoveryPhraseNotes.UnavailableReason(store.Journal));
+        RecoveryPhraseInput.Show(context.Report, person);
         if (context.Report.Json) return ExitCode.Ok;
-        if (!PersonInput.IsTypedBack(person))
+        if (!RecoveryPhraseInput.ConfirmPhrase(person))
         {
-            const string Wrong = "those words do not match. The phrase stays on this device, where a thief would find it. Run 'hhs id --words' again";
-            throw new CommandException(ExitCode.Refused, Wrong);
+            const string MismatchMessage = "those words do not match. The phrase stays on this device, where a thief would find it. Run 'hhs id --words' again";
+            throw new CommandException(ExitCode.Refused, MismatchMessage);
         }
-        own.Forget();
-        Console.Out.WriteLine(PhraseNotes.AfterForgetting(store.Journal, context.DataDirectory));
+        own.ErasePhrase();
+        Console.Out.WriteLine(RecoveryPhraseNotes.DeletionResult(store.Journal, context.DataDirectory));
         return ExitCode.Ok;
     }
 }

@@ -19,7 +19,7 @@ internal static class JoinCommand
 {
     public static Command Make(StoreCommands commands)
     {
-        var what = new Argument<string[]>("ID or INVITATION")
+        var source = new Argument<string[]>("ID or INVITATION")
         {
             Description = "An invitation of 'hhs share', as a link (hhs:...) or as words; or the object's id; or its name, if you joined it before",
             Arity = ArgumentArity.OneOrMore,
@@ -32,21 +32,21 @@ internal static class JoinCommand
         var original = OriginalOptions.VersionOption("Release of the TypeScript version that it is shared with, if its log does not tell");
         var moved = new Option<bool>("--moved") { Description = "Download the copy to which a private object has moved, and give it the object's name" };
         var withItems = new Option<bool>("--with-items") { Description = "If --name is your own map, list or log: copy its items into the joined one" };
-        var command = new Command("join", "Download an object from peers, and sync it until Ctrl-C") { what, name, until, original, moved, withItems };
+        var command = new Command("join", "Download an object from peers, and sync it until Ctrl-C") { source, name, until, original, moved, withItems };
         var peers = new PeerOptions(command);
-        WantedPart.AddTo(command);
+        PartialCopyRequest.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
         {
-            string asked = string.Join(' ', parsed.GetValue(what)!);
+            string input = string.Join(' ', parsed.GetValue(source)!);
             var context = new CommandContext(parsed);
             if (parsed.GetValue(withItems) && (parsed.GetValue(name) is null || parsed.GetValue(moved)))
                 throw CommandException.BadInput("--with-items needs the --name of your own items, and does not go with --moved");
-            var named = Named(context, asked);
-            var invitation = named is null && Invitations.IsMeant(asked) ? Invitations.Parse(asked) : null;
-            var objectId = named ?? invitation?.Object ?? throw ObjectNames.BadId(asked);
+            var named = FindObject(context, input);
+            var invitation = named is null && Invitations.LooksLikeInvitation(input) ? Invitations.Parse(input) : null;
+            var objectId = named ?? invitation?.Object ?? throw ObjectNames.BadIdError(input);
             var (settings, inviters) =
-                peers.Read(parsed, context.Settings, invitation, () => FromStore(context, journal => new Inviters(journal).Of(objectId)));
-            var part = WantedPart.Of(parsed, settings.Peers, invitation?.TypeName ?? "", context.HasStore);
+                peers.Read(parsed, context.Settings, invitation, () => FromStore(context, journal => new StoredInviters(journal).Of(objectId)));
+            var part = PartialCopyRequest.Of(parsed, settings.Peers, invitation?.TypeName ?? "", context.HasStore);
             if (invitation is not null) ShowInvitation(context.Report, invitation);
             if (settings.Peers.Count + settings.Trackers.Count + inviters.Length == 0)
                 throw CommandException.BadInput("there is no peer to ask: give a --peer KEYID@ws://HOST:PORT or a --tracker ws://HOST:PORT");
@@ -55,8 +55,8 @@ internal static class JoinCommand
 
             async Task<int> JoinAsync(ContentHash joined, bool untilSynced)
             {
-                await SyncNode.RunAsync(context, settings, commands, joined, inviters, run => RunAsync(
-                    context, settings, inviters, run, joined, part, parsed.GetValue(original),
+                await SyncNode.RunAsync(context, settings, commands, joined, inviters, syncNode => RunAsync(
+                    context, settings, inviters, syncNode, joined, part, parsed.GetValue(original),
                     parsed.GetValue(name), parsed.GetValue(withItems), untilSynced, invitation?.Link, cancel));
                 return ExitCode.Ok;
             }
@@ -65,10 +65,10 @@ internal static class JoinCommand
     }
 
     // Returns the object that an id, a local name or an id prefix refers to, or null for any other text.
-    private static ContentHash? Named(CommandContext context, string asked)
+    private static ContentHash? FindObject(CommandContext context, string input)
     {
-        if (ObjectNames.TryParse(asked, out var id)) return id;
-        return InvitationUri.LooksLike(asked) ? null : FromStore(context, journal => new ObjectNames(journal).Find(asked));
+        if (ObjectNames.TryParse(input, out var id)) return id;
+        return InvitationUri.LooksLike(input) ? null : FromStore(context, journal => new ObjectNames(journal).Find(input));
     }
 
     private static T? FromStore<T>(CommandContext context, Func<IJournal, T?> read) => context.HasStore ? context.Read(read) : default;
@@ -76,7 +76,7 @@ internal static class JoinCommand
     // Prints the invitation before anything is downloaded, so that the user can compare it with what the inviter sees.
     private static void ShowInvitation(Output.Report report, ObjectInvitation invitation)
     {
-        string hint = Invitations.HintOf(invitation);
+        string hint = Invitations.FirstWordsOf(invitation);
         string type = invitation.TypeName.Length > 0 ? $" ({invitation.TypeName}, says the invitation)" : "";
         report.Write(
             () => new JsonObject
@@ -89,50 +89,52 @@ internal static class JoinCommand
     }
 
     private static async Task RunAsync(
-        CommandContext context, HhsSettings settings, KeyId[] inviters, SyncNode run, ContentHash id, WantedPart wanted, RuleSet? original,
-        string? name, bool withItems, bool untilSynced, SecretKey? link, CancellationToken cancel)
+        CommandContext context, HhsSettings settings, KeyId[] inviters, SyncNode syncNode, ContentHash id, PartialCopyRequest wanted, RuleSet? original,
+        string? name, bool withItems, bool untilSynced, SecretKey? accessKey, CancellationToken cancel)
     {
-        var (node, time) = (run.Node, run.NewTime());
+        var (node, timeout) = (syncNode.Node, syncNode.NewTimeout());
         var names = new ObjectNames(node.Journal);
         if (name is not null) names.RequireFree(name, withItems && new LocalNames(node.Journal).TryFind(name, out var own) ? own : id);
         bool isNew = !node.Journal.Contains(id, id);
         // Store the release of the TypeScript version before the first entry arrives.
-        if (original is not null && isNew) StoredReplica.KeepOriginal(node.Journal, id, original.Name);
+        if (original is not null && isNew) ReplicaStorage.SaveOriginalVersion(node.Journal, id, original.Name);
         var part = wanted.Of(node.Journal, id);
         if (withItems && part is not null) throw CommandException.BadInput("--with-items needs a full copy of the joined object");
         var handle = part is null
-            ? await OpenAsync(node, id, null, time, cancel)
-            : await TakeAsync(node, id, new(node, id, part, context.Report.Json), time, cancel);
-        if (name is not null && !withItems) names.Give(name, id);
+            ? await OpenAsync(node, id, null, timeout, cancel)
+            : await OpenPartialCopyAsync(node, id, new(node, id, part, context.Report.Json), timeout, cancel);
+        if (name is not null && !withItems) names.Assign(name, id);
         if (original is not null && (await handle.OriginalAsync(cancel)).Version != original.Name)
             await handle.ShareWithOriginalAsync(original.Name, cancel);
-        KeepInviters(node, handle, settings, inviters.Length > 0 ? inviters[0] : null);
-        var held = (await handle.StatusAsync(cancel)).Part;
-        context.Report.Tell(() =>
+        SaveInviters(node, handle, settings, inviters.Length > 0 ? inviters[0] : null);
+        var heldPart = (await handle.StatusAsync(cancel)).Part;
+        context.Report.TryWrite(() =>
         {
             var json = new JsonObject { ["event"] = "opened", ["id"] = id.ToString(), ["type"] = handle.TypeId };
-            if (held is not null) json["part"] = PartText.Json(held);
+            if (heldPart is not null) json["part"] = PartialCopyText.Json(heldPart);
             return json;
-        }, () => $"opened {id} ({handle.TypeId}){(held is null ? "" : $"\n{PartText.Of(held)}")}");
-        if (link is not null) await AccessInvitationEntrance.ComeInAsync(context.Report, node, handle, link, async () =>
+        }, () => $"opened {id} ({handle.TypeId}){(heldPart is null ? "" : $"\n{PartialCopyText.Of(heldPart)}")}");
+        if (accessKey is not null) await AccessInvitationJoin.JoinAsync(context.Report, node, handle, accessKey, async () =>
         {
-            time.ThrowIfHopeless();
-            return await time.IsOverAsync();
-        }, () => time.NobodyGave(id), cancel);
+            timeout.ThrowOnPermanentError();
+            return await timeout.HasExpiredAsync();
+        }, () => timeout.NotReceivedError(id), cancel);
         if (withItems)
         {
-            if (!await new SyncWait(SyncGoal.WeHaveTheirs) { EndsAsync = _ => time.IsOverAsync() }.ForAsync(handle, cancel))
+            if (!await new SyncWait(SyncGoal.WeHaveTheirs) { ShouldStopAsync = _ => timeout.HasExpiredAsync() }.WaitAsync(handle, cancel))
                 throw new CommandException(ExitCode.Failed, "not synced, so your items are not copied: repeat the command with a longer --timeout");
             await node.Device.TakeNameWithItemsAsync(name!, handle, cancel);
         }
-        await (untilSynced ? run.UntilSyncedAsync(handle, time, link, isNew, name: null, cancel) : WatchAsync(context.Report, node, handle, cancel));
+        await (untilSynced
+            ? syncNode.UntilSyncedAsync(handle, timeout, accessKey, isNew, name: null, cancel)
+            : WatchAsync(context.Report, node, handle, cancel));
     }
 
     private static async Task WatchAsync(Output.Report report, HhsNode node, ObjectHandle handle, CancellationToken cancel)
     {
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         bool isPrivate = (await handle.StatusAsync(CancellationToken.None)).IsPrivate;
-        var access = isPrivate ? EndedAccess.WatchAsync(report, node.Keeper.Home, handle, watching.Token) : Task.CompletedTask;
+        var access = isPrivate ? EndedAccess.WatchAsync(report, node.PrivateIndex.Home, handle, watching.Token) : Task.CompletedTask;
         try
         {
             await ServeCommand.WatchAsync(report, node, cancel);
@@ -144,14 +146,15 @@ internal static class JoinCommand
         }
     }
 
-    internal static void KeepInviters(HhsNode node, ObjectHandle handle, HhsSettings settings, KeyId? owner = null) => new Inviters(node.Journal)
-        .Add(handle.Id, handle.TypeId, settings.Peers, settings.Trackers.Select(tracker => Invitations.Tracker($"{tracker}")), (owner ?? node.KeyId).Hash);
+    internal static void SaveInviters(HhsNode node, ObjectHandle handle, HhsSettings settings, KeyId? owner = null) => new StoredInviters(node.Journal)
+        .Add(handle.Id, handle.TypeId, settings.Peers, settings.Trackers.Select(tracker => Invitations.ParseTracker($"{tracker}")), (owner ?? node.KeyId).Hash);
 
-    private static async Task<ObjectHandle> TakeAsync(HhsNode node, ContentHash id, PartSearch part, SearchTime time, CancellationToken cancel)
+    private static async Task<ObjectHandle> OpenPartialCopyAsync(HhsNode node, ContentHash id,
+        PartialCopyDownload part, SearchTimeout timeout, CancellationToken cancel)
     {
         try
         {
-            return await OpenAsync(node, id, part, time, cancel);
+            return await OpenAsync(node, id, part, timeout, cancel);
         }
         catch
         {
@@ -160,17 +163,17 @@ internal static class JoinCommand
         }
     }
 
-    private static async Task<ObjectHandle> OpenAsync(HhsNode node, ContentHash id, PartSearch? part, SearchTime time, CancellationToken cancel)
+    private static async Task<ObjectHandle> OpenAsync(HhsNode node, ContentHash id, PartialCopyDownload? part, SearchTimeout timeout, CancellationToken cancel)
     {
         while (true)
         {
-            var opening = part is null ? node.OpenAsync(id) : part.TakeAsync(cancel);
-            while (await Task.WhenAny(opening, Task.Delay(Often, cancel)) != opening)
+            var opening = part is null ? node.OpenAsync(id) : part.DownloadAsync(cancel);
+            while (await Task.WhenAny(opening, Task.Delay(PollInterval, cancel)) != opening)
             {
                 cancel.ThrowIfCancellationRequested();
-                time.ThrowIfHopeless();
-                if (part is not null) await part.LookAsync();
-                await ThrowIfOverAsync();
+                timeout.ThrowOnPermanentError();
+                if (part is not null) await part.WarnIfUntrustedAsync();
+                await ThrowIfTimedOutAsync();
             }
             try
             {
@@ -179,18 +182,18 @@ internal static class JoinCommand
             catch (HhsException refused) when (refused.Why.Code == RejectCode.TimedOut)
             {
                 // A node that was already running has its own timeout, so retry until this command's timeout has passed.
-                await ThrowIfOverAsync();
+                await ThrowIfTimedOutAsync();
             }
         }
 
-        async Task ThrowIfOverAsync()
+        async Task ThrowIfTimedOutAsync()
         {
-            if (!await time.IsOverAsync()) return;
-            var ofPart = part is null ? null : await part.FailureAsync();
-            throw ofPart ?? time.NobodyGave(id);
+            if (!await timeout.HasExpiredAsync()) return;
+            var partError = part is null ? null : await part.FailureAsync();
+            throw partError ?? timeout.NotReceivedError(id);
         }
     }
 
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     public const int TimeoutSecondsMax = 86_400;
 }

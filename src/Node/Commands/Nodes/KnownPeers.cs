@@ -19,15 +19,15 @@ internal static class KnownPeers
     /// <summary>Starts the node, and waits until each object has a connected peer, all peers have been tried, or the timeout has passed.</summary>
     /// <param name="context">The command's context.</param>
     /// <param name="objects">Returns the objects whose known peers the node connects to.</param>
-    /// <param name="more">The addresses of additional peers.</param>
+    /// <param name="extraPeers">The addresses of additional peers.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public static async Task<HhsNode> StartAsync(
-        CommandContext context, Func<IJournal, IReadOnlyList<ContentHash>> objects, string[] more, CancellationToken cancel)
+        CommandContext context, Func<IJournal, IReadOnlyList<ContentHash>> objects, string[] extraPeers, CancellationToken cancel)
     {
-        var settings = context.Settings with { Listen = [], Peers = [.. context.Settings.Peers, .. Peers.Parse(more)] };
+        var settings = context.Settings with { Listen = [], Peers = [.. context.Settings.Peers, .. Peers.Parse(extraPeers)] };
         IReadOnlyList<ContentHash> ids = [];
         // A running node already connects to its own peers, so only the additional peers are needed.
-        if (CommandIo.Current is not null) settings = settings with { Peers = [.. Peers.Parse(more)], Trackers = [] };
+        if (CommandIo.Current is not null) settings = settings with { Peers = [.. Peers.Parse(extraPeers)], Trackers = [] };
         else if (context.HasStore) settings = WithPeersOf(context, journal => ids = objects(journal), settings);
         // Add peers and trackers only after subscribing to their failures, so that no failure is missed.
         var node = await context.StartAsync(settings with { Peers = [], Trackers = [] });
@@ -44,47 +44,47 @@ internal static class KnownPeers
     }
 
     /// <summary>Sends objects to the connected peers. Returns the objects for which no peer has confirmed all of this device's changes.</summary>
-    public static async Task<IReadOnlyList<ContentHash>> HandOverAsync(HhsNode node, IReadOnlyList<ContentHash> ids)
+    public static async Task<IReadOnlyList<ContentHash>> SendToPeersAsync(HhsNode node, IReadOnlyList<ContentHash> ids)
     {
         if ((await node.PeersAsync()).Count == 0) return ids;
-        await node.HandOverAsync(ids);
-        var untaken = new List<ContentHash>();
+        await node.FlushToPeersAsync(ids);
+        var unconfirmed = new List<ContentHash>();
         foreach (var id in ids)
         {
-            if (await (await node.FollowAsync(id)).ProgressAsync() is not { Peers: > 0, Untaken: 0 }) untaken.Add(id);
+            if (await (await node.FollowAsync(id)).ProgressAsync() is not { Peers: > 0, Untaken: 0 }) unconfirmed.Add(id);
         }
-        return untaken;
+        return unconfirmed;
     }
 
     // Connects to the peers and waits until each object has one, because the first peer to connect may not have the objects.
     private static async Task ConnectAsync(CommandContext context, HhsNode node, HhsSettings settings, IReadOnlyList<ContentHash> ids, CancellationToken cancel)
     {
-        var trouble = PeerTrouble.Watch(node, context.Report.Json);
+        var errors = PeerErrors.Watch(node, context.Report.Json);
         foreach (var peer in settings.Peers) node.AddPeer(peer);
         foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
-        var unfound = new Queue<ContentHash>(ids.Where(id => node.Journal.Contains(id, id)));
-        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(BetweenLooks, cancel))
+        var withoutPeer = new Queue<ContentHash>(ids.Where(id => node.Journal.Contains(id, id)));
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(PollInterval, cancel))
         {
             var connected = (await node.PeersAsync(cancel)).Select(session => session.KeyId.Hash).ToHashSet();
-            bool areTried = trouble.IsHeardOf(settings.Peers.Where(peer => !connected.Contains(peer.KeyId)), settings.Trackers);
-            if (areTried && (settings.Trackers.Count == 0 || waited.Elapsed > TrackedWithin)) return;
+            bool areTried = errors.WereAllTried(settings.Peers.Where(peer => !connected.Contains(peer.KeyId)), settings.Trackers);
+            if (areTried && (settings.Trackers.Count == 0 || waited.Elapsed > TrackerGracePeriod)) return;
             if (connected.Count == 0) continue;
-            while (unfound.TryPeek(out var id) && (await (await node.OpenAsync(id, cancel)).ProgressAsync(cancel)).Peers > 0) unfound.Dequeue();
-            if (unfound.Count == 0 || waited.Elapsed > settings.Objects.FetchTimeout) return;
+            while (withoutPeer.TryPeek(out var id) && (await (await node.OpenAsync(id, cancel)).ProgressAsync(cancel)).Peers > 0) withoutPeer.Dequeue();
+            if (withoutPeer.Count == 0 || waited.Elapsed > settings.Objects.FetchTimeout) return;
         }
     }
 
     private static HhsSettings WithPeersOf(CommandContext context, Func<IJournal, IReadOnlyList<ContentHash>> objects, HhsSettings settings)
     {
-        var from = context.Read(journal => objects(journal).Select(id => new Inviters(journal).Of(id)).OfType<ObjectInvitation>().ToList());
+        var invitations = context.Read(journal => objects(journal).Select(id => new StoredInviters(journal).Of(id)).OfType<ObjectInvitation>().ToList());
         return settings with
         {
-            Peers = [.. settings.Peers.Union(from.SelectMany(ObjectInvitations.PeersOf))],
-            Trackers = [.. settings.Trackers.Union(from.SelectMany(Invitations.TrackersOf))],
+            Peers = [.. settings.Peers.Union(invitations.SelectMany(ObjectInvitations.PeersOf))],
+            Trackers = [.. settings.Trackers.Union(invitations.SelectMany(Invitations.TrackersOf))],
         };
     }
 
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     // This extra time is needed because the peers that a tracker names are only dialled after its response.
-    private static readonly TimeSpan TrackedWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan TrackerGracePeriod = TimeSpan.FromSeconds(3);
 }

@@ -9,42 +9,42 @@ namespace Hhs.Node.Commands.Nodes;
 
 /// <summary>Searches the local network for the devices that sent the invitation to an object.</summary>
 /// <remarks>If addresses are known, the search only begins when they have all failed, or no inviter is connected after a second.</remarks>
-internal sealed class LocalDiscoverySearch(HhsNode node, HhsSettings settings, PeerTrouble trouble, bool json) : IDisposable
+internal sealed class LocalDiscoverySearch(HhsNode node, HhsSettings settings, PeerErrors errors, bool json) : IDisposable
 {
-    private readonly CancellationTokenSource _over = new();
+    private readonly CancellationTokenSource _cancellation = new();
 
-    public void Begin(ContentHash id, IReadOnlyList<KeyId> inviters)
+    public void Start(ContentHash id, IReadOnlyList<KeyId> inviters)
     {
-        if (inviters.Count > 0) _ = SearchAsync(id, inviters, _over.Token);
+        if (inviters.Count > 0) _ = SearchAsync(id, inviters, _cancellation.Token);
     }
 
     public void Dispose()
     {
-        _over.Cancel();
-        _over.Dispose();
+        _cancellation.Cancel();
+        _cancellation.Dispose();
     }
 
-    private async Task SearchAsync(ContentHash id, IReadOnlyList<KeyId> inviters, CancellationToken over)
+    private async Task SearchAsync(ContentHash id, IReadOnlyList<KeyId> inviters, CancellationToken cancel)
     {
         if (settings.Peers.Count + settings.Trackers.Count > 0 && !settings.Lan)
         {
             var waited = Stopwatch.StartNew();
-            while (waited.Elapsed < AddressesAnswerWithin && !trouble.IsHeardOf(settings.Peers, settings.Trackers)) await Task.Delay(Often, over);
-            if ((await node.PeersAsync(over)).Any(peer => inviters.Contains(peer.KeyId))) return;
+            while (waited.Elapsed < StartDelay && !errors.WereAllTried(settings.Peers, settings.Trackers)) await Task.Delay(PollInterval, cancel);
+            if ((await node.PeersAsync(cancel)).Any(peer => inviters.Contains(peer.KeyId))) return;
         }
-        node.SeekNear(id, inviters, isToBegin: true);
-        trouble.Near = NobodyHeard;
-        await Task.Delay(AllAnswerWithin, over);
-        bool isHeard = (await node.NearAsync(over)).Nodes.Any(near => near.Key is { } key && inviters.Contains(key));
-        if (isHeard) trouble.Near = null;
-        else if ((await node.PeersAsync(over)).Count == 0)
-            Failure.Warn(Console.Error, json, $"{NobodyHeard}. The search goes on for up to {settings.Objects.FetchTimeout.TotalSeconds:0} s");
+        node.SearchLan(id, inviters, startDiscovery: true);
+        errors.LocalDiscoveryError = NotFoundMessage;
+        await Task.Delay(ResponseTimeout, cancel);
+        bool isFound = (await node.LanPeersAsync(cancel)).Nodes.Any(near => near.Key is { } key && inviters.Contains(key));
+        if (isFound) errors.LocalDiscoveryError = null;
+        else if ((await node.PeersAsync(cancel)).Count == 0)
+            Failure.Warn(Console.Error, json, $"{NotFoundMessage}. The search goes on for up to {settings.Objects.FetchTimeout.TotalSeconds:0} s");
     }
 
-    private static readonly string NobodyHeard = "the device that invited you was not found on this network. Start 'hhs serve' there, and open "
+    private static readonly string NotFoundMessage = "the device that invited you was not found on this network. Start 'hhs serve' there, and open "
         + $"port {LanSocket.Port} (UDP and TCP) in its firewall. If that device has a new identity, ask for a new invitation";
 
-    private static readonly TimeSpan AddressesAnswerWithin = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan AllAnswerWithin = TimeSpan.FromSeconds(6);   // By this time, the search request has been sent three times.
+    private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(6);   // By this time, the search request has been sent three times.
 }

@@ -10,7 +10,7 @@ internal static class OfferCommand
 {
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
+        var target = ObjectCommand.ObjectArgument();
         var to = new Argument<string[]>("WHO")
         {
             Description = $"The allow list: '{EveryoneWord}', or key ids (or public keys) of peers. Without it, the current list is shown",
@@ -29,10 +29,10 @@ internal static class OfferCommand
             await using var node = await context.OpenOfflineAsync();
             var names = new ObjectNames(node.Journal);
             var id = names.Resolve(parsed.GetValue(target)!);
-            var asked = Read(parsed.GetValue(to)!, parsed.GetValue(holders), parsed.GetValue(capability), names);
-            if (asked is Audience.Keys(var keys)) await PeerKeys.RequireNoPersonAsync(node, keys);
-            if (asked is Audience.Holders holding) await CheckAsync(node, holding, context.Report);
-            if (asked is not null) await node.OfferToAsync(id, asked);
+            var requested = ParseAudience(parsed.GetValue(to)!, parsed.GetValue(holders), parsed.GetValue(capability), names);
+            if (requested is Audience.Keys(var keys)) await PeerKeys.RejectUserKeysAsync(node, keys);
+            if (requested is Audience.Holders holding) await CheckAsync(node, holding, context.Report);
+            if (requested is not null) await node.OfferToAsync(id, requested);
             var audience = await node.AudienceAsync(id);
             context.Report.Write(() => Json(id, audience), () => $"{id} can be downloaded by {Text(audience)}");
             return ExitCode.Ok;
@@ -40,7 +40,7 @@ internal static class OfferCommand
         return command;
     }
 
-    private static Audience? Read(string[] to, string? holders, string? capability, ObjectNames names)
+    private static Audience? ParseAudience(string[] to, string? holders, string? capability, ObjectNames names)
     {
         if ((holders is null) != (capability is null)) throw CommandException.BadInput("--holders CAPS and --capability PERMISSION go together");
         if (holders is not null)

@@ -28,8 +28,9 @@ internal sealed class PeerOptions
     /// <param name="parsed">The command line.</param>
     /// <param name="settings">The settings from the configuration.</param>
     /// <param name="invitation">The invitation that the user gave, or null.</param>
-    /// <param name="kept">Returns the stored peers from which the object came. They are used if no invitation, peer or tracker is given.</param>
-    public (HhsSettings Settings, KeyId[] Inviters) Read(ParseResult parsed, HhsSettings settings, ObjectInvitation? invitation, Func<ObjectInvitation?> kept)
+    /// <param name="readStored">Returns the stored peers from which the object came. They are used if no invitation, peer or tracker is given.</param>
+    public (HhsSettings Settings, KeyId[] Inviters) Read(ParseResult parsed, HhsSettings settings,
+        ObjectInvitation? invitation, Func<ObjectInvitation?> readStored)
     {
         settings = _tls.ApplyTo(settings, parsed) with
         {
@@ -37,18 +38,18 @@ internal sealed class PeerOptions
             Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(_peer)!)],
             Trackers = [.. settings.Trackers, .. Trackers.Parse(parsed.GetValue(_tracker)!)],
         };
-        var from = invitation ?? (settings.Peers.Count + settings.Trackers.Count > 0 ? null : kept());
-        if (from is not null)
+        var source = invitation ?? (settings.Peers.Count + settings.Trackers.Count > 0 ? null : readStored());
+        if (source is not null)
         {
             settings = settings with
             {
-                Peers = [.. settings.Peers, .. ObjectInvitations.PeersOf(from).Except(settings.Peers)],
-                Trackers = [.. settings.Trackers, .. Invitations.TrackersOf(from).Except(settings.Trackers)],
+                Peers = [.. settings.Peers, .. ObjectInvitations.PeersOf(source).Except(settings.Peers)],
+                Trackers = [.. settings.Trackers, .. Invitations.TrackersOf(source).Except(settings.Trackers)],
             };
         }
-        if (parsed.GetValue(_noLan) || LanSwitch.IsOff) settings = settings with { Lan = false, IsNeverOnLan = true };
+        if (parsed.GetValue(_noLan) || LanSwitch.IsOff) settings = settings with { Lan = false, IsLanForbidden = true };
         if (parsed.GetValue(_timeout) is { } seconds)
             settings = settings with { Objects = settings.Objects with { FetchTimeout = TimeSpan.FromSeconds(seconds) } };
-        return (settings, settings.IsNeverOnLan ? [] : [.. (from?.Peers ?? []).Select(peer => new KeyId(peer.KeyId))]);
+        return (settings, settings.IsLanForbidden ? [] : [.. (source?.Peers ?? []).Select(peer => new KeyId(peer.KeyId))]);
     }
 }

@@ -17,27 +17,28 @@ internal static class PeersCommand
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);
-            if (CommandIo.Current is null) throw await context.NoNodeAsync();
+            if (CommandIo.Current is null) throw await context.NoNodeErrorAsync();
             await using var node = await context.OpenOfflineAsync();
             if (parsed.GetValue(near))
             {
-                ShowNear(context.Report, await node.NearAsync(), (await node.PeersAsync()).Select(peer => peer.KeyId).ToHashSet());
+                ShowDiscovered(context.Report, await node.LanPeersAsync(), (await node.PeersAsync()).Select(peer => peer.KeyId).ToHashSet());
                 return ExitCode.Ok;
             }
             var peers = await node.PeersAsync();
-            foreach (var peer in peers) context.Report.Write(() => Json(peer), () => string.Join('\n', [Text(peer), .. NoRoomText.Lines(peer, node.Journal)]));
-            foreach (var trouble in await node.DoorTroublesAsync()) context.Report.Warn(Report.Visible($"{trouble}"));
+            foreach (var peer in peers)
+                context.Report.Write(() => Json(peer), () => string.Join('\n', [Text(peer), .. RelayQuotaText.Lines(peer, node.Journal)]));
+            foreach (var error in await node.BlindRelayErrorsAsync()) context.Report.Warn(Report.Visible($"{error}"));
             foreach (var key in await node.BlockedAsync())
                 context.Report.Write(() => new JsonObject { ["keyId"] = key.ToString(), ["blocked"] = true }, () => $"{key}  blocked");
             if (peers.Count > 0 || context.Report.Json) return ExitCode.Ok;
-            string next = (await node.NearAsync()).Port is null ? "" : ": 'hhs peers --near' shows the nodes found on this network";
-            Failure.Warn(Console.Error, json: false, $"no peer is connected{next}");
+            string hint = (await node.LanPeersAsync()).Port is null ? "" : ": 'hhs peers --near' shows the nodes found on this network";
+            Failure.Warn(Console.Error, json: false, $"no peer is connected{hint}");
             return ExitCode.Ok;
         });
         return command;
     }
 
-    private static void ShowNear(Report report, LocalDiscoveryActor.Near near, IReadOnlySet<KeyId> connected)
+    private static void ShowDiscovered(Report report, LocalDiscoveryActor.NearbyNodes near, IReadOnlySet<KeyId> connected)
     {
         if (near.Port is not { } port) throw CommandException.NotFound("local discovery is off on this node: start it with 'hhs serve --lan'");
         report.Write(
@@ -65,10 +66,10 @@ internal static class PeersCommand
 
     private static string Text(MeshProtocol.PeerInfo peer)
     {
-        List<string> said = [$"{peer.KeyId}", $"{(peer.Inbound ? "from" : "to")} {peer.Remote}"];
-        if (peer.Kind == PeerKind.Original) said.Add("original");
-        if (peer.RoundTrip is { } time) said.Add(string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.0} ms"));
-        if (peer.Note is { } note) said.Add(note);
-        return string.Join("  ", said);
+        List<string> parts = [$"{peer.KeyId}", $"{(peer.Inbound ? "from" : "to")} {peer.Remote}"];
+        if (peer.Kind == PeerKind.Original) parts.Add("original");
+        if (peer.RoundTrip is { } time) parts.Add(string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.0} ms"));
+        if (peer.Note is { } note) parts.Add(note);
+        return string.Join("  ", parts);
     }
 }

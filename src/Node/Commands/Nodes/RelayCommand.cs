@@ -44,7 +44,7 @@ internal static class RelayCommand
         {
             var context = new CommandContext(parsed);
             var settings = context.Settings;
-            if (parsed.GetValue(listen) is { Length: > 0 } addresses) settings = settings with { Listen = [.. addresses.Select(Peers.Listen)] };
+            if (parsed.GetValue(listen) is { Length: > 0 } addresses) settings = settings with { Listen = [.. addresses.Select(Peers.ParseListenAddress)] };
             if (settings.Listen.Count == 0) throw CommandException.BadInput("peers cannot reach this server: give --listen ws://127.0.0.1:4000");
             settings = tls.ApplyTo(settings, parsed);
             cluster.ApplyTo(context, parsed);
@@ -55,17 +55,17 @@ internal static class RelayCommand
                 ObjectBytesMax = Sizes.Read(objectBytes, parsed) ?? quotas.ObjectBytesMax,
                 Retain = parsed.GetValue(retain) is { } days ? TimeSpan.FromDays(days) : quotas.Retain,
             };
-            if (parsed.GetValue(objectsPerKey) is { } objectsOfOne) quotas = quotas with { ObjectsPerKeyMax = objectsOfOne };
-            if (Sizes.Read(bytesPerKey, parsed) is { } bytesOfOne) quotas = quotas with { BytesPerKeyMax = bytesOfOne };
+            if (parsed.GetValue(objectsPerKey) is { } objectsPerKeyMax) quotas = quotas with { ObjectsPerKeyMax = objectsPerKeyMax };
+            if (Sizes.Read(bytesPerKey, parsed) is { } bytesPerKeyMax) quotas = quotas with { BytesPerKeyMax = bytesPerKeyMax };
             settings = settings with
             {
                 Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)],
                 Trackers = [.. settings.Trackers, .. Trackers.Parse(parsed.GetValue(tracker)!)],
-                Announce = [.. settings.Announce, .. parsed.GetValue(announce)!.Select(Peers.Listen)],
+                Announce = [.. settings.Announce, .. parsed.GetValue(announce)!.Select(Peers.ParseListenAddress)],
                 Relay = relay with
                 {
                     Enabled = !parsed.GetValue(blind), Blind = parsed.GetValue(blind), Quotas = quotas,
-                    Allow = [.. relay.Allow, .. parsed.GetValue(allow)!.Select(Key)],
+                    Allow = [.. relay.Allow, .. parsed.GetValue(allow)!.Select(ParseKey)],
                     ServeAll = relay.ServeAll || parsed.GetValue(serveAll),
                 },
             };
@@ -82,7 +82,7 @@ internal static class RelayCommand
         return relay.ServeAll ? $"{keys}; anybody who knows an id can download" : keys;
     }
 
-    private static KeyId Key(string text) => KeyId.TryParse(Accents.Seen(text), out var key)
+    private static KeyId ParseKey(string text) => KeyId.TryParse(NameNormalizer.Clean(text), out var key)
         ? key
         : throw CommandException.BadInput($"'{text}' is not a key id: expected 44 characters of Base64, as 'hhs id' shows them");
 }

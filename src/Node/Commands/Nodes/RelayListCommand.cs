@@ -20,53 +20,54 @@ internal static class RelayListCommand
             var hosted = CommandIo.Current is { Settings.Relay.Enabled: true } running ? await running.Node.HostingAsync(cancel) : null;
             return context.Read(journal =>
             {
-                Damage.WarnOfAll(context.Report, journal);
+                DamageCheck.WarnForAllObjects(context.Report, journal);
                 return Show(context.Report, hosted ?? new(RelayRecord.Load(journal)));
             });
         });
         return command;
     }
 
-    public static bool IsAsked(ParseResult parsed) => parsed.CommandResult.Command.Name == Name;
+    public static bool IsRequested(ParseResult parsed) => parsed.CommandResult.Command.Name == Name;
 
     private static int Show(Report report, RelayProtocol.Hosted hosting)
     {
         var hosted = hosting.Objects.ToLookup(one => one.Owner);
         var refused = hosting.Refused.ToDictionary(one => one.Key);
-        var uses = hosted.Select(objects => objects.Key).Union(refused.Keys)
-            .Select(key => new Use(key, [.. hosted[key]], refused.GetValueOrDefault(key)))
-            .OrderByDescending(use => use.Bytes).ToList();
-        if (report.Json) uses.ForEach(use => report.Write(() => Json(use), () => ""));
-        else if (uses.Count == 0) Failure.Warn(Console.Error, json: false, "this store holds no objects for others");
-        else report.Table(["key", "objects", "size", "last use", "no room"], uses.Select(Row));
+        var usages = hosted.Select(objects => objects.Key).Union(refused.Keys)
+            .Select(key => new KeyUsage(key, [.. hosted[key]], refused.GetValueOrDefault(key)))
+            .OrderByDescending(usage => usage.Bytes).ToList();
+        if (report.Json) usages.ForEach(usage => report.Write(() => Json(usage), () => ""));
+        else if (usages.Count == 0) Failure.Warn(Console.Error, json: false, "this store holds no objects for others");
+        else report.Table(["key", "objects", "size", "last use", "no room"], usages.Select(Row));
         return ExitCode.Ok;
     }
 
-    private static JsonObject Json(Use use) => new()
+    private static JsonObject Json(KeyUsage usage) => new()
     {
-        ["keyId"] = use.Key.ToString(), ["objects"] = use.Objects.Count, ["bytes"] = use.Bytes, ["lastUsed"] = use.LastUsed,
-        ["tooLarge"] = JsonLine.Array(use.TooLarge, one => one.Id.ToString()),
-        ["refusedAt"] = use.Refused?.At, ["refusedBy"] = use.Refused?.Limit.Option(),
+        ["keyId"] = usage.Key.ToString(), ["objects"] = usage.Objects.Count, ["bytes"] = usage.Bytes, ["lastUsed"] = usage.LastUsed,
+        ["tooLarge"] = JsonLine.Array(usage.TooLarge, one => one.Id.ToString()),
+        ["refusedAt"] = usage.Refused?.At, ["refusedBy"] = usage.Refused?.Limit.Option(),
     };
 
-    private static string[] Row(Use use) =>
-        [use.Key.ToString(), use.Objects.Count.ToString(CultureInfo.InvariantCulture), Sizes.Text(use.Bytes), LastUse(use), string.Join("; ", Troubles(use))];
+    private static string[] Row(KeyUsage usage) =>
+        [usage.Key.ToString(), usage.Objects.Count.ToString(CultureInfo.InvariantCulture), Sizes.Text(usage.Bytes),
+            LastUse(usage), string.Join("; ", QuotaProblems(usage))];
 
-    private static string LastUse(Use use)
+    private static string LastUse(KeyUsage usage)
     {
-        if (use.Objects.Any(one => one.Users > 0)) return "now";
-        return use.LastUsed is { } at ? Time(at) : "";
+        if (usage.Objects.Any(one => one.Users > 0)) return "now";
+        return usage.LastUsed is { } at ? Time(at) : "";
     }
 
-    private static IEnumerable<string> Troubles(Use use)
+    private static IEnumerable<string> QuotaProblems(KeyUsage usage)
     {
-        if (use.Refused is { } refused) yield return $"refused {Time(refused.At)} by {refused.Limit.Option()}";
-        if (use.TooLarge.Count > 0) yield return $"{use.TooLarge.Count} grown too large";
+        if (usage.Refused is { } refused) yield return $"refused {Time(refused.At)} by {refused.Limit.Option()}";
+        if (usage.TooLarge.Count > 0) yield return $"{usage.TooLarge.Count} grown too large";
     }
 
     private static string Time(DateTimeOffset at) => at.ToLocalTime().ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
 
-    private sealed record Use(KeyId Key, IReadOnlyList<HostedObject> Objects, RefusedKey? Refused)
+    private sealed record KeyUsage(KeyId Key, IReadOnlyList<HostedObject> Objects, RefusedKey? Refused)
     {
         public long Bytes => Objects.Sum(one => one.Bytes);
 

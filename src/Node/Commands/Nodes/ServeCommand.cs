@@ -36,7 +36,7 @@ internal static class ServeCommand
         {
             var context = new CommandContext(parsed);
             var settings = context.Settings;
-            if (parsed.GetValue(listen) is { Length: > 0 } addresses) settings = settings with { Listen = [.. addresses.Select(Peers.Listen)] };
+            if (parsed.GetValue(listen) is { Length: > 0 } addresses) settings = settings with { Listen = [.. addresses.Select(Peers.ParseListenAddress)] };
             settings = tls.ApplyTo(settings, parsed);
             cluster.ApplyTo(context, parsed);
             settings = settings with
@@ -44,11 +44,11 @@ internal static class ServeCommand
                 Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)],
                 Trackers = [.. settings.Trackers, .. Trackers.Parse(parsed.GetValue(tracker)!)],
                 Via = [.. settings.Via, .. Peers.Parse(parsed.GetValue(via)!)],
-                Announce = [.. settings.Announce, .. parsed.GetValue(announce)!.Select(Peers.Listen)],
+                Announce = [.. settings.Announce, .. parsed.GetValue(announce)!.Select(Peers.ParseListenAddress)],
             };
             bool hasAddress = settings.Listen.Count + settings.Peers.Count + settings.Trackers.Count + settings.Via.Count > 0;
             bool mayUseLan = !parsed.GetValue(noLan) && !LanSwitch.IsOff && !context.IsInCluster;
-            settings = settings with { Lan = mayUseLan && (settings.Lan || parsed.GetValue(lan) || !hasAddress), IsNeverOnLan = !mayUseLan };
+            settings = settings with { Lan = mayUseLan && (settings.Lan || parsed.GetValue(lan) || !hasAddress), IsLanForbidden = !mayUseLan };
             if (!hasAddress && !settings.Lan)
             {
                 throw CommandException.BadInput(
@@ -62,34 +62,35 @@ internal static class ServeCommand
     }
 
     /// <summary>Runs a node until the command is cancelled. Fails if the node stops by itself or is removed from its cluster.</summary>
-    public static async Task<int> RunAsync(CommandContext context, HhsSettings settings, StoreCommands commands, IPEndPoint? healthAt, CancellationToken cancel)
+    public static async Task<int> RunAsync(CommandContext context, HhsSettings settings, StoreCommands commands,
+        IPEndPoint? healthAddress, CancellationToken cancel)
     {
         // Start collecting metrics before the node starts, so that the first events are counted too.
-        using var metrics = healthAt is null ? null : new MetricsText();
-        using var exporter = Exporter.Start();
+        using var metrics = healthAddress is null ? null : new PrometheusMetrics();
+        using var exporter = TelemetryExporter.Start();
         await using var node = await StartAsync(context, settings);
         // Do not wait for running calls at shutdown, because commands have already had time to finish when the control socket closes.
         if (context.IsInCluster) node.AbandonCalls();
-        node.Keeper.FetchAll();
-        await using var tables = context.IsInCluster ? null : KeptFiles.Start(node, context.Report.Warn);
+        node.PrivateIndex.FetchAll();
+        await using var tables = context.IsInCluster ? null : RegisteredDatabases.Start(node, context.Report.Warn);
         await using var control = ControlServer.Start(node, settings, commands, context.Report.Warn);
-        await using var health = healthAt is null ? null : await HealthEndpoint.StartAsync(healthAt, node, metrics!);
+        await using var health = healthAddress is null ? null : await HealthEndpoint.StartAsync(healthAddress, node, metrics!);
         if (context.IsInCluster && Bootstrap.IsNeeded(node.System.Settings.Config)) await Bootstrap.StartAsync(node.System, health?.Address);
-        PeerTrouble.Watch(node, context.Report.Json);
-        if (PhraseNotes.Warning(node.Journal) is { } phrase) context.Report.Warn(phrase);
-        int? lanPort = settings.Lan ? (await node.NearAsync(CancellationToken.None)).Port : null;
-        context.Report.Tell(() => new JsonObject
+        PeerErrors.Watch(node, context.Report.Json);
+        if (RecoveryPhraseNotes.Warning(node.Journal) is { } phrase) context.Report.Warn(phrase);
+        int? lanPort = settings.Lan ? (await node.LanPeersAsync(CancellationToken.None)).Port : null;
+        context.Report.TryWrite(() => new JsonObject
         {
             ["event"] = "listening", ["keyId"] = node.KeyId.ToString(), ["addresses"] = JsonLine.Array(Addresses(node), a => a),
             ["lan"] = settings.Lan, ["lanPort"] = lanPort, ["health"] = health?.Address,
-        }, () => string.Join('\n', FirstLines(node, settings, health?.Address, lanPort)));
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var watching = WatchAsync(context.Report, node, ending.Token, context.IsInCluster);
-        if (await Task.WhenAny(watching, Membership.RemovedAsync(node)) != watching) await ending.CancelAsync();
+        }, () => string.Join('\n', StartupLines(node, settings, health?.Address, lanPort)));
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var watching = WatchAsync(context.Report, node, cancellation.Token, context.IsInCluster);
+        if (await Task.WhenAny(watching, Membership.RemovedAsync(node)) != watching) await cancellation.CancelAsync();
         await watching;
-        if (!cancel.IsCancellationRequested) await PutOutAsync(context, node);
+        if (!cancel.IsCancellationRequested) await FailAfterRemovalAsync(context, node);
         if (context.IsInCluster)
-            context.Report.Tell(() => new JsonObject { ["event"] = "leaving" }, () => "leaving    the cluster, handing over its objects");
+            context.Report.TryWrite(() => new JsonObject { ["event"] = "leaving" }, () => "leaving    the cluster, handing over its objects");
         return ExitCode.Ok;
     }
 
@@ -99,7 +100,7 @@ internal static class ServeCommand
         {
             return await context.ServeAsync(settings);
         }
-        catch (JournalException held) when (held.Fault == JournalFault.Locked)
+        catch (JournalException locked) when (locked.Fault == JournalFault.Locked)
         {
             throw new CommandException(ExitCode.Store, $"a node runs on the store in {context.DataDirectory} already, "
                 + $"or another process has it open{context.StoreHolder}. "
@@ -110,19 +111,19 @@ internal static class ServeCommand
     // Fails the command after the node was removed from its cluster or has stopped by itself.
     // Other nodes own its objects now, and the operator wants to restart it.
     // So the process exits by force if the shutdown hangs, for example on an unreachable database.
-    private static async Task PutOutAsync(CommandContext context, HhsNode node)
+    private static async Task FailAfterRemovalAsync(CommandContext context, HhsNode node)
     {
-        var why = Membership.WhyItStopped(node) is { } misfit ? CommandException.BadInput(misfit) : Downed();
-        if (await Task.WhenAny(node.System.WhenTerminated, Task.Delay(PatienceWithTheEnd)) == node.System.WhenTerminated) throw why;
-        Failure.Write(Console.Error, context.Report.Json, why.Code, why.Message);
-        Environment.Exit(why.Code);
+        var error = Membership.IncompatibilityReason(node) is { } reason ? CommandException.BadInput(reason) : DownedError();
+        if (await Task.WhenAny(node.System.WhenTerminated, Task.Delay(ShutdownTimeout)) == node.System.WhenTerminated) throw error;
+        Failure.Write(Console.Error, context.Report.Json, error.Code, error.Message);
+        Environment.Exit(error.Code);
     }
 
-    private static CommandException Downed() => new(ExitCode.Network,
+    private static CommandException DownedError() => new(ExitCode.Network,
         "this node was removed from the cluster (downed), or could not reach the other nodes: start it again. "
         + "Acknowledged writes are stored. Writes in progress may or may not be");
 
-    private static IEnumerable<string> FirstLines(HhsNode node, HhsSettings settings, string? health, int? lanPort)
+    private static IEnumerable<string> StartupLines(HhsNode node, HhsSettings settings, string? health, int? lanPort)
     {
         foreach (string address in Addresses(node)) yield return $"listening  {address}";
         if (health is not null) yield return $"health     {health}";
@@ -153,7 +154,7 @@ internal static class ServeCommand
                 bool isShown = await TryShowAsync(line, node, isInCluster, cancel);
                 // In a cluster the status is polled, because changes on other nodes raise no signal in this process.
                 if (isShown && !isInCluster) await Task.WhenAny(changes.WaitAsync(cancel), node.System.WhenTerminated);
-                await Task.Delay(isInCluster ? SeldomLook : OftenLook, cancel);
+                await Task.Delay(isInCluster ? ClusterRefreshInterval : RefreshInterval, cancel);
             }
         }
         // The command was cancelled, or the node has stopped by itself.
@@ -172,16 +173,16 @@ internal static class ServeCommand
             var hidden = await Task.Run(() => UnlistedObjects.In(node.Journal), cancel).WaitAsync(cancel);
             var objects = (await node.ObjectsAsync(cancel)).Where(o => !hidden.Contains(o.Id)).ToList();
             int parts = isInCluster ? 0 : (await node.PartsAsync(cancel)).ExceptBy(objects.Select(o => o.Id), part => part.Id).Count();
-            line.Tell(objects.Count, parts, objects.Sum(o => o.Entries), (await node.PeersAsync(cancel)).Count);
+            line.Update(objects.Count, parts, objects.Sum(o => o.Entries), (await node.PeersAsync(cancel)).Count);
             return true;
         }
-        catch (Exception away) when (away is JournalException { MayPass: true } or HhsException)
+        catch (Exception error) when (error is JournalException { IsTransient: true } or HhsException)
         {
             return false;
         }
     }
 
-    private static readonly TimeSpan OftenLook = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan PatienceWithTheEnd = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan SeldomLook = TimeSpan.FromSeconds(5);   // Poll rarely in a cluster, because all nodes query the same database.
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ClusterRefreshInterval = TimeSpan.FromSeconds(5);   // Poll rarely in a cluster, because all nodes query the same database.
 }

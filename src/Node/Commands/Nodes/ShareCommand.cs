@@ -14,82 +14,84 @@ internal static class ShareCommand
 {
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
+        var target = ObjectCommand.ObjectArgument();
         var peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
             "Address of a peer that has the object; repeat for more. Default: where this node listens");
         var tracker = Options.Repeated("--tracker", "[KEYID@]ws://HOST:PORT", "A tracker that knows peers; repeat for more");
         var words = new Option<bool>("--words") { Description = "Also print it as words, to be read aloud and typed" };
         var noQr = new Option<bool>("--no-qr") { Description = "Leave out the QR code" };
         var command = new Command("share", "Print an invitation to an object, for 'hhs join'") { target, peer, tracker, words, noQr };
-        var link = new AccessInvitationOptions(command);
+        var accessOptions = new AccessInvitationOptions(command);
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
-            bool isToSend = link.IsAsked(parsed) && parsed.GetValue(peer) is { Length: > 0 } && context.HasStore;
-            await using var node = await (isToSend ? context.StartAsync(Unconnected(context.Settings)) : context.OpenOfflineAsync());
+            bool shouldSend = accessOptions.IsRequested(parsed) && parsed.GetValue(peer) is { Length: > 0 } && context.HasStore;
+            await using var node = await (shouldSend ? context.StartAsync(WithoutConnections(context.Settings)) : context.OpenOfflineAsync());
             var handle = await node.OpenAsync(new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!));
-            Damage.Warn(context.Report, node.Journal, handle.Id);
-            var asked = parsed.GetValue(tracker)!;
+            DamageCheck.Warn(context.Report, node.Journal, handle.Id);
+            var givenTrackers = parsed.GetValue(tracker)!;
             var status = await handle.StatusAsync();
-            var opened = link.Of(parsed, status.IsPrivate);
-            var trackers = (asked.Length > 0 ? asked : context.Settings.Trackers.Select(t => t.ToString())).Select(Invitations.Tracker).ToList();
+            var access = accessOptions.Read(parsed, status.IsPrivate);
+            var trackers = (givenTrackers.Length > 0 ? givenTrackers : context.Settings.Trackers.Select(t => t.ToString()))
+                .Select(Invitations.ParseTracker).ToList();
             bool isPart = status.Part is not null;
             IReadOnlyList<PeerAddress> peers = Peers.Parse(parsed.GetValue(peer)!);
-            if (peers.Count == 0 && !isPart) peers = Own(node, context);
+            if (peers.Count == 0 && !isPart) peers = OwnAddresses(node, context);
             if (isPart && peers.Count + trackers.Count == 0)
             {
                 throw new CommandException(ExitCode.Refused,
                     "this is a partial copy, and peers cannot download it from this node: give the --peer KEYID@ws://HOST:PORT that it came from");
             }
             // On a local network, a key without an address is enough. The exception is a running node that has local discovery turned off.
-            bool isNear = !LanSwitch.IsOff && (CommandIo.Current is null || context.Settings.Lan);
-            if (peers.Count + trackers.Count == 0 && !isNear)
+            bool canUseLan = !LanSwitch.IsOff && (CommandIo.Current is null || context.Settings.Lan);
+            if (peers.Count + trackers.Count == 0 && !canUseLan)
                 throw CommandException.BadInput("the invitation would have no address: first start 'hhs serve --listen ws://HOST:PORT' in another terminal, "
                     + "or 'hhs serve --lan' for people on this network. Or give a --peer KEYID@ws://HOST:PORT or a --tracker");
-            byte[] bytes = Invitations.Write(handle.Id, handle.TypeId, node.KeyId, peers, trackers, opened?.Key);
-            if (opened is not null) await opened.OpenAsync(handle);
-            PeerAddress[] others = isToSend ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
+            byte[] bytes = Invitations.Encode(handle.Id, handle.TypeId, node.KeyId, peers, trackers, access?.Key);
+            if (access is not null) await access.OpenAsync(handle);
+            PeerAddress[] others = shouldSend ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
             bool? isSent = others.Length == 0 ? null
                 : await AccessInvitationDelivery.SendAsync(context, node, handle, others, parsed.GetValue(target)!, cancel);
-            foreach (var trouble in await node.DoorTroublesAsync()) context.Report.Warn(Report.Visible($"{trouble}"));
+            foreach (var error in await node.BlindRelayErrorsAsync()) context.Report.Warn(Report.Visible($"{error}"));
             Show(context.Report, bytes, peers, peers.Count + trackers.Count == 0, parsed.GetValue(words), !parsed.GetValue(noQr),
-                opened?.Told ?? (status.IsPrivate ? AccessInvitationOptions.ToldOfNone : ToldOfOpen), isSent);
+                access?.Note ?? (status.IsPrivate ? AccessInvitationOptions.NoAccessNote : UnencryptedNote), isSent);
             return ExitCode.Ok;
         });
         return command;
     }
 
     // Returns settings without any connections, so that the node only contacts the peers that the invitation names.
-    private static HhsSettings Unconnected(HhsSettings settings) => settings with { Listen = [], Peers = [], Trackers = [], Lan = false };
+    private static HhsSettings WithoutConnections(HhsSettings settings) => settings with { Listen = [], Peers = [], Trackers = [], Lan = false };
 
     // Returns this node's addresses. If the node is not listening, the configured addresses are used, except those with port 0, which is
     // only chosen at the start.
-    private static IReadOnlyList<PeerAddress> Own(HhsNode node, CommandContext context)
+    private static IReadOnlyList<PeerAddress> OwnAddresses(HhsNode node, CommandContext context)
     {
         var listening = node.Listening.Count > 0 ? node.Listening : context.Settings.Listen;
-        var addresses = DialableAddresses.ToInvite(listening, context.Settings.Announce, context.Settings.Tls, [.. node.Doors.Select(door => door.Endpoint)]);
+        var addresses = DialableAddresses.ForInvitation(listening, context.Settings.Announce, context.Settings.Tls,
+            [.. node.Doors.Select(door => door.Endpoint)]);
         return [.. addresses.Select(address => new PeerAddress(node.KeyId.Hash, address))];
     }
 
-    private static void Show(Report report, byte[] bytes, IReadOnlyList<PeerAddress> peers, bool isForNear, bool asWords, bool asQr,
-        string whatItGives, bool? isSent)
+    private static void Show(Report report, byte[] bytes, IReadOnlyList<PeerAddress> peers, bool isForLan, bool asWords, bool asQr,
+        string accessNote, bool? isSent)
     {
         string link = InvitationUri.Write(bytes);
         var words = InvitationWords.Write(bytes);
         string hint = string.Join(' ', words.Take(InvitationWords.HintWords));
         report.Write(
             () => new JsonObject { ["invitation"] = link, ["words"] = asWords ? string.Join(' ', words) : null, ["begins"] = hint, ["sent"] = isSent },
-            () => string.Join('\n', [link, .. asWords ? words.Chunk(WordsInLine).Select(line => string.Join(' ', line)) : []]));
+            () => string.Join('\n', [link, .. asWords ? words.Chunk(WordsPerLine).Select(line => string.Join(' ', line)) : []]));
         // Hints go to standard error, so that a terminal shows them and a pipe receives only the invitation.
-        if (!report.Json) Report.Try(() => Console.Error.WriteLine(string.Join('\n', Hints())));
+        if (!report.Json) Report.IgnoreIoErrors(() => Console.Error.WriteLine(string.Join('\n', Hints())));
 
         IEnumerable<string> Hints()
         {
             if (asQr) yield return QrCode(link);
             yield return $"It begins with the words: {hint}. 'hhs join' shows them, too, so you can compare. Joining needs the whole invitation.";
-            yield return whatItGives;
+            yield return accessNote;
             if (isSent == true) yield return "A peer that it names has the object as it is now, so this device can go offline.";
-            if (isForNear)
+            if (isForLan)
                 yield return "It names no address: it is for people on the same network, while 'hhs serve' runs here. "
                     + "For others, run 'hhs serve --via' with a relay's address, and share again.";
             if (peers.Count > 0 && peers.All(p => p.Endpoint.IsLoopback))
@@ -104,7 +106,7 @@ internal static class ShareCommand
         return code.GetGraphicSmall(drawQuietZones: true);
     }
 
-    private const int WordsInLine = 8;
-    private const string ToldOfOpen = "Anybody who sees it can download the object with all its history, and learns the key ids and addresses in it. "
+    private const int WordsPerLine = 8;
+    private const string UnencryptedNote = "Anybody who sees it can download the object with all its history, and learns the key ids and addresses in it. "
         + "It cannot be revoked.";
 }

@@ -13,7 +13,7 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary>
 /// The node that <c>hhs join</c> and <c>hhs sync</c> use: it connects to the peers, waits until an object is synced, and prints the result.
 /// </summary>
-internal sealed class SyncNode(CommandContext context, HhsSettings settings, HhsNode node, PeerTrouble trouble, ArrivalLine arrival)
+internal sealed class SyncNode(CommandContext context, HhsSettings settings, HhsNode node, PeerErrors errors, SyncProgressLine progressLine)
 {
     public HhsNode Node => node;
 
@@ -21,51 +21,51 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
     public static async Task RunAsync(
         CommandContext context, HhsSettings settings, StoreCommands commands, ContentHash id, KeyId[] inviters, Func<SyncNode, Task> work)
     {
-        using var arrival = new ArrivalLine(context.Report);   // Create this before the node, so that it counts the first bytes too.
+        using var progressLine = new SyncProgressLine(context.Report);   // Create this before the node, so that it counts the first bytes too.
         // The node gets the longest timeout, because the command applies its own.
         // Peers and trackers are added after subscribing to their failures, so that none is missed.
-        var patient = settings.Objects with { FetchTimeout = SearchTime.Longest(settings) };
-        await using var node = await context.StartAsync(settings with { Peers = [], Trackers = [], Objects = patient });
+        var objectSettings = settings.Objects with { FetchTimeout = SearchTimeout.MaxDuration(settings) };
+        await using var node = await context.StartAsync(settings with { Peers = [], Trackers = [], Objects = objectSettings });
         await using var control = CommandIo.Current is null ? ControlServer.Start(node, settings, commands) : null;
-        var trouble = PeerTrouble.Watch(node, context.Report.Json, ofNeighbours: true);
+        var errors = PeerErrors.Watch(node, context.Report.Json, includesLocalPeers: true);
         foreach (var peer in settings.Peers) node.AddPeer(peer);
         foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
-        using var near = new LocalDiscoverySearch(node, settings, trouble, context.Report.Json);
-        near.Begin(id, inviters);
-        await work(new(context, settings, node, trouble, arrival));
+        using var discovery = new LocalDiscoverySearch(node, settings, errors, context.Report.Json);
+        discovery.Start(id, inviters);
+        await work(new(context, settings, node, errors, progressLine));
     }
 
-    public SearchTime NewTime() => new(node, settings, trouble);
+    public SearchTimeout NewTimeout() => new(node, settings, errors);
 
     /// <summary>
     /// Waits until an object and its attachments are synced, and prints the result. If a name is given, the result and the warnings include it.
     /// </summary>
-    public async Task UntilSyncedAsync(ObjectHandle handle, SearchTime time, SecretKey? link, bool isNew, string? name, CancellationToken cancel)
+    public async Task UntilSyncedAsync(ObjectHandle handle, SearchTimeout timeout, SecretKey? accessKey, bool isNew, string? name, CancellationToken cancel)
     {
         var id = handle.Id;
         ObjectProtocol.Status status;
-        bool isTaken;
-        AttachmentsOwed owed;
+        bool isConfirmed;
+        PendingAttachments pending;
         try
         {
-            (status, isTaken) = await SyncAsync(handle, time, cancel);
+            (status, isConfirmed) = await SyncAsync(handle, timeout, cancel);
             // Do the membership upkeep now and sync its entries, because this node exits before it would do so by itself.
-            if (status.IsPrivate && await AccessInvitationEntrance.TendAsync(node, handle, link))
-                (status, isTaken) = await SyncAsync(handle, time, cancel);
-            owed = await AttachmentWait.UntilDoneAsync(node, id, settings.Objects.FetchTimeout, arrival, cancel);
+            if (status.IsPrivate && await AccessInvitationJoin.RunUpkeepAsync(node, handle, accessKey))
+                (status, isConfirmed) = await SyncAsync(handle, timeout, cancel);
+            pending = await AttachmentWait.UntilDoneAsync(node, id, settings.Objects.FetchTimeout, progressLine, cancel);
         }
         finally
         {
-            arrival.End();
+            progressLine.End();
         }
-        AttachmentWait.Warn(owed, Warn);
-        bool isSynced = isTaken && owed.ToOffer == 0;
-        await node.HandOverAsync([]);
+        AttachmentWait.Warn(pending, Warn);
+        bool isSynced = isConfirmed && pending.ToOffer == 0;
+        await node.FlushToPeersAsync([]);
         // Wait to learn the inviter's other peers, because the inviter may be offline when this device next connects.
         if (isNew) await node.WhenIntroducedAsync(cancel);
-        var ended = await EndedAccess.OfAsync(node.Keeper.Home, status);
+        var ended = await EndedAccess.OfAsync(node.PrivateIndex.Home, status);
         string verdict = $"{(isSynced ? "synced" : "received")} {name}".TrimEnd();
-        arrival.End();   // End the progress line again, because the sync of another object may have written to it.
+        progressLine.End();   // End the progress line again, because the sync of another object may have written to it.
         context.Report.Write(() =>
         {
             var json = new JsonObject
@@ -75,52 +75,52 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
             };
             if (name is not null) json["name"] = name;
             if (ended is not null) json["ended"] = ended.Json();
-            if (AttachmentWait.Json(owed) is { } left) json["attachments"] = left;
+            if (AttachmentWait.Json(pending) is { } attachments) json["attachments"] = attachments;
             return json;
-        }, () => $"{verdict}: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(NameHere())}")}");
-        if (!isTaken) Warn("no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
+        }, () => $"{verdict}: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(LocalName())}")}");
+        if (!isConfirmed) Warn("no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
         if (status is { IsPrivate: true, Access: MemberAccess.None })
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
-        if (status.MissingEntries > 0) Damage.Warn(context.Report, node.Journal, id);
-        await MovedObject.TellAsync(context.Report, node.Keeper.Home, status);
+        if (status.MissingEntries > 0) DamageCheck.Warn(context.Report, node.Journal, id);
+        await MovedObject.WarnAsync(context.Report, node.PrivateIndex.Home, status);
 
-        void Warn(string said) => context.Report.Warn(name is null ? said : $"{name}: {said}");
+        void Warn(string message) => context.Report.Warn(name is null ? message : $"{name}: {message}");
 
-        string NameHere() => new ObjectNames(node.Journal).All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}";
+        string LocalName() => new ObjectNames(node.Journal).All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}";
     }
 
     // Waits until this node has all entries that the connected peers have announced, and one peer has this node's changes.
     // A stronger goal is impossible, because other peers may connect and write at any time.
-    private async Task<(ObjectProtocol.Status Status, bool IsTaken)> SyncAsync(ObjectHandle handle, SearchTime time, CancellationToken cancel)
+    private async Task<(ObjectProtocol.Status Status, bool IsTaken)> SyncAsync(ObjectHandle handle, SearchTimeout timeout, CancellationToken cancel)
     {
-        var (last, isShared, isOver) = (default(SyncProgress), false, false);
-        var wait = new SyncWait(SyncGoal.Both) { EndsAsync = IsOverAsync };
+        var (last, isShared, hasTimedOut) = (default(SyncProgress), false, false);
+        var wait = new SyncWait(SyncGoal.Both) { ShouldStopAsync = HasTimedOutAsync };
         ObjectProtocol.Status status;
-        bool isTaken;
-        do (isTaken, status) = (await wait.ForAsync(handle, cancel), await handle.StatusAsync(cancel));
-        while (!isOver && status.Part is { IsWholeComing: true });
-        if (!isOver || last.IsSynced) return (status, isTaken);
-        if (await MisfitAsync(handle.Id) is { } misfit)
-            throw new CommandException(ExitCode.Failed, $"{misfit}. 'hhs original {handle.Id.Short}' shows which version this device follows");
-        if (!isShared) throw time.NobodyGave(handle.Id);
+        bool isConfirmed;
+        do (isConfirmed, status) = (await wait.WaitAsync(handle, cancel), await handle.StatusAsync(cancel));
+        while (!hasTimedOut && status.Part is { IsWholeComing: true });
+        if (!hasTimedOut || last.IsSynced) return (status, isConfirmed);
+        if (await FindIncompatibilityAsync(handle.Id) is { } incompatibility)
+            throw new CommandException(ExitCode.Failed, $"{incompatibility}. 'hhs original {handle.Id.Short}' shows which version this device follows");
+        if (!isShared) throw timeout.NotReceivedError(handle.Id);
         throw new CommandException(ExitCode.Failed,
-            $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s, at {status.Entries} entries ({arrival.Doing(last)}): "
+            $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s, at {status.Entries} entries ({progressLine.DescribeWait(last)}): "
             + "repeat the command with a longer --timeout. The downloaded entries are kept");
 
-        async Task<bool> IsOverAsync(SyncProgress progress)
+        async Task<bool> HasTimedOutAsync(SyncProgress progress)
         {
             (last, isShared) = (progress, isShared || progress.Peers + progress.Unheard > 0);
-            time.ThrowIfHopeless();
-            await arrival.TellAsync(handle, progress);
-            return isOver = await time.IsOverAsync();
+            timeout.ThrowOnPermanentError();
+            await progressLine.UpdateAsync(handle, progress);
+            return hasTimedOut = await timeout.HasExpiredAsync();
         }
     }
 
     // Returns the note about a peer that stopped syncing the object because it follows another release of the TypeScript version, or null.
     // Such a peer stays connected for other objects.
-    private async Task<string?> MisfitAsync(ContentHash id)
+    private async Task<string?> FindIncompatibilityAsync(ContentHash id)
     {
-        string begins = $"object {id.Short} is not synced with it";
-        return (await node.PeersAsync()).Select(peer => peer.Note).FirstOrDefault(note => note?.Contains(begins, StringComparison.Ordinal) == true);
+        string marker = $"object {id.Short} is not synced with it";
+        return (await node.PeersAsync()).Select(peer => peer.Note).FirstOrDefault(note => note?.Contains(marker, StringComparison.Ordinal) == true);
     }
 }

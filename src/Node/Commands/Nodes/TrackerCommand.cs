@@ -31,16 +31,16 @@ internal static class TrackerCommand
         command.SetAction((parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
-            Uri[] addresses = parsed.GetValue(listen) is { Length: > 0 } given ? [.. given.Select(Peers.Listen)] : [.. context.Settings.Listen];
+            Uri[] addresses = parsed.GetValue(listen) is { Length: > 0 } given ? [.. given.Select(Peers.ParseListenAddress)] : [.. context.Settings.Listen];
             if (addresses.Length == 0) throw CommandException.BadInput("peers cannot reach this tracker: give --listen ws://127.0.0.1:4433");
             var settings = context.Settings.Tracker;
             settings = settings with
             {
-                ConnectionsMax = Positive(parsed, connections, settings.ConnectionsMax),
+                ConnectionsMax = ReadPositive(parsed, connections, settings.ConnectionsMax),
                 Registry = settings.Registry with
                 {
-                    EntriesMax = Positive(parsed, announcements, settings.Registry.EntriesMax),
-                    PeersPerTopicMax = Positive(parsed, peers, settings.Registry.PeersPerTopicMax),
+                    EntriesMax = ReadPositive(parsed, announcements, settings.Registry.EntriesMax),
+                    PeersPerTopicMax = ReadPositive(parsed, peers, settings.Registry.PeersPerTopicMax),
                 },
             };
             return RunAsync(context, settings, tls.ApplyTo(context.Settings, parsed).Tls, addresses, parsed.GetValue(health), cancel);
@@ -48,24 +48,24 @@ internal static class TrackerCommand
         return command;
     }
 
-    private static int Positive(ParseResult parsed, Option<int?> option, int otherwise) => parsed.GetValue(option) switch
+    private static int ReadPositive(ParseResult parsed, Option<int?> option, int fallback) => parsed.GetValue(option) switch
     {
-        null => otherwise,
+        null => fallback,
         int value and > 0 => value,
         _ => throw CommandException.BadInput($"{option.Name} must be above zero"),
     };
 
     private static async Task<int> RunAsync(
-        CommandContext context, TrackerServerSettings settings, TlsSettings tls, Uri[] listen, IPEndPoint? healthAt, CancellationToken cancel)
+        CommandContext context, TrackerServerSettings settings, TlsSettings tls, Uri[] listen, IPEndPoint? healthAddress, CancellationToken cancel)
     {
-        using var metrics = healthAt is null ? null : new MetricsText();
-        using var exporter = Exporter.Start();
+        using var metrics = healthAddress is null ? null : new PrometheusMetrics();
+        using var exporter = TelemetryExporter.Start();
         TrackerMetrics.Zero();
         var identity = context.Identity;
-        OpenFiles.Require(OpenFiles.ForNodes);
-        void Warn(string said) => Output.Failure.Warn(Console.Error, context.Report.Json, said);
-        var limits = OpenFiles.Bound(TrackerActor.LimitsOf(settings, context.Settings.Transport), Warn);
-        var system = ActorSystem.Create("hhs-tracker", context.SystemConfig.WithFallback(HhsNode.Quiet).WithFallback(HhsSettings.Reference));
+        FileDescriptorLimit.Require(FileDescriptorLimit.MinForNodes);
+        void Warn(string message) => Output.Failure.Warn(Console.Error, context.Report.Json, message);
+        var limits = FileDescriptorLimit.CapConnections(TrackerActor.LimitsOf(settings, context.Settings.Transport), Warn);
+        var system = ActorSystem.Create("hhs-tracker", context.SystemConfig.WithFallback(HhsNode.OwnSystemConfig).WithFallback(HhsSettings.Reference));
         try
         {
             ITransport[] transports =
@@ -75,10 +75,10 @@ internal static class TrackerCommand
                 transports.ToDictionary(t => t.Scheme), listen, context.DataDirectory, settings, TimeProvider.System)), "tracker");
             object answer = await tracker.Ask(TrackerProtocol.GetReady.Instance, cancel);
             if (answer is Status.Failure failure) throw failure.Cause;
-            await using var health = healthAt is null ? null : await HealthEndpoint.StartAsync(healthAt, null, metrics!);
-            Tell(context.Report, (TrackerProtocol.Ready)answer, tls, health?.Address);
-            await Stopped(cancel);
-            await tracker.GracefulStop(StopWithin);
+            await using var health = healthAddress is null ? null : await HealthEndpoint.StartAsync(healthAddress, null, metrics!);
+            PrintAddresses(context.Report, (TrackerProtocol.Ready)answer, tls, health?.Address);
+            await WaitForCancellationAsync(cancel);
+            await tracker.GracefulStop(StopTimeout);
             return ExitCode.Ok;
         }
         finally
@@ -87,11 +87,11 @@ internal static class TrackerCommand
         }
     }
 
-    private static void Tell(Report report, TrackerProtocol.Ready ready, TlsSettings tls, string? health)
+    private static void PrintAddresses(Report report, TrackerProtocol.Ready ready, TlsSettings tls, string? health)
     {
         var dialable = ready.Listening.SelectMany(listening => DialableAddresses.Of(listening, [], tls));
         string[] addresses = [.. dialable.Select(l => new PeerAddress(ready.KeyId.Hash, l).ToString().TrimEnd('/'))];
-        report.Tell(
+        report.TryWrite(
             () => new JsonObject
             {
                 ["event"] = "tracking", ["keyId"] = ready.KeyId.ToString(), ["addresses"] = JsonLine.Array(addresses, a => a), ["health"] = health,
@@ -99,12 +99,12 @@ internal static class TrackerCommand
             () => string.Join('\n', addresses.Select(a => $"tracking   {a}").Concat(health is null ? [] : [$"health     {health}"])));
     }
 
-    private static async Task Stopped(CancellationToken cancel)
+    private static async Task WaitForCancellationAsync(CancellationToken cancel)
     {
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = cancel.Register(() => stopped.TrySetResult());
         await stopped.Task;
     }
 
-    private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 }

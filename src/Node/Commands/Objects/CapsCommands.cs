@@ -18,22 +18,22 @@ internal static class CapsCommands
             Description = "Public keys, as 'hhs id' shows them on their owners' machines",
             Arity = ArgumentArity.OneOrMore,
         };
-        return ObjectCommand.Writing(new Command("enroll", "Add users' public keys to a permissions object") { keys }, async (parsed, node, handle) =>
+        return ObjectCommand.WithWriteAction(new Command("enroll", "Add users' public keys to a permissions object") { keys }, async (parsed, node, handle) =>
         {
             PublicKey[] all = [.. parsed.GetValue(keys)!.Select(Keys.ParseKey)];
-            var caps = Caps(handle, "enroll");
+            var caps = AsPermissions(handle, "enroll");
             ContentHash entry = default;
             foreach (var key in all) entry = await caps.AddIdentityAsync(key);
             return (entry, $"enrolled {string.Join(", ", all.Select(k => k.KeyId))}");
         });
     }
 
-    public static Command Grant() => OnHolder(new Command("grant", "Give a permission to a user"), GrantAsync);
+    public static Command Grant() => WithHolderArguments(new Command("grant", "Give a permission to a user"), GrantAsync);
 
     public static Command Revoke() =>
-        OnHolder(new Command("revoke", "Take a permission from a user. Earlier changes stay, concurrent ones are ignored"), RevokeAsync);
+        WithHolderArguments(new Command("revoke", "Take a permission from a user. Earlier changes stay, concurrent ones are ignored"), RevokeAsync);
 
-    public static Command Advance() => ObjectCommand.Writing(
+    public static Command Advance() => ObjectCommand.WithWriteAction(
         new Command("advance", "Apply the current permissions to an object"),
         async (_, _, handle) => (await handle.AdvanceReferenceAsync(), "advanced"));
 
@@ -45,71 +45,73 @@ internal static class CapsCommands
             Description = "Permission whose holders may grant and revoke it. The creators always may",
             HelpName = "PERMISSION",
         };
-        return ObjectCommand.Writing(new Command("define", "Create a permission in a permissions object") { name, managers }, async (parsed, _, handle) =>
+        return ObjectCommand.WithWriteAction(new Command("define", "Create a permission in a permissions object") { name, managers },
+            async (parsed, _, handle) =>
         {
-            string[] by = parsed.GetValue(managers) is { Length: > 0 } given ? given : [CapabilityType.CreatorManager];
-            CreateOptions.RequireCapability(parsed.GetValue(name)!);
-            return (await Caps(handle, "define").CreateCapabilityAsync(parsed.GetValue(name)!, by), $"defined {parsed.GetValue(name)}");
+            string[] managedBy = parsed.GetValue(managers) is { Length: > 0 } given ? given : [CapabilityType.CreatorManager];
+            CreateOptions.ValidateCapabilityName(parsed.GetValue(name)!);
+            return (await AsPermissions(handle, "define").CreateCapabilityAsync(parsed.GetValue(name)!, managedBy), $"defined {parsed.GetValue(name)}");
         });
     }
 
     public static Command Abolish()
     {
         var name = new Argument<string>("PERMISSION") { Description = "Name of the permission" };
-        return ObjectCommand.Writing(new Command("abolish", "Delete a permission, for all users") { name }, async (parsed, store, handle) =>
+        return ObjectCommand.WithWriteAction(new Command("abolish", "Delete a permission, for all users") { name }, async (parsed, store, handle) =>
         {
-            var entry = await Caps(handle, "abolish").DeleteCapabilityAsync(parsed.GetValue(name)!);
+            var entry = await AsPermissions(handle, "abolish").DeleteCapabilityAsync(parsed.GetValue(name)!);
             WarnUntilAdvanced(parsed, store, handle.Id);
             return (entry, $"abolished {parsed.GetValue(name)}");
         });
     }
 
-    private static async Task<(ContentHash?, string)> GrantAsync(ParseResult parsed, StoredObjects _, CapabilitiesHandle caps, KeyId who, string cap)
+    private static async Task<(ContentHash?, string)> GrantAsync(ParseResult parsed, StoredObjects _, CapabilitiesHandle caps, KeyId grantee, string cap)
     {
-        bool wasLost = !await caps.HasAsync(who, cap) && await caps.Object.LogAsync().Select(entry => entry.Payload).OfType<Literal.Map>()
-            .AnyAsync(said => (said.Text("action"), said.Text("grantee"), said.Text("capName")) == ("grant", $"{who}", cap));
-        var granted = await caps.GrantAsync(who, cap);
+        bool wasLost = !await caps.HasAsync(grantee, cap) && await caps.Object.LogAsync().Select(entry => entry.Payload).OfType<Literal.Map>()
+            .AnyAsync(payload => (payload.Text("action"), payload.Text("grantee"), payload.Text("capName")) == ("grant", $"{grantee}", cap));
+        var granted = await caps.GrantAsync(grantee, cap);
         if (wasLost)
         {
             Failure.Warn(Console.Error, parsed.GetValue(GlobalOptions.Json),
                 $"this key had lost '{cap}'. Its changes since then count if they arrive after 'hhs advance': to prevent that, sync with its device first");
         }
-        return (granted, $"granted {cap}: {who}");
+        return (granted, $"granted {cap}: {grantee}");
     }
 
     // The revocation is written even if the user does not hold the permission, because it also wins over a concurrent grant that has not arrived yet.
-    private static async Task<(ContentHash?, string)> RevokeAsync(ParseResult parsed, StoredObjects store, CapabilitiesHandle caps, KeyId who, string cap)
+    private static async Task<(ContentHash?, string)> RevokeAsync(ParseResult parsed, StoredObjects store, CapabilitiesHandle caps, KeyId grantee, string cap)
     {
-        bool wasHeld = await caps.HasAsync(who, cap);
-        var entry = await caps.RevokeAsync(who, cap);
+        bool wasHeld = await caps.HasAsync(grantee, cap);
+        var entry = await caps.RevokeAsync(grantee, cap);
         if (wasHeld) WarnUntilAdvanced(parsed, store, caps.Id);
-        return (entry, wasHeld ? $"revoked {cap}: {who}" : $"{who} did not hold {cap}, and a concurrent grant does not count");
+        return (entry, wasHeld ? $"revoked {cap}: {grantee}" : $"{grantee} did not hold {cap}, and a concurrent grant does not count");
     }
 
     private static void WarnUntilAdvanced(ParseResult parsed, StoredObjects store, ContentHash caps)
     {
-        if (Dependents.FirstOf(caps, store.Journal) is not { } governed) return;
-        string name = new ObjectNames(store.Journal).All.FirstOrDefault(named => named.Id == governed).Name ?? governed.ToString();
+        if (Dependents.FirstOf(caps, store.Journal) is not { } dependent) return;
+        string name = new ObjectNames(store.Journal).All.FirstOrDefault(named => named.Id == dependent).Name ?? dependent.ToString();
         Failure.Warn(Console.Error, parsed.GetValue(GlobalOptions.Json),
             $"this applies to an object only after 'hhs advance': run it for '{name}', and for each other object with these permissions");
     }
 
-    private static Command OnHolder(Command command, Func<ParseResult, StoredObjects, CapabilitiesHandle, KeyId, string, Task<(ContentHash?, string)>> write)
+    private static Command WithHolderArguments(Command command, Func<ParseResult, StoredObjects,
+        CapabilitiesHandle, KeyId, string, Task<(ContentHash?, string)>> write)
     {
-        var who = new Argument<string>("KEYID") { Description = "Key id (or public key) of the user, as 'hhs id' shows it on their device" };
+        var grantee = new Argument<string>("KEYID") { Description = "Key id (or public key) of the user, as 'hhs id' shows it on their device" };
         var cap = new Argument<string>("PERMISSION") { Description = "Name of the permission" };
-        command.Arguments.Add(who);
+        command.Arguments.Add(grantee);
         command.Arguments.Add(cap);
-        return ObjectCommand.Writing(command, (parsed, store, handle) =>
+        return ObjectCommand.WithWriteAction(command, (parsed, store, handle) =>
         {
-            var id = Keys.ParseId(parsed.GetValue(who)!);
-            return write(parsed, store, Caps(handle, command.Name), id, parsed.GetValue(cap)!);
+            var id = Keys.ParseId(parsed.GetValue(grantee)!);
+            return write(parsed, store, AsPermissions(handle, command.Name), id, parsed.GetValue(cap)!);
         });
     }
 
-    private static CapabilitiesHandle Caps(ObjectHandle handle, string command)
+    private static CapabilitiesHandle AsPermissions(ObjectHandle handle, string command)
     {
-        bool hasCapabilities = Kinds.Of(handle.TypeId) == Kinds.Caps || handle.TypeId == SpaceType.Id;
-        return hasCapabilities ? new(handle) : throw Kinds.Wrong(handle, command, "permissions object, or a space with permissions");
+        bool hasCapabilities = TypeNames.Of(handle.TypeId) == TypeNames.Caps || handle.TypeId == SpaceType.Id;
+        return hasCapabilities ? new(handle) : throw TypeNames.WrongTypeError(handle, command, "permissions object, or a space with permissions");
     }
 }

@@ -14,8 +14,8 @@ internal static class ConflictCommands
 {
     public static Command Conflicts()
     {
-        var target = ObjectCommand.Target();
-        var child = ObjectCommand.Child();
+        var target = ObjectCommand.ObjectArgument();
+        var child = ObjectCommand.ChildOption();
         var command = new Command("conflicts", "List the conflicts between concurrent changes") { target, child };
         command.SetAction((parsed, _) => ListAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child)));
         return command;
@@ -31,26 +31,26 @@ internal static class ConflictCommands
         };
         var subject = new Option<string?>("--subject") { Description = "Which conflict, if there are several, as 'hhs conflicts' shows it", HelpName = "TEXT" };
         var command = new Command("resolve", "Resolve a conflict, or retry or dismiss a transaction that was rolled back") { words, subject };
-        return ObjectCommand.Writing(command, async (parsed, store, handle) =>
+        return ObjectCommand.WithWriteAction(command, async (parsed, store, handle) =>
         {
             if (handle.TypeId == SpaceType.Id) return await ReviewCommands.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
-            string choice = Choice(parsed.GetValue(words)!);
+            string choice = ParseChoice(parsed.GetValue(words)!);
             var all = await handle.ConflictsAsync();
-            string? about = parsed.GetValue(subject);
-            var fitting = about is null ? all : [.. all.Where(c => Subject(c) == about)];
-            if (fitting.Count == 0 && about is null) throw CommandException.NotFound("nothing is in conflict");
-            if (fitting.Count == 0) throw CommandException.NotFound($"nothing about '{about}' is in conflict: 'hhs conflicts' lists the conflicts");
-            if (fitting.Count > 1)
+            string? subjectFilter = parsed.GetValue(subject);
+            var matching = subjectFilter is null ? all : [.. all.Where(c => Subject(c) == subjectFilter)];
+            if (matching.Count == 0 && subjectFilter is null) throw CommandException.NotFound("nothing is in conflict");
+            if (matching.Count == 0) throw CommandException.NotFound($"nothing about '{subjectFilter}' is in conflict: 'hhs conflicts' lists the conflicts");
+            if (matching.Count > 1)
             {
-                string subjects = string.Join(", ", fitting.Select(Subject));
-                throw CommandException.BadInput($"there are {fitting.Count} conflicts: say which with --subject ({subjects})");
+                string subjects = string.Join(", ", matching.Select(Subject));
+                throw CommandException.BadInput($"there are {matching.Count} conflicts: say which with --subject ({subjects})");
             }
-            int index = IsEntry(choice) ? IndexOfEntry(fitting[0], choice) : await IndexOfNumberAsync(store, handle, fitting[0], choice);
-            return (await handle.ResolveAsync(fitting[0], index), $"kept {ShownCandidate.Text(fitting[0].Candidates[index])}");
+            int index = IsEntry(choice) ? IndexOfEntry(matching[0], choice) : await IndexOfNumberAsync(store, handle, matching[0], choice);
+            return (await handle.ResolveAsync(matching[0], index), $"kept {CandidateDisplay.Text(matching[0].Candidates[index])}");
         });
     }
 
-    private static string Choice(string[] words) => words is [var text] && (IsEntry(text) || NumberOf(text) >= 1) ? text
+    private static string ParseChoice(string[] words) => words is [var text] && (IsEntry(text) || NumberOf(text) >= 1) ? text
         : throw CommandException.BadInput(
             $"CHOICE must be a whole number such as 1 or 2, or an entry, as 'hhs conflicts' shows them: '{string.Join(' ', words)}' is not");
 
@@ -68,7 +68,7 @@ internal static class ConflictCommands
 
     private static async Task<int> IndexOfNumberAsync(StoredObjects store, ObjectHandle handle, Conflict conflict, string choice)
     {
-        if (new ShownConflicts(store.Journal).Of(handle.Id) is { } shown && await HasChangedAsync(handle, conflict, shown))
+        if (new ConflictListings(store.Journal).VersionOf(handle.Id) is { } listedVersion && await HasChangedAsync(handle, conflict, listedVersion))
         {
             throw new CommandException(ExitCode.Refused,
                 "nothing is resolved: the conflicting values have changed since 'hhs conflicts' numbered them. Run it again");
@@ -77,12 +77,12 @@ internal static class ConflictCommands
         return number <= count ? number - 1 : throw CommandException.BadInput($"there is no value {number}: choose 1 to {count}");
     }
 
-    private static async Task<bool> HasChangedAsync(ObjectHandle handle, Conflict now, Position shown)
+    private static async Task<bool> HasChangedAsync(ObjectHandle handle, Conflict current, Position listedVersion)
     {
         try
         {
-            var then = (await handle.ConflictsAsync(shown)).FirstOrDefault(conflict => Subject(conflict) == Subject(now));
-            return then is not null && !then.Candidates.Select(each => each.Entry).SequenceEqual(now.Candidates.Select(each => each.Entry));
+            var listed = (await handle.ConflictsAsync(listedVersion)).FirstOrDefault(conflict => Subject(conflict) == Subject(current));
+            return listed is not null && !listed.Candidates.Select(each => each.Entry).SequenceEqual(current.Candidates.Select(each => each.Entry));
         }
         // The listed version no longer exists, because a partial copy has moved to a newer snapshot or the object was downloaded again.
         catch (HhsException)
@@ -97,7 +97,7 @@ internal static class ConflictCommands
         var handle = await ObjectCommand.OpenAsync(store, target, child);
         var version = (await handle.StatusAsync()).Frontier;
         var conflicts = handle.TypeId == SpaceType.Id ? await OfSpaceAsync(handle) : await handle.ConflictsAsync(version);
-        if (conflicts.Count > 0 && handle.TypeId != SpaceType.Id) new ShownConflicts(store.Journal).Keep(handle.Id, version);
+        if (conflicts.Count > 0 && handle.TypeId != SpaceType.Id) new ConflictListings(store.Journal).Save(handle.Id, version);
         if (context.Report.Json)
         {
             foreach (var conflict in conflicts) context.Report.Write(() => Json(conflict), () => "");
@@ -105,8 +105,9 @@ internal static class ConflictCommands
         }
         if (conflicts.Count == 0) Console.Out.WriteLine("nothing is in conflict");
         else context.Report.Table(["subject", "choice", "value", "author", "entry"], [.. conflicts.SelectMany(RowsOf)]);
-        foreach (var alike in conflicts.Where(conflict => conflict.Hint is not null).GroupBy(conflict => conflict.Hint))
-            Console.Out.WriteLine($"{Report.Visible(Subject(alike.First()))}{(alike.Skip(1).Any() ? $" and {alike.Count() - 1} more" : "")}: {alike.Key}");
+        foreach (var sameHint in conflicts.Where(conflict => conflict.Hint is not null).GroupBy(conflict => conflict.Hint))
+            Console.Out.WriteLine(
+                $"{Report.Visible(Subject(sameHint.First()))}{(sameHint.Skip(1).Any() ? $" and {sameHint.Count() - 1} more" : "")}: {sameHint.Key}");
         return ExitCode.Ok;
     }
 
@@ -118,14 +119,14 @@ internal static class ConflictCommands
     }
 
     private static JsonObject Json(Conflict conflict) =>
-        new() { ["subject"] = Subject(conflict), ["candidates"] = JsonLine.Array(conflict.Candidates, ShownCandidate.Json), ["hint"] = conflict.Hint };
+        new() { ["subject"] = Subject(conflict), ["candidates"] = JsonLine.Array(conflict.Candidates, CandidateDisplay.Json), ["hint"] = conflict.Hint };
 
     private static IEnumerable<string[]> RowsOf(Conflict conflict)
     {
         foreach (var (i, each) in conflict.Candidates.Index())
         {
             string choice = i == ConflictWinner.Index.GetOffset(conflict.Candidates.Count) ? $"{i + 1} (shown)" : $"{i + 1}";
-            yield return [Report.Visible(Subject(conflict)), choice, ShownCandidate.Text(each), each.Author ?? "", each.Entry.ToString()];
+            yield return [Report.Visible(Subject(conflict)), choice, CandidateDisplay.Text(each), each.Author ?? "", each.Entry.ToString()];
         }
     }
 

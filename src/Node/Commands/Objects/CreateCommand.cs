@@ -11,16 +11,16 @@ internal static class CreateCommand
     {
         var create = new Command("create", "Create an object: a map, set, list, text, record, counter or another type");
         var map = new Command("map", "Create a map: rows by key, as a record stores them. Write with 'hhs set NAME KEY COLUMN VALUE' or 'hhs import'");
-        create.Subcommands.Add(CreateOptions.Of(map, _ => made => made.Governed(RecordPayloads.Create(made.Seed))));
-        foreach (var type in Kinds.Types.Descriptions)
+        create.Subcommands.Add(CreateOptions.BuildCommand(map, _ => newObject => newObject.Governed(RecordPayloads.Create(newObject.Seed))));
+        foreach (var type in TypeNames.Types.Descriptions)
         {
             var command = type.ShortName switch
             {
-                Kinds.Caps => CreateCaps.Make(),
+                TypeNames.Caps => CreateCaps.Make(),
                 "record" => CreateRecord.Make(type),
                 "set" => CreateSet.Make(),
                 "space" => CreateSpace.Make(),
-                _ => Plain(type),
+                _ => MakeGeneric(type),
             };
             if (type.Name != type.ShortName) command.Aliases.Add(type.Name);
             create.Subcommands.Add(command);
@@ -29,15 +29,15 @@ internal static class CreateCommand
     }
 
     // Builds the subcommand for a type that has no options of its own.
-    private static Command Plain(TypeDescription type)
+    private static Command MakeGeneric(TypeDescription type)
     {
         var initial = new InitialOptions();
         var command = new Command(type.ShortName, $"Create {type.Title}. Operations: {string.Join(", ", type.Operations.Select(operation => operation.Word))}");
         initial.AddTo(command, type);
-        return CreateOptions.Of(command, parsed =>
+        return CreateOptions.BuildCommand(command, parsed =>
         {
-            var begins = initial.Read(parsed, type);
-            return made => type.Create(made with { Initial = begins });
+            var initialValue = initial.Read(parsed, type);
+            return newObject => type.Create(newObject with { Initial = initialValue });
         });
     }
 }

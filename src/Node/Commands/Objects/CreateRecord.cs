@@ -20,40 +20,42 @@ internal static class CreateRecord
         var open = new Option<bool>("--open") { Description = "Also allow fields that are not in the schema" };
         var command = new Command("record", "Create a record. Operations: set, remove, add, keep, update") { fields, required, open };
         initial.AddTo(command, type);
-        return CreateOptions.Of(command, parsed =>
+        return CreateOptions.BuildCommand(command, parsed =>
         {
-            var begins = initial.Read(parsed, type) as Literal.Map;
-            var schema = Schema(parsed.GetValue(fields)!, parsed.GetValue(required)!, parsed.GetValue(open));
-            return made => made.Governed(RecordPayloads.Create(made.Seed, begins is null ? null : AsAsked(begins, schema), schema, parsed.GetValue(open)));
+            var initialFields = initial.Read(parsed, type) as Literal.Map;
+            var schema = ParseSchema(parsed.GetValue(fields)!, parsed.GetValue(required)!, parsed.GetValue(open));
+            return newObject => newObject.Governed(RecordPayloads.Create(newObject.Seed, initialFields is null
+                ? null
+                : ConvertToSchema(initialFields, schema), schema, parsed.GetValue(open)));
         });
     }
 
     // Parses initial values as JSON where the schema requires another type than a string, because arguments are always text.
-    private static Literal.Map AsAsked(Literal.Map values, Dictionary<string, FieldRule>? schema)
+    private static Literal.Map ConvertToSchema(Literal.Map values, Dictionary<string, FieldRule>? schema)
     {
         foreach (var (name, value) in values.Entries.ToArray())
         {
-            bool asksForOther = schema?.GetValueOrDefault(name) is { Type: not ("string" or "any") };
-            if (asksForOther && value is Literal.String { Value: var text } && Values.IsJson(text))
+            bool needsJson = schema?.GetValueOrDefault(name) is { Type: not ("string" or "any") };
+            if (needsJson && value is Literal.String { Value: var text } && Values.IsJson(text))
                 values = values.With(name, Values.Parse(text, asJson: true));
         }
         return values;
     }
 
-    private static Dictionary<string, FieldRule>? Schema(string[] fields, string[] required, bool open)
+    private static Dictionary<string, FieldRule>? ParseSchema(string[] fields, string[] required, bool open)
     {
         if (fields.Length == 0 && (required.Length > 0 || open))
             throw CommandException.BadInput("--required and --open need a schema: give its fields with --field FIELD=TYPE");
         var schema = new Dictionary<string, FieldRule>(StringComparer.Ordinal);
         foreach (string text in fields)
         {
-            var (field, type) = CreateOptions.Pair(text, "--field", "FIELD=TYPE");
+            var (field, type) = CreateOptions.SplitPair(text, "--field", "FIELD=TYPE");
             bool isValue = ValueTypes.Contains(type);
-            string? content = Kinds.Nested(type, field)?.Text("type");
+            string? content = TypeNames.Nested(type, field)?.Text("type");
             if (!isValue && content is null)
             {
                 throw CommandException.BadInput(
-                    $"--field '{text}': '{type}' is not a type; a field holds {string.Join(", ", ValueTypes)}, or one of {Kinds.Nestable}");
+                    $"--field '{text}': '{type}' is not a type; a field holds {string.Join(", ", ValueTypes)}, or one of {TypeNames.NestableNames}");
             }
             schema[field] = isValue ? new(type, required.Contains(field)) : new("object", ContentType: content);
         }

@@ -14,18 +14,18 @@ internal static class CreateSet
         var nested = new Option<bool>("--nested") { Description = "The elements are sets themselves" };
         var command = new Command("set", "Create a set (OR-Set). Operations: add, delete") { elements, barrierAdd, barrierDelete, redundant, nested };
         var originals = new OriginalOptions(command, "There, two equal concurrent changes are one operation");
-        return CreateOptions.Of(command, parsed =>
+        return CreateOptions.BuildCommand(command, parsed =>
         {
             bool nests = parsed.GetValue(nested), adds = parsed.GetValue(barrierAdd), deletes = parsed.GetValue(barrierDelete);
             if (adds && deletes) throw CommandException.BadInput("--barrier-add and --barrier-delete exclude each other: choose whether add or remove wins");
             if (nests && parsed.GetValue(elements)!.Length > 0) throw CommandException.BadInput("a nested set begins empty: leave out --element");
-            return made => SetPayloads.Create(new SetOptions
+            return newObject => SetPayloads.Create(new SetOptions
             {
-                Seed = made.Seed,
+                Seed = newObject.Seed,
                 InitialElements = parsed.GetValue(elements)!,
                 ContentType = nests ? SetType.Id : null,
                 AcceptRedundantDelete = parsed.GetValue(redundant),
-                SupportBarrierAdd = adds ? true : null, SupportBarrierDelete = deletes ? true : null, Authority = made.Authority,
+                SupportBarrierAdd = adds ? true : null, SupportBarrierDelete = deletes ? true : null, Authority = newObject.Authority,
             }, originals.AreGiven(parsed));
         }, original: originals.Version);
     }

@@ -25,13 +25,14 @@ internal static class EditCommands
         };
         var json = Values.JsonOption();
         var command = new Command("do", "Apply any operation of the object's type, written as for 'hhs tx --do'") { operation, json };
-        return ObjectCommand.Writing(command, async (parsed, _, handle) =>
+        return ObjectCommand.WithWriteAction(command, async (parsed, _, handle) =>
         {
             string[] words = parsed.GetValue(operation)!;
             string text = string.Join(' ', words);
-            var read = new TypeWords(value => Values.Parse(value, parsed.GetValue(json)), text);
-            if (read.Operation(handle.TypeId, words[0], words.Length == 1 ? null : text[(words[0].Length + 1)..]) is not var (known, given))
-                throw CommandException.BadInput($"a {Kinds.Of(handle.TypeId)} has no operation '{text}'; it has {TypeWords.OperationsOf(handle.TypeId)}");
+            var parser = new OperationParser(value => Values.Parse(value, parsed.GetValue(json)), text);
+            if (parser.Operation(handle.TypeId, words[0], words.Length == 1 ? null : text[(words[0].Length + 1)..]) is not var (known, given))
+                throw CommandException.BadInput(
+                    $"a {TypeNames.Of(handle.TypeId)} has no operation '{text}'; it has {OperationParser.OperationsOf(handle.TypeId)}");
             return (await handle.ApplyAsync(new ObjectMessages.Do(known.Word, given)), $"did {text}");
         });
     }
@@ -54,7 +55,7 @@ internal static class EditCommands
             words, json,
         };
         file.AddTo(command);
-        return ObjectCommand.Writing(command, isLong: parsed => file.CountIn(parsed) > 0, async (parsed, store, handle, cancel) =>
+        return ObjectCommand.WithWriteAction(command, isLong: parsed => file.CountIn(parsed) > 0, async (parsed, store, handle, cancel) =>
         {
             string[] given = parsed.GetValue(words)!;
             if (file.CountIn(parsed) > 0) return await file.WriteAsync(parsed, store, handle, await FileWriterAsync(handle, given), cancel);
@@ -66,33 +67,33 @@ internal static class EditCommands
                 case (RecordType.Id, [.., _, _]): return await SetFieldAsync(handle, given, asJson ? value : null);
                 case (RegisterType.Id, _): throw CommandException.BadInput("a register has no fields: hhs set REGISTER VALUE (quote a value with spaces)");
                 case (RecordType.Id, _): throw CommandException.BadInput("for a record, name the field too: hhs set RECORD FIELD VALUE");
-                default: throw Kinds.Wrong(handle, "set", "register or record");
+                default: throw TypeNames.WrongTypeError(handle, "set", "register or record");
             }
         });
     }
 
     // Validates the target field, and returns a function that writes the attachment to it. Validation comes first, because adding a file can take a minute.
-    private static async Task<Func<Literal[], Task<(ContentHash?, string)>>> FileWriterAsync(ObjectHandle handle, string[] place)
+    private static async Task<Func<Literal[], Task<(ContentHash?, string)>>> FileWriterAsync(ObjectHandle handle, string[] location)
     {
-        switch (handle.TypeId, place)
+        switch (handle.TypeId, location)
         {
             case (RegisterType.Id, []): return async files => (await new RegisterHandle(handle).SetAsync(files[0]), $"set {Values.Text(files[0])}");
             case (RecordType.Id, [_] or [_, _]): break;
             case (RegisterType.Id, _): throw CommandException.BadInput("a register has no fields: hhs set REGISTER --file FILE");
             case (RecordType.Id, _): throw CommandException.BadInput("write hhs set RECORD FIELD --file FILE, or hhs set MAP KEY COLUMN --file FILE");
-            default: throw Kinds.Wrong(handle, "set", "register or record");
+            default: throw TypeNames.WrongTypeError(handle, "set", "register or record");
         }
-        var fields = await NamedFields.AroundAsync(handle, place[0], place.ElementAtOrDefault(1));
-        string name = place is [var key, var column] ? fields.Cell(key, column) : place[0];
+        var fields = await NamedFields.ReadForFieldAsync(handle, location[0], location.ElementAtOrDefault(1));
+        string name = location is [var key, var column] ? fields.CellName(key, column) : location[0];
         _ = fields.ItemFor(name, "");
         return async files => (await fields.SetAsync(handle, name, files[0]), $"set {name}: {Values.Text(files[0])}");
     }
 
     private static async Task<(ContentHash?, string)> SetFieldAsync(ObjectHandle record, string[] given, Literal? json)
     {
-        var fields = await NamedFields.AroundAsync(record, given[0], given.Length == 3 ? given[1] : null);
-        var (name, text) = (given is [var key, var column, _] ? fields.Cell(key, column) : given[0], given[^1]);
-        var value = json ?? fields.Typed(name, text);
+        var fields = await NamedFields.ReadForFieldAsync(record, given[0], given.Length == 3 ? given[1] : null);
+        var (name, text) = (given is [var key, var column, _] ? fields.CellName(key, column) : given[0], given[^1]);
+        var value = json ?? fields.ParseValue(name, text);
         try
         {
             return (await fields.SetAsync(record, name, value), $"set {name}: {Values.Text(value)}");
@@ -113,25 +114,25 @@ internal static class EditCommands
             DefaultValueFactory = _ => 1,
             CustomParser = Numbers.Parser("COUNT", "1 or 20", 1, int.MaxValue),
         };
-        var at = ObjectCommand.CountedAt();
-        return ObjectCommand.Writing(new Command("delete", "Delete a range of a text or list") { from, count, at }, async (parsed, _, handle) =>
+        var at = ObjectCommand.AtOption();
+        return ObjectCommand.WithWriteAction(new Command("delete", "Delete a range of a text or list") { from, count, at }, async (parsed, _, handle) =>
         {
-            int first = parsed.GetValue(from), many = parsed.GetValue(count);
-            var seen = await SeenAsync(handle, parsed.GetValue(at)!);
-            string gone = handle.TypeId switch
+            int first = parsed.GetValue(from), length = parsed.GetValue(count);
+            var pinned = await PinVersionAsync(handle, parsed.GetValue(at)!);
+            string deleted = handle.TypeId switch
             {
-                TextType.Id => await DeleteAsync(new TextHandle(seen), first, many),
-                SequenceType.Id => await DeleteAsync(new SequenceHandle(seen), first, many),
-                _ => throw Kinds.Wrong(handle, "delete", "text or list"),
+                TextType.Id => await DeleteAsync(new TextHandle(pinned), first, length),
+                SequenceType.Id => await DeleteAsync(new SequenceHandle(pinned), first, length),
+                _ => throw TypeNames.WrongTypeError(handle, "delete", "text or list"),
             };
-            return (null, $"deleted {many}: {Values.Excerpt(gone)}");
+            return (null, $"deleted {length}: {Values.Excerpt(deleted)}");
         });
     }
 
     private static async Task<string> DeleteAsync(TextHandle text, int first, int count)
     {
         string all = await text.TextAsync();
-        RequirePart(first, count, all.Length);
+        RequireRange(first, count, all.Length);
         await text.DeleteAsync(first, count);
         return all.Substring(first, count);
     }
@@ -139,14 +140,14 @@ internal static class EditCommands
     private static async Task<string> DeleteAsync(SequenceHandle list, int first, int count)
     {
         var all = await list.ItemsAsync();
-        RequirePart(first, count, all.Count);
+        RequireRange(first, count, all.Count);
         await list.DeleteAsync(first, count);
-        return string.Join(", ", all.Skip(first).Take(Math.Min(count, ItemsNamed)).Select(Values.Excerpt)) + (count > ItemsNamed ? ", ..." : "");
+        return string.Join(", ", all.Skip(first).Take(Math.Min(count, ListedItemsMax)).Select(Values.Excerpt)) + (count > ListedItemsMax ? ", ..." : "");
     }
 
     // Pins the handle to one version for both reading and writing, because a change that arrives in between would shift the indices.
-    private static async Task<ObjectHandle> SeenAsync(ObjectHandle handle, string[] at) =>
-        handle.At(ObjectCommand.Version(at) ?? (await handle.StatusAsync()).Frontier);
+    private static async Task<ObjectHandle> PinVersionAsync(ObjectHandle handle, string[] at) =>
+        handle.At(ObjectCommand.ParseVersion(at) ?? (await handle.StatusAsync()).Frontier);
 
     public static Command Move()
     {
@@ -156,38 +157,40 @@ internal static class EditCommands
             Description = "Index of the item before which it goes, counted before the move; -1 for the end",
             CustomParser = IndexParser("BEFORE", -1),
         };
-        var at = ObjectCommand.CountedAt();
-        return ObjectCommand.Writing(new Command("move", "Move one item of a list") { from, before, at }, async (parsed, _, handle) =>
+        var at = ObjectCommand.AtOption();
+        return ObjectCommand.WithWriteAction(new Command("move", "Move one item of a list") { from, before, at }, async (parsed, _, handle) =>
         {
-            if (handle.TypeId != SequenceType.Id) throw Kinds.Wrong(handle, "move", "list");
-            var list = new SequenceHandle(await SeenAsync(handle, parsed.GetValue(at)!));
+            if (handle.TypeId != SequenceType.Id) throw TypeNames.WrongTypeError(handle, "move", "list");
+            var list = new SequenceHandle(await PinVersionAsync(handle, parsed.GetValue(at)!));
             var items = await list.ItemsAsync();
             int moved = parsed.GetValue(from);
-            RequirePart(moved, 1, items.Count);
-            return (await list.MoveAsync(moved, Index(parsed.GetValue(before), items.Count)), $"moved 1 item: {Values.Excerpt(items[moved])}");
+            RequireRange(moved, 1, items.Count);
+            return (await list.MoveAsync(moved, ResolveIndex(parsed.GetValue(before), items.Count)), $"moved 1 item: {Values.Excerpt(items[moved])}");
         });
     }
 
-    public static Command Clear() => ObjectCommand.Writing(new Command("clear", "Remove the value of a register"), async (_, _, handle) =>
-        handle.TypeId == RegisterType.Id ? (await new RegisterHandle(handle).ClearAsync(), "cleared") : throw Kinds.Wrong(handle, "clear", "register"));
+    public static Command Clear() => ObjectCommand.WithWriteAction(new Command("clear", "Remove the value of a register"), async (_, _, handle) =>
+        handle.TypeId == RegisterType.Id
+            ? (await new RegisterHandle(handle).ClearAsync(), "cleared")
+            : throw TypeNames.WrongTypeError(handle, "clear", "register"));
 
-    /// <summary>Returns a parser for an index. If <paramref name="least"/> is negative, -1 is accepted and means the end.</summary>
-    public static Func<ArgumentResult, int> IndexParser(string name, int least) =>
-        Numbers.Parser(name, least < 0 ? "0, 3 or -1 for the end" : "0 or 3", least, int.MaxValue);
+    /// <summary>Returns a parser for an index. If <paramref name="min"/> is negative, -1 is accepted and means the end.</summary>
+    public static Func<ArgumentResult, int> IndexParser(string name, int min) =>
+        Numbers.Parser(name, min < 0 ? "0, 3 or -1 for the end" : "0 or 3", min, int.MaxValue);
 
     /// <summary>Resolves -1 to the end of a text or list, and throws if the index is out of range.</summary>
-    public static int Index(int at, int length)
+    public static int ResolveIndex(int at, int length)
     {
         if (at == -1) return length;
         if (at < 0 || at > length) throw CommandException.BadInput($"there is no index {at}: it goes from 0 to {length}, and -1 is the end");
         return at;
     }
 
-    private static void RequirePart(int from, int count, int length)
+    private static void RequireRange(int from, int count, int length)
     {
         if (from < 0 || count < 1 || from > length - count)
             throw CommandException.BadInput($"there is no such range: the length is {length}, and indices begin at 0");
     }
 
-    private const int ItemsNamed = 5;
+    private const int ListedItemsMax = 5;
 }

@@ -16,33 +16,34 @@ namespace Hhs.Node.Commands.Objects;
 internal static class ElementCommands
 {
     public static Command Add() => Make(
-        "add", "Add elements to a set or growset, records to a log, or nested objects to a record", "added", Adding, new("Attach these files as elements"));
+        "add", "Add elements to a set or growset, records to a log, or nested objects to a record", "added",
+        AddOperationFor, new("Attach these files as elements"));
 
-    public static Command Remove() => Make("remove", "Remove elements from a set, or fields or rows from a record", "removed", Removing, files: null);
+    public static Command Remove() => Make("remove", "Remove elements from a set, or fields or rows from a record", "removed", RemoveOperationFor, files: null);
 
-    private static Func<Literal, IObjectCommand> Adding(ObjectHandle handle, Target target) => handle.TypeId switch
+    private static Func<Literal, IObjectCommand> AddOperationFor(ObjectHandle handle, Target target) => handle.TypeId switch
     {
         LogType.Id => element => new LogMessages.Append(element),
         RecordType.Id => element => Nested(element, target),
         SetType.Id or NativeSetType.Id when target.Nested => NestedSet,
         SetType.Id or NativeSetType.Id => element => new SetMessages.Add(element, target.Barrier),
-        _ when Kinds.Types.Describe(handle.TypeId)?.Operation("add") is { Takes: "VALUE" } => element => new ObjectMessages.Do("add", element),
-        _ => throw Kinds.Wrong(handle, "add", "set, growset, log or record"),
+        _ when TypeNames.Types.Describe(handle.TypeId)?.Operation("add") is { Takes: "VALUE" } => element => new ObjectMessages.Do("add", element),
+        _ => throw TypeNames.WrongTypeError(handle, "add", "set, growset, log or record"),
     };
 
-    private static Func<Literal, IObjectCommand> Removing(ObjectHandle handle, Target target) => handle.TypeId switch
+    private static Func<Literal, IObjectCommand> RemoveOperationFor(ObjectHandle handle, Target target) => handle.TypeId switch
     {
         RecordType.Id => element => target.Fields!.Remove(FieldName(element)),
         SetType.Id or NativeSetType.Id when target.Nested => element => new SetMessages.Remove(NestedId(element), target.Barrier),
         SetType.Id or NativeSetType.Id => element => SetMessages.RemoveAny(element, target.Barrier),
-        _ => throw Kinds.Wrong(handle, "remove", "set or record"),
+        _ => throw TypeNames.WrongTypeError(handle, "remove", "set or record"),
     };
 
     private static string FieldName(Literal element) =>
         element is Literal.String field ? field.Value : throw CommandException.BadInput("a field's name must be a text");
 
     private static ContentHash NestedId(Literal element) =>
-        element is Literal.String text && ContentHash.TryParse(text.Value, out var id) ? id : throw ObjectNames.BadId(element.ToString());
+        element is Literal.String text && ContentHash.TryParse(text.Value, out var id) ? id : throw ObjectNames.BadIdError(element.ToString());
 
     // Returns the operation that adds a set to a set of sets. The text is the new set's seed, and the entry's hash becomes its id.
     private static SetMessages.Add NestedSet(Literal element)
@@ -61,23 +62,24 @@ internal static class ElementCommands
         var (field, kind) = (text[..at], text[(at + 1)..]);
         if (target.Fields!.HoldsObject(field))
             Failure.Warn(Console.Error, target.IsJson, $"'{Report.Visible(field)}' held another object: an empty one takes its place");
-        if (Kinds.Nested(kind, field) is { } create) return new(field, create);
-        throw CommandException.BadInput($"'{Values.Excerpt(text)}': no object of type '{Values.Excerpt(kind)}' can be in a field; types are {Kinds.Nestable}");
+        if (TypeNames.Nested(kind, field) is { } create) return new(field, create);
+        throw CommandException.BadInput(
+            $"'{Values.Excerpt(text)}': no object of type '{Values.Excerpt(kind)}' can be in a field; types are {TypeNames.NestableNames}");
     }
 
     // Builds the add or remove command. Many writes are in flight at once, and each is printed when it is durable.
     private static Command Make(
         string name, string description, string verb, Func<ObjectHandle, Target, Func<Literal, IObjectCommand>> operations, FileOption? files)
     {
-        var elements = new Elements();
+        var elements = new ElementArguments();
         var attached = new Option<string[]>("--attachment") { Description = "A file in a set, by its name or id; repeat for more", HelpName = "NAME" };
         var command = new PreparedCommand(name, description, (parsed, arguments, _) =>
         {
-            string[] named = parsed.GetValue(elements.Stdin) ? RepeatableWrites.Named(parsed, arguments) : arguments;
+            string[] named = parsed.GetValue(elements.Stdin) ? ResumableWrites.WithImportName(parsed, arguments) : arguments;
             return Task.FromResult(files?.Prepare(parsed, named, elements.Stdin.Name, "--import") ?? new(named));
         });
         elements.AddTo(command);
-        RepeatableWrites.AddTo(command);
+        ResumableWrites.AddTo(command);
         if (files is null) command.Options.Add(attached);
         else files.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
@@ -86,25 +88,25 @@ internal static class ElementCommands
             bool isLog = false;
             string[] removed = parsed.GetValue(attached) ?? [];
             bool hasFiles = removed.Length > 0 || files?.CountIn(parsed) > 0;
-            var all = elements.Of(parsed, keepsEmptyLines: () => isLog, mayBeNone: hasFiles);
+            var all = elements.Read(parsed, keepsEmptyLines: () => isLog, allowsEmpty: hasFiles);
             bool isSerial = all is Literal[] { Length: 1 } && !hasFiles;
             await using var store = await context.OpenStoredAsync(isLong: parsed.GetValue(elements.Stdin), isSerial);
             string? child = parsed.GetValue(elements.Child);
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(elements.Object)!, child);
             isLog = handle.TypeId == LogType.Id;
-            bool nested = child is null && ObjectNames.CreatePayload(store.Journal, handle.Id).Has("contentType");
+            bool nested = child is null && ObjectNames.ReadCreatePayload(store.Journal, handle.Id).Has("contentType");
             var fields = handle.TypeId == RecordType.Id ? await NamedFields.OfAsync(handle) : null;
             if (hasFiles && (nested || fields is not null))
                 throw CommandException.BadInput("files are elements of a set or log. For a field of a record, write hhs set RECORD FIELD --file FILE");
             var operation = operations(handle, new(nested, parsed.GetValue(elements.Barrier), fields, context.Report.Json));
-            var writes = await RepeatableWrites.OpenAsync(parsed, store, handle, cancel);
+            var writes = await ResumableWrites.OpenAsync(parsed, store, handle, cancel);
             return await EndedAccess.WriteAsync(store, handle, async () => files is null
                 ? await RunAsync(await ReferencesAsync(handle, removed))
                 : await files.WriteAsync(parsed, store, handle, RunAsync, cancel));
 
             async Task<int> RunAsync(Literal[] references)
             {
-                await new Run(context.Report, verb, writes, operation).RunAsync(hasFiles ? references.Concat(all) : all, cancel);
+                await new WriteBatch(context.Report, verb, writes, operation).RunAsync(hasFiles ? references.Concat(all) : all, cancel);
                 return ExitCode.Ok;
             }
         });
@@ -117,36 +119,36 @@ internal static class ElementCommands
         if (names.Length == 0) return [];
         var contents = await set.AskAsync<SetContents>(new SetMessages.Contents());
         Attachment[] files = [.. contents.Elements.Select(each => Attachment.TryRead(each.Element, out var file) ? file : null).OfType<Attachment>()];
-        return [.. names.Select(name => NamedFiles.Find(files, name).ToLiteral())];
+        return [.. names.Select(name => AttachmentNames.Find(files, name).ToLiteral())];
     }
 
     // Describes the object that receives the elements, and the options for writing them.
     private sealed record Target(bool Nested, bool Barrier, NamedFields? Fields, bool IsJson);
 
     // A write in flight. It is a class, because .NET ships precompiled code for channels of reference types.
-    private sealed record Begun(Literal Element, Task<ContentHash> Done);
+    private sealed record PendingWrite(Literal Element, Task<ContentHash> Done);
 
     // Writes all elements of one command. After Ctrl-C or a failed write, it waits for the writes in flight, so that it can report which elements are stored.
-    private sealed class Run(Report report, string verb, RepeatableWrites writes, Func<Literal, IObjectCommand> operation)
+    private sealed class WriteBatch(Report report, string verb, ResumableWrites writes, Func<Literal, IObjectCommand> operation)
     {
         // A null item marks the end, because completing the channel would load .NET's message resources and slow down the command.
-        private readonly Channel<Begun?> _underWay = Channel.CreateBounded<Begun?>(WritesAtOnce);
-        private readonly Lock _beginning = new();
+        private readonly Channel<PendingWrite?> _inFlight = Channel.CreateBounded<PendingWrite?>(InFlightMax);
+        private readonly Lock _startLock = new();
         private Exception? _failure;
-        private Literal? _last;
-        private int _stored;
+        private Literal? _lastStored;
+        private int _storedCount;
 
         public async Task RunAsync(IEnumerable<Literal> elements, CancellationToken cancel)
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            using var patience = new CancellationTokenSource();
-            using var stopped = stop.Token.Register(() => patience.CancelAfter(LastWrites));
+            using var drainTimeout = new CancellationTokenSource();
+            using var stopped = stop.Token.Register(() => drainTimeout.CancelAfter(DrainTimeout));
             // Read standard input on another thread, because reading blocks and must not delay the output of finished writes.
-            _ = elements is Literal[] ? BeginAsync(elements, stop.Token) : Task.Run(() => BeginAsync(elements, stop.Token), CancellationToken.None);
+            _ = elements is Literal[] ? StartWritesAsync(elements, stop.Token) : Task.Run(() => StartWritesAsync(elements, stop.Token), CancellationToken.None);
             try
             {
-                while (await _underWay.Reader.ReadAsync(stop.Token) is { } one)
-                    if (!await EndAsync(one.Element, one.Done, patience.Token)) await stop.CancelAsync();
+                while (await _inFlight.Reader.ReadAsync(stop.Token) is { } write)
+                    if (!await AwaitWriteAsync(write.Element, write.Done, drainTimeout.Token)) await stop.CancelAsync();
             }
             catch (OperationCanceledException stopping)
             {
@@ -154,25 +156,25 @@ internal static class ElementCommands
             }
             if (_failure is null && !cancel.IsCancellationRequested) return;
             await stop.CancelAsync();
-            lock (_beginning) { }   // Wait for a write that is just starting. After this lock, no more writes start.
-            while (_underWay.Reader.TryRead(out var one) && one is not null) await EndAsync(one.Element, one.Done, patience.Token);
+            lock (_startLock) { }   // Wait for a write that is just starting. After this lock, no more writes start.
+            while (_inFlight.Reader.TryRead(out var write) && write is not null) await AwaitWriteAsync(write.Element, write.Done, drainTimeout.Token);
             var (code, message) = Failure.Of(_failure ?? new OperationCanceledException(cancel));
-            if (_last is null) throw new CommandException(code, message);
-            string stored = $"Stored before that: {_stored}, the last of them {Values.Excerpt(_last)}";
-            throw new CommandException(code, $"{message.TrimEnd('.')}. {stored}{writes.HowToGoOn()}");
+            if (_lastStored is null) throw new CommandException(code, message);
+            string stored = $"Stored before that: {_storedCount}, the last of them {Values.Excerpt(_lastStored)}";
+            throw new CommandException(code, $"{message.TrimEnd('.')}. {stored}{writes.ResumeHint()}");
         }
 
-        private async Task BeginAsync(IEnumerable<Literal> elements, CancellationToken stop)
+        private async Task StartWritesAsync(IEnumerable<Literal> elements, CancellationToken stop)
         {
             try
             {
                 foreach (var element in elements)
                 {
-                    await _underWay.Writer.WaitToWriteAsync(stop);
-                    lock (_beginning)
+                    await _inFlight.Writer.WaitToWriteAsync(stop);
+                    lock (_startLock)
                     {
                         stop.ThrowIfCancellationRequested();
-                        _underWay.Writer.TryWrite(new(element, writes.WriteAsync(element, operation)));
+                        _inFlight.Writer.TryWrite(new(element, writes.WriteAsync(element, operation)));
                     }
                 }
             }
@@ -180,15 +182,15 @@ internal static class ElementCommands
             {
                 _failure ??= failure;
             }
-            await _underWay.Writer.WriteAsync(null, stop);
+            await _inFlight.Writer.WriteAsync(null, stop);
         }
 
-        private async Task<bool> EndAsync(Literal element, Task<ContentHash> done, CancellationToken patience)
+        private async Task<bool> AwaitWriteAsync(Literal element, Task<ContentHash> done, CancellationToken drainTimeout)
         {
             try
             {
-                var entry = await done.WaitAsync(patience);
-                (_last, _stored) = (element, _stored + 1);
+                var entry = await done.WaitAsync(drainTimeout);
+                (_lastStored, _storedCount) = (element, _storedCount + 1);
                 report.Write(
                     () => new JsonObject { [verb] = JsonLine.From(element), ["entry"] = entry.ToString() },
                     () => $"{verb} {Values.Text(element)}  {entry}");
@@ -207,14 +209,14 @@ internal static class ElementCommands
         }
     }
 
-    private const int WritesAtOnce = 256;
-    private static readonly TimeSpan LastWrites = TimeSpan.FromSeconds(4);
+    private const int InFlightMax = 256;
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(4);
 }
 
 /// <summary>The arguments and options of the commands that write elements. Elements can be texts, JSON values, or lines of standard input.</summary>
-internal sealed class Elements
+internal sealed class ElementArguments
 {
-    public Argument<string> Object { get; } = ObjectCommand.Target();
+    public Argument<string> Object { get; } = ObjectCommand.ObjectArgument();
 
     public Argument<string[]> Texts { get; } = new("ELEMENT") { Description = "Elements, as text", Arity = ArgumentArity.ZeroOrMore };
 
@@ -231,7 +233,7 @@ internal sealed class Elements
         Description = "Win over concurrent changes of the element, in a set made with --barrier-add or --barrier-delete",
     };
 
-    public Option<string?> Child { get; } = ObjectCommand.Child();
+    public Option<string?> Child { get; } = ObjectCommand.ChildOption();
 
     public void AddTo(Command command)
     {
@@ -245,13 +247,13 @@ internal sealed class Elements
     /// </summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="keepsEmptyLines">Called while standard input is read. Returns true if an empty line is an element, as it is in a log.</param>
-    /// <param name="mayBeNone">True if no element is required, because the command has attachments to write.</param>
-    public IEnumerable<Literal> Of(ParseResult parsed, Func<bool> keepsEmptyLines, bool mayBeNone)
+    /// <param name="allowsEmpty">True if no element is required, because the command has attachments to write.</param>
+    public IEnumerable<Literal> Read(ParseResult parsed, Func<bool> keepsEmptyLines, bool allowsEmpty)
     {
         string[] texts = parsed.GetValue(Texts)!;
-        Literal[] given = [.. texts.Select(t => (Literal)t), .. parsed.GetValue(Jsons)!.Select(json => Values.Json(json, $"--json-element '{json}'"))];
+        Literal[] given = [.. texts.Select(t => (Literal)t), .. parsed.GetValue(Jsons)!.Select(json => Values.ParseJson(json, $"--json-element '{json}'"))];
         bool stdin = parsed.GetValue(Stdin);
-        if (given.Length == 0 && !stdin && !mayBeNone)
+        if (given.Length == 0 && !stdin && !allowsEmpty)
             throw CommandException.BadInput("no element is given: name at least one, or use --json-element or --stdin");
         return stdin ? given.Concat(Lines().Where(line => line.Length > 0 || keepsEmptyLines()).Select(line => (Literal)line)) : given;
     }

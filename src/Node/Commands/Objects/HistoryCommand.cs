@@ -10,8 +10,8 @@ internal static class HistoryCommand
 {
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
-        var child = ObjectCommand.Child();
+        var target = ObjectCommand.ObjectArgument();
+        var child = ObjectCommand.ChildOption();
         var entry = new Argument<string?>("ENTRY")
         {
             Description = "Show what one change did: its entry in the list, or the first 6 or more characters of any entry", Arity = ArgumentArity.ZeroOrOne,
@@ -40,11 +40,11 @@ internal static class HistoryCommand
 
     private static async Task ShowAsync(Report report, ObjectHandle handle, HistoryChange change)
     {
-        var differences = await ShownDifference.BetweenAsync(handle, change.Before, change.Version);
+        var differences = await DifferenceDisplay.BetweenAsync(handle, change.Before, change.Version);
         if (report.Json)
         {
             var json = Json(change);
-            json["differences"] = ShownDifference.Json(differences);
+            json["differences"] = DifferenceDisplay.Json(differences);
             report.Write(() => json, () => "");
             return;
         }
@@ -52,24 +52,24 @@ internal static class HistoryCommand
         Console.Out.WriteLine();
         if (differences is null) Console.Out.WriteLine("this type does not list its differences: 'hhs log' shows the entries");
         else if (differences.Count == 0) Console.Out.WriteLine("the contents were the same afterwards");
-        else ShownDifference.Table(report, differences);
+        else DifferenceDisplay.Table(report, differences);
     }
 
     // Prints changes as a table. Keys have their own column, because a name could be chosen to look like a key.
     private static void Table(Report report, List<HistoryChange> changes)
     {
         bool isSigned = changes.Exists(change => change.By.Any(by => by.KeyId is not null));
-        string[] Row(string when, string who, string keys, string entries, string entry) =>
-            isSigned ? [when, who, keys, entries, entry] : [when, who, entries, entry];
+        string[] Row(string time, string authors, string keys, string entries, string entry) =>
+            isSigned ? [time, authors, keys, entries, entry] : [time, authors, entries, entry];
         report.Table(Row("when", "who", "signed by", "entries", "entry"), changes.Select(change => Row(
             change.Ended?.ToLocalTime().ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture) ?? Unknown,
-            Some(change.By.Select(by => by.Name)),
-            Some(change.By.Select(by => by.KeyId?.Hash.Short)),
+            JoinNames(change.By.Select(by => by.Name)),
+            JoinNames(change.By.Select(by => by.KeyId?.Hash.Short)),
             change.Entries.ToString(CultureInfo.InvariantCulture),
             change.Last.Short)));
     }
 
-    private static string Some(IEnumerable<string?> all)
+    private static string JoinNames(IEnumerable<string?> all)
     {
         string[] names = [.. all.Distinct().Select(name => name ?? Unknown)];
         string first = string.Join(", ", names.Take(NamesMax));

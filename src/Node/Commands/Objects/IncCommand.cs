@@ -22,7 +22,7 @@ internal static class IncCommand
         {
             if (result.Tokens.Count == 1) Numbers.Parser("N", "5 or -3", long.MinValue, long.MaxValue)(result);
         });
-        return ObjectCommand.Writing(new Command("inc", "Add to a counter, or to a map's cell") { words }, async (parsed, _, handle) =>
+        return ObjectCommand.WithWriteAction(new Command("inc", "Add to a counter, or to a map's cell") { words }, async (parsed, _, handle) =>
             (handle.TypeId, parsed.GetValue(words) ?? []) switch
             {
                 (CounterType.Id, []) => await AddAsync(new(handle), 1),
@@ -30,13 +30,13 @@ internal static class IncCommand
                 (CounterType.Id, _) => throw CommandException.BadInput("a counter has no rows and columns: hhs inc COUNTER N"),
                 (RecordType.Id, [var key, var column, var amount]) => await AddAsync(handle, key, column.Replace('/', '-'), amount),
                 (RecordType.Id, _) => throw CommandException.BadInput($"for a map, name the row, the column and the amount: {Usage}"),
-                _ => throw Kinds.Wrong(handle, "inc", "counter or map"),
+                _ => throw TypeNames.WrongTypeError(handle, "inc", "counter or map"),
             });
     }
 
     private static async Task<(ContentHash?, string)> AddAsync(CounterHandle counter, long amount)
     {
-        if (amount == 0) throw AddsNothing;
+        if (amount == 0) throw ZeroAmountError;
         return (await counter.IncrementAsync(amount), $"added {amount}");
     }
 
@@ -45,7 +45,7 @@ internal static class IncCommand
         if (column.Length == 0) throw CommandException.BadInput($"the name of the column is empty: {Usage}");
         if (!ItemNumber.TryParse(typed.StartsWith('+') ? typed[1..] : typed, out decimal amount))
             throw CommandException.BadInput($"N must be a number such as 5 or -0.25, with at most {ItemNumber.LimitsText}: '{Values.Excerpt(typed)}' is not");
-        if (amount == 0) throw AddsNothing;
+        if (amount == 0) throw ZeroAmountError;
         string cell = Values.Excerpt(StoredItem.Field(key, column));
         try
         {
@@ -53,12 +53,12 @@ internal static class IncCommand
         }
         catch (HhsException refused) when (refused.Why == AdditionMessages.NoSuchItem || refused.Why == MapMessages.NothingToDo)
         {
-            string why = refused.Why == MapMessages.NothingToDo ? "it is null" : "the map has no such row";
-            throw new HhsException(new(RejectCode.InvalidOperation, $"nothing added to {cell}: {why}. Set a number first: hhs set MAP KEY COLUMN VALUE"));
+            string reason = refused.Why == MapMessages.NothingToDo ? "it is null" : "the map has no such row";
+            throw new HhsException(new(RejectCode.InvalidOperation, $"nothing added to {cell}: {reason}. Set a number first: hhs set MAP KEY COLUMN VALUE"));
         }
     }
 
-    private static CommandException AddsNothing => CommandException.BadInput("adding 0 changes nothing: give another N");
+    private static CommandException ZeroAmountError => CommandException.BadInput("adding 0 changes nothing: give another N");
 
     private const string Usage = "hhs inc MAP KEY COLUMN N";
 }

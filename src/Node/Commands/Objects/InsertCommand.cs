@@ -17,11 +17,11 @@ internal static class InsertCommand
     // Carries the text of standard input, so that a running node that executes the command receives it in one piece.
     private static readonly Option<string?> Input = new("--input") { Hidden = true };
 
-    private static readonly FileOption Attached = new("Attach these files as items of a list");
+    private static readonly FileOption Files = new("Attach these files as items of a list");
 
     public static Command Make()
     {
-        var (target, child) = (ObjectCommand.Target(), ObjectCommand.Child());
+        var (target, child) = (ObjectCommand.ObjectArgument(), ObjectCommand.ChildOption());
         var index = new Argument<int>("AT")
         {
             Description = "Index before which to insert: 0 for the beginning, -1 for the end",
@@ -29,32 +29,32 @@ internal static class InsertCommand
         };
         var values = new Argument<string[]>("VALUE") { Description = "The text, or one or more items of a list", Arity = ArgumentArity.ZeroOrMore };
         var json = Values.JsonOption();
-        var seen = ObjectCommand.CountedAt();
-        var command = new PreparedCommand("insert", "Insert into a text or list", PrepareAsync) { target, index, values, json, Stdin, Input, child, seen };
-        RepeatableWrites.AddTo(command);
-        Attached.AddTo(command);
+        var atOption = ObjectCommand.AtOption();
+        var command = new PreparedCommand("insert", "Insert into a text or list", PrepareAsync) { target, index, values, json, Stdin, Input, child, atOption };
+        ResumableWrites.AddTo(command);
+        Files.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
         {
             var (given, input) = (parsed.GetValue(values)!, parsed.GetValue(Input));
-            bool hasFiles = Attached.CountIn(parsed) > 0;
+            bool hasFiles = Files.CountIn(parsed) > 0;
             if (given.Length == 0 && input is null && !hasFiles) throw CommandException.BadInput("there is nothing to insert: give a VALUE, --file or --stdin");
             if (given.Length > 0 && hasFiles) throw CommandException.BadInput("a VALUE and --file exclude each other");
             if (given.Length > 0 && input is not null) throw CommandException.BadInput("a VALUE and --stdin exclude each other");
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync();
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, parsed.GetValue(child));
-            if (ObjectCommand.Version(parsed.GetValue(seen)!) is { } version) handle = handle.At(version);
-            var writes = await RepeatableWrites.OpenAsync(parsed, store, handle, cancel);
+            if (ObjectCommand.ParseVersion(parsed.GetValue(atOption)!) is { } version) handle = handle.At(version);
+            var writes = await ResumableWrites.OpenAsync(parsed, store, handle, cancel);
             int at = parsed.GetValue(index);
             var (entry, done) = handle.TypeId switch
             {
                 SequenceType.Id when hasFiles =>
-                    await Attached.WriteAsync(parsed, store, handle, files => IntoListAsync(new(handle), at, files, writes, cancel), cancel),
-                _ when hasFiles => throw Kinds.Wrong(handle, "insert --file", "list"),
+                    await Files.WriteAsync(parsed, store, handle, files => InsertItemsAsync(new(handle), at, files, writes, cancel), cancel),
+                _ when hasFiles => throw TypeNames.WrongTypeError(handle, "insert --file", "list"),
                 TextType.Id when given.Length > 1 => throw CommandException.BadInput("a text takes one VALUE: put it in quotes"),
-                TextType.Id => await IntoTextAsync(new(handle), at, input ?? given[0], writes, cancel),
-                SequenceType.Id => await IntoListAsync(new(handle), at, Items(), writes, cancel),
-                _ => throw Kinds.Wrong(handle, "insert", "text or list"),
+                TextType.Id => await InsertTextAsync(new(handle), at, input ?? given[0], writes, cancel),
+                SequenceType.Id => await InsertItemsAsync(new(handle), at, Items(), writes, cancel),
+                _ => throw TypeNames.WrongTypeError(handle, "insert", "text or list"),
             };
             context.Report.Write(() => new JsonObject { ["done"] = done, ["entry"] = entry.ToString() }, () => $"{done}  {entry}");
             return ExitCode.Ok;
@@ -67,37 +67,37 @@ internal static class InsertCommand
     // Reads standard input in the calling process, and replaces --stdin with the hidden option that carries the text.
     private static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel)
     {
-        if (Attached.CountIn(parsed) > 0) return Attached.Prepare(parsed, arguments, Stdin.Name, "--json-value", "--import");
+        if (Files.CountIn(parsed) > 0) return Files.Prepare(parsed, arguments, Stdin.Name, "--json-value", "--import");
         if (!parsed.GetValue(Stdin)) return new(arguments);
         string text = await Task.Run(Console.In.ReadToEnd, cancel).WaitAsync(cancel);
         if (text.Length == 0) throw CommandException.BadInput("standard input is empty: there is nothing to insert");
-        return new([.. RepeatableWrites.Named(parsed, arguments).Select(argument => argument == Stdin.Name ? $"{Input.Name}={text}" : argument)]);
+        return new([.. ResumableWrites.WithImportName(parsed, arguments).Select(argument => argument == Stdin.Name ? $"{Input.Name}={text}" : argument)]);
     }
 
-    private static async Task<(ContentHash Entry, string Done)> IntoTextAsync(
-        TextHandle text, int at, string all, RepeatableWrites writes, CancellationToken cancel)
+    private static async Task<(ContentHash Entry, string Done)> InsertTextAsync(
+        TextHandle text, int at, string all, ResumableWrites writes, CancellationToken cancel)
     {
         var parts = new Progress(writes, all.Length, "characters", cancel);
-        int index = EditCommands.Index(at, (await text.TextAsync()).Length);
+        int index = EditCommands.ResolveIndex(at, (await text.TextAsync()).Length);
         var entry = await text.InsertAsync(index, all, (part, operation) => parts.WriteAsync(part, part.Length, operation));
-        return (entry, parts.Done);
+        return (entry, parts.Summary);
     }
 
-    private static async Task<(ContentHash Entry, string Done)> IntoListAsync(
-        SequenceHandle list, int at, Literal[] all, RepeatableWrites writes, CancellationToken cancel)
+    private static async Task<(ContentHash Entry, string Done)> InsertItemsAsync(
+        SequenceHandle list, int at, Literal[] all, ResumableWrites writes, CancellationToken cancel)
     {
         var parts = new Progress(writes, all.Length, "items", cancel);
-        int index = EditCommands.Index(at, (await list.ItemsAsync()).Count);
+        int index = EditCommands.ResolveIndex(at, (await list.ItemsAsync()).Count);
         var entry = await list.InsertAsync(index, all, (part, operation) => parts.WriteAsync(new Literal.Array(part), part.Length, operation));
-        return (entry, parts.Done);
+        return (entry, parts.Summary);
     }
 
     // Writes the parts of an insertion one at a time. If the insertion is interrupted, the error says how much was stored.
-    private sealed class Progress(RepeatableWrites writes, int count, string what, CancellationToken cancel)
+    private sealed class Progress(ResumableWrites writes, int count, string unit, CancellationToken cancel)
     {
-        private int _stored;
+        private int _storedCount;
 
-        public string Done => $"inserted {count} {(count == 1 ? what.TrimEnd('s') : what)}";
+        public string Summary => $"inserted {count} {(count == 1 ? unit.TrimEnd('s') : unit)}";
 
         public async Task<ContentHash> WriteAsync(Literal part, int length, IObjectCommand operation)
         {
@@ -105,13 +105,14 @@ internal static class InsertCommand
             {
                 cancel.ThrowIfCancellationRequested();
                 var entry = await writes.WriteAsync(part, operation);
-                _stored += length;
+                _storedCount += length;
                 return entry;
             }
-            catch (Exception failure) when (_stored > 0)
+            catch (Exception failure) when (_storedCount > 0)
             {
                 var (code, message) = Failure.Of(failure);
-                throw new CommandException(code, $"{message.TrimEnd('.')}. Stored before that: the first {_stored} of {count} {what}{writes.HowToGoOn()}");
+                throw new CommandException(code,
+                    $"{message.TrimEnd('.')}. Stored before that: the first {_storedCount} of {count} {unit}{writes.ResumeHint()}");
             }
         }
     }

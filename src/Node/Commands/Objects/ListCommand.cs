@@ -31,20 +31,20 @@ internal static class ListCommand
         if (ended.Count == 0 || EndedAccess.NeedsPassphrase(context)) return ExitCode.Ok;
         await using var store = await context.OpenStoredAsync();
         var names = (await store.Home.ReadAsync()).Names;
-        return Run(context, store.Journal, ended.ToDictionary(one => one.Key, one => one.Value.Named(names)));
+        return Run(context, store.Journal, ended.ToDictionary(one => one.Key, one => one.Value.WithName(names)));
     }
 
     private static int Run(CommandContext context, IJournal journal, Dictionary<ContentHash, EndedAccess> ended)
     {
-        Damage.WarnOfAll(context.Report, journal);
+        DamageCheck.WarnForAllObjects(context.Report, journal);
         var names = new ObjectNames(journal).All.ToLookup(n => n.Id, n => n.Name);
         // An object joined from a snapshot has both a partial copy and a log that is still being downloaded. It is listed once, as a partial copy.
-        var closed = PrivateObjects.In(journal).ToHashSet();
+        var privateIds = PrivateObjects.In(journal).ToHashSet();
         var parts = StoredPart.All(journal).ToDictionary(id => id, id => new StoredPart(journal, id));
         var hidden = UnlistedObjects.In(journal);
-        var whole = journal.Objects.Where(o => !hidden.Contains(o.ObjectId) && !parts.ContainsKey(o.ObjectId));
-        Listed[] all = [.. whole.Select(o => new Listed(o.ObjectId, o.EntryCount, null)),
-            .. parts.Select(part => new Listed(part.Key, part.Value.Head?.Claim.Head.Entries ?? 0, part.Value.Head?.Holds ?? "nothing yet"))];
+        var fullCopies = journal.Objects.Where(o => !hidden.Contains(o.ObjectId) && !parts.ContainsKey(o.ObjectId));
+        ListedObject[] all = [.. fullCopies.Select(o => new ListedObject(o.ObjectId, o.EntryCount, null)),
+            .. parts.Select(part => new ListedObject(part.Key, part.Value.Head?.Claim.Head.Entries ?? 0, part.Value.Head?.Holds ?? "nothing yet"))];
         if (context.Report.Json)
         {
             foreach (var o in all)
@@ -53,7 +53,7 @@ internal static class ListCommand
                 {
                     var json = new JsonObject { ["id"] = o.Id.ToString(), ["names"] = JsonLine.Array(names[o.Id], n => n), ["entries"] = o.Entries };
                     if (o.Part is not null) json["part"] = o.Part;
-                    if (closed.Contains(o.Id)) json["private"] = true;
+                    if (privateIds.Contains(o.Id)) json["private"] = true;
                     if (ended.TryGetValue(o.Id, out var end)) json["ended"] = end.Json();
                     return json;
                 }, () => "");
@@ -61,10 +61,10 @@ internal static class ListCommand
             return ExitCode.Ok;
         }
         // Optional columns are left out if no object needs them.
-        List<(string Name, Func<Listed, string> Of)> columns = [("id", o => o.Id.ToString()),
+        List<(string Name, Func<ListedObject, string> Of)> columns = [("id", o => o.Id.ToString()),
             ("entries", o => o.Entries.ToString(CultureInfo.InvariantCulture))];
         if (parts.Count > 0) columns.Add(("copy", o => o.Part is null ? "full" : Report.Visible(o.Part)));
-        if (closed.Count > 0) columns.Add(("read by", o => closed.Contains(o.Id) ? "its users" : "anybody"));
+        if (privateIds.Count > 0) columns.Add(("read by", o => privateIds.Contains(o.Id) ? "its users" : "anybody"));
         columns.Add(("name", o => string.Join(", ", names[o.Id])));
         if (ended.Count > 0) columns.Add(("", o => ended.GetValueOrDefault(o.Id)?.Sentence ?? ""));
         context.Report.Table([.. columns.Select(column => column.Name)], [.. all.Select(o => (string[])[.. columns.Select(column => column.Of(o))])]);
@@ -72,5 +72,5 @@ internal static class ListCommand
     }
 
     // One row of the list. For a partial copy, the entry count is that of the snapshot it was taken from.
-    private sealed record Listed(ContentHash Id, long Entries, string? Part);
+    private sealed record ListedObject(ContentHash Id, long Entries, string? Part);
 }

@@ -16,9 +16,9 @@ internal static class LogCommand
     {
         var target = new Argument<string>("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
         var graph = new Option<bool>("--graph") { Description = "Show which entries are based on which" };
-        var aside = new Option<bool>("--set-aside") { Description = "List your changes that were lost to a false snapshot, after 'hhs join --state-first'" };
-        var command = new Command("log", "Show the entries of an object, in the order in which they arrived") { target, graph, aside };
-        command.SetAction((parsed, cancel) => parsed.GetValue(aside)
+        var setAside = new Option<bool>("--set-aside") { Description = "List your changes that were lost to a false snapshot, after 'hhs join --state-first'" };
+        var command = new Command("log", "Show the entries of an object, in the order in which they arrived") { target, graph, setAside };
+        command.SetAction((parsed, cancel) => parsed.GetValue(setAside)
             ? ListSetAsideAsync(new(parsed), parsed.GetValue(target)!)
             : RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(graph), cancel));
         return command;
@@ -37,18 +37,20 @@ internal static class LogCommand
     {
         await using var store = await context.OpenStoredAsync();
         var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
-        var lanes = new Lanes();
+        var lanes = new GraphLanes();
         var entries = await handle.LogAsync(cancel).ToListAsync(cancel);
         // Entries of an unknown type cannot be validated, so none of them is marked as void.
-        var counts = Kinds.Types.TryGet(handle.TypeId, out _) ? await handle.CountingAsync([.. entries.Select(e => e.Hash)]) : [.. entries.Select(_ => true)];
+        var counts = TypeNames.Types.TryGet(handle.TypeId, out _)
+            ? await handle.CountingAsync([.. entries.Select(e => e.Hash)])
+            : [.. entries.Select(_ => true)];
         // If this device can read a private object, show the decrypted operations.
-        bool isReadHere = (await handle.StatusAsync(cancel)).IsPrivate && handle.TypeId != SealedType.Id;
-        var opened = isReadHere
+        bool canDecrypt = (await handle.StatusAsync(cancel)).IsPrivate && handle.TypeId != SealedType.Id;
+        var decrypted = canDecrypt
             ? await handle.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations([.. entries.Select(e => e.Hash)]), null, cancel)
             : null;
         foreach (var (i, entry) in entries.Index())
         {
-            var said = opened?[i];
+            var operation = decrypted?[i];
             string? author = AuthorOf(entry);
             string by = (author is null ? "" : $"{author[..8]}  ") + (counts[i] ? "" : "VOID  ");
             context.Report.Write(() =>
@@ -58,23 +60,23 @@ internal static class LogCommand
                     ["entry"] = entry.Hash.ToString(), ["prev"] = JsonLine.Array(entry.Header.PrevEntryHashes, h => h.ToString()), ["author"] = author,
                     ["counts"] = counts[i], ["payload"] = JsonLine.From(entry.Payload),
                 };
-                if (said is not null) json["says"] = JsonLine.From(said);
+                if (operation is not null) json["says"] = JsonLine.From(operation);
                 return json;
             }, () => graph
-                ? $"{lanes.Draw(entry)}  {entry.Hash.Short}  {by}{Text(said ?? entry.Payload)}"
-                : $"{entry.Hash}  {by}{Text(said ?? entry.Payload)}");
+                ? $"{lanes.Draw(entry)}  {entry.Hash.Short}  {by}{Text(operation ?? entry.Payload)}"
+                : $"{entry.Hash}  {by}{Text(operation ?? entry.Payload)}");
         }
         return ExitCode.Ok;
     }
 
-    private static string Text(Literal payload) => Report.Visible(NamedFiles.Readable(payload).ToString());
+    private static string Text(Literal payload) => Report.Visible(AttachmentNames.RedactReferences(payload).ToString());
 
     // Returns the entry's author if it is a valid key id, or else null. In an object of an unknown type, a peer can write anything into that field.
     private static string? AuthorOf(Entry entry) =>
         entry.Payload is Literal.Map payload && payload.Text(SignedPayload.Author) is { } author && KeyId.TryParse(author, out _) ? author : null;
 
     /// <summary>Draws the graph of entries from top to bottom, with one lane (column) for each entry that has no successor yet.</summary>
-    private sealed class Lanes
+    private sealed class GraphLanes
     {
         private readonly List<ContentHash?> _tips = [];
 
@@ -83,21 +85,21 @@ internal static class LogCommand
             var prev = entry.Header.PrevEntryHashes;
             var ended = Enumerable.Range(0, _tips.Count).Where(i => _tips[i] is { } tip && prev.Contains(tip)).ToList();
             // The entry continues in the lane of its leftmost predecessor, or else takes a free lane.
-            int own = ended.Count > 0 ? ended[0] : _tips.IndexOf(null);
-            if (own < 0)
+            int ownLane = ended.Count > 0 ? ended[0] : _tips.IndexOf(null);
+            if (ownLane < 0)
             {
-                own = _tips.Count;
+                ownLane = _tips.Count;
                 _tips.Add(null);
             }
             var cells = _tips.Select((tip, i) => tip switch
             {
-                _ when i == own => '*',
+                _ when i == ownLane => '*',
                 _ when ended.Contains(i) => '/',
                 null => ' ',
                 _ => '|',
             }).ToArray();
             foreach (int lane in ended) _tips[lane] = null;
-            _tips[own] = entry.Hash;
+            _tips[ownLane] = entry.Hash;
             while (_tips is [.., null]) _tips.RemoveAt(_tips.Count - 1);
             // If no predecessor is at the end of a lane, the entry branches off from further up, so name its predecessor.
             string from = prev.Where(p => !ended.Any()).Take(1).Select(p => $" (from {p.Short})").FirstOrDefault("");

@@ -38,13 +38,13 @@ internal sealed class NamedFields
     /// <param name="record">The record.</param>
     /// <param name="name">The field name or row key that the user typed.</param>
     /// <param name="column">The column, or null if the user typed none. If a column is given, an empty record is treated as a map.</param>
-    public static async Task<NamedFields> AroundAsync(ObjectHandle record, string name, string? column)
+    public static async Task<NamedFields> ReadForFieldAsync(ObjectHandle record, string name, string? column)
     {
         var (key, property) = StoredItem.Of(name);
         var sample = await OfAsync(record, await record.AskAsync<IReadOnlyList<RecordField>>(new MapMessages.Sample([name, key ?? name])));
-        string sought = column?.Replace('/', '-') ?? property;
+        string propertyName = column?.Replace('/', '-') ?? property;
         // Read all rows if the sample lacks the column, because later rows may show that it holds numbers.
-        var all = sample.ValuesOf(sought).Any() ? sample : await OfAsync(record);
+        var all = sample.ValuesOf(propertyName).Any() ? sample : await OfAsync(record);
         return column is not null && all is { _fields.Count: 0, _part: null } ? new([], [], null, hadItems: true) : all;
     }
 
@@ -63,23 +63,23 @@ internal sealed class NamedFields
     public bool HoldsObject(string name) => _nested.Contains(name);
 
     /// <summary>Returns the field name of the cell at a row and column. Throws if the record is not a map.</summary>
-    public string Cell(string key, string column)
+    public string CellName(string key, string column)
     {
         if (_items.Count > 0 && _fields.Except(_nested).FirstOrDefault(field => StoredItem.Of(field).Key is null) is { } stray)
             throw CommandException.BadInput($"only a map has rows and columns, and the field '{Values.Excerpt(stray)}' is in no row: remove it first");
         if (!_isMap) throw CommandException.BadInput("only a map has rows and columns: hhs set RECORD FIELD VALUE (quote a value with spaces)");
-        if (StoredItem.WhyNoKey(key) is { } why) throw CommandException.BadInput(why);
-        if (column.Length == 0) throw CommandException.BadInput($"the name of the column is empty: {SetCell}");
+        if (StoredItem.ValidateKey(key) is { } reason) throw CommandException.BadInput(reason);
+        if (column.Length == 0) throw CommandException.BadInput($"the name of the column is empty: {SetCellUsage}");
         return StoredItem.Field(key, column.Replace('/', '-'));
     }
 
     /// <summary>Converts typed text to a value. The result is a number if the other items of the map have numbers in that property.</summary>
-    public Literal Typed(string name, string text)
+    public Literal ParseValue(string name, string text)
     {
         if (!_isMap || StoredItem.Of(name) is not (not null, { Length: > 0 } property)) return text;
         try
         {
-            return TypedCell.Read(text, ValuesOf(property));
+            return UserInputCell.Read(text, ValuesOf(property));
         }
         catch (ImportException ambiguous)
         {
@@ -104,21 +104,21 @@ internal sealed class NamedFields
         bool isCell = key is not null && property.Length > 0;
         if (isCell && (_items.TryGetValue(key!, out var old) ? old.Properties.Count > 0 : _isMap)) return new([Item(key!, Literal.Map.Of((property, value)))]);
         // An empty map has no columns that identify it as a map. So a JSON object is treated as a row if the record has had items before.
-        bool isRow = Row(value) is not null && (key is null ? _isMap && _items.Count == 0 : _hadItems);
-        if (!isCell && !_items.ContainsKey(name) && (HasColumns || isRow)) return WholeRow(name, value);
+        bool isRow = AsRow(value) is not null && (key is null ? _isMap && _items.Count == 0 : _hadItems);
+        if (!isCell && !_items.ContainsKey(name) && (HasColumns || isRow)) return PutWholeRow(name, value);
         if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return null;
-        if (Row(value) is null && item.Properties.Entries is [var first, ..])
+        if (AsRow(value) is null && item.Properties.Entries is [var first, ..])
             throw CommandException.BadInput($"'{name}' is an item of a map: name a property, too, such as '{StoredItem.Field(name, first.Key)}'");
-        return new([Row(value) is { } all ? Item(name, all) : new(name, value, Literal.Map.Empty)], AreWhole: true);
+        return new([AsRow(value) is { } all ? Item(name, all) : new(name, value, Literal.Map.Empty)], AreWhole: true);
     }
 
     // Returns the write of a whole row, and refuses a value that is not a JSON object.
     // As a plain field, such a value would turn the map into a record on every device, and as an item it would replace the row.
-    private static MapMessages.New WholeRow(string name, Literal value)
+    private static MapMessages.New PutWholeRow(string name, Literal value)
     {
         string key = name.EndsWith('/') ? name[..^1] : name;
-        if (Row(value) is not { } all) throw CommandException.BadInput($"'{Values.Excerpt(name)}' is not a cell of this map: {SetCell}");
-        return StoredItem.WhyNoKey(key) is { } why ? throw CommandException.BadInput(why) : new([Item(key, all)], AreWhole: true);
+        if (AsRow(value) is not { } all) throw CommandException.BadInput($"'{Values.Excerpt(name)}' is not a cell of this map: {SetCellUsage}");
+        return StoredItem.ValidateKey(key) is { } reason ? throw CommandException.BadInput(reason) : new([Item(key, all)], AreWhole: true);
     }
 
     /// <summary>Returns the operation that removes a field, an item or a property.</summary>
@@ -132,8 +132,8 @@ internal sealed class NamedFields
         // A partial copy of a plain record can remove a field that it does not hold.
         // In a map the name would mean a row, which this operation does not remove.
         if (_part is not null && _fields.Any(field => StoredItem.Of(field).Key is null)) return new RecordMessages.Remove(name);
-        string why = _part is null ? "the record has no such field" : $"it is not in this partial copy ({Report.Visible(_part)}). Join a part that has it";
-        throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: {why}"));
+        string reason = _part is null ? "the record has no such field" : $"it is not in this partial copy ({Report.Visible(_part)}). Join a part that has it";
+        throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: {reason}"));
     }
 
     private IEnumerable<Literal> ValuesOf(string property) => _items.Values.SelectMany(item => item.Properties.Entries.ToArray())
@@ -141,9 +141,9 @@ internal sealed class NamedFields
 
     // Returns the value as a row, or null if it is not a JSON object.
     // An attachment reference is never a row, because it would stop working if split into cells.
-    private static Literal.Map? Row(Literal value) => Attachment.TryRead(value, out _) ? null : value as Literal.Map;
+    private static Literal.Map? AsRow(Literal value) => Attachment.TryRead(value, out _) ? null : value as Literal.Map;
 
     private static StoredItem Item(string key, Literal.Map properties) => new(key, true, properties);
 
-    private const string SetCell = "write hhs set MAP KEY COLUMN VALUE";
+    private const string SetCellUsage = "write hhs set MAP KEY COLUMN VALUE";
 }

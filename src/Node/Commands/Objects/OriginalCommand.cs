@@ -9,7 +9,7 @@ internal static class OriginalCommand
 {
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
+        var target = ObjectCommand.ObjectArgument();
         var version = new Argument<string?>("VERSION")
         {
             Description = $"The release to follow, if the log does not tell: {string.Join(", ", OriginalVersion.Known)}, or {OriginalVersion.Newest}",
@@ -19,16 +19,16 @@ internal static class OriginalCommand
         command.SetAction(async (parsed, _) =>
         {
             string? chosen = parsed.GetValue(version);
-            if (chosen is not null && !OriginalVersion.TryFind(chosen, out var _, out string unknown)) throw CommandException.BadInput(unknown);
+            if (chosen is not null && !OriginalVersion.TryFind(chosen, out var _, out string error)) throw CommandException.BadInput(error);
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync();
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, null);
             if (chosen is not null) await handle.ShareWithOriginalAsync(chosen);
             var original = await handle.OriginalAsync();
-            string ours = $"a {Kinds.Of(handle.TypeId)} of Hhs.Actors, which the TypeScript version does not read";
+            string nativeText = $"a {TypeNames.Of(handle.TypeId)} of Hhs.Actors, which the TypeScript version does not read";
             context.Report.Write(
                 () => new JsonObject { ["id"] = handle.Id.ToString(), ["original"] = Json(original) },
-                () => $"{handle.Id} is {(original.Version is null ? ours : Text(original))}");
+                () => $"{handle.Id} is {(original.Version is null ? nativeText : Text(original))}");
             return ExitCode.Ok;
         });
         return command;

@@ -5,7 +5,7 @@ namespace Hhs.Node.Commands.Objects;
 /// <summary>The options for new objects that the TypeScript version must be able to read: <c>--for-originals</c> and <c>--original VERSION</c>.</summary>
 internal sealed class OriginalOptions
 {
-    private readonly Option<bool> _any;
+    private readonly Option<bool> _forOriginals;
     private readonly Option<RuleSet?> _version = VersionOption("Like --for-originals, for one release");
 
     /// <summary>Adds both options to a command.</summary>
@@ -13,13 +13,13 @@ internal sealed class OriginalOptions
     /// <param name="difference">A sentence for the help that says how the TypeScript version's type differs from the default type.</param>
     public OriginalOptions(Command command, string difference)
     {
-        _any = new("--for-originals") { Description = $"Use the type that the TypeScript version (hhs3-ts) reads. {difference}" };
-        command.Options.Add(_any);
+        _forOriginals = new("--for-originals") { Description = $"Use the type that the TypeScript version (hhs3-ts) reads. {difference}" };
+        command.Options.Add(_forOriginals);
         command.Options.Add(_version);
     }
 
     /// <summary>Returns true if either option was given, so that the TypeScript version must be able to read the object.</summary>
-    public bool AreGiven(ParseResult parsed) => parsed.GetValue(_any) || parsed.GetResult(_version) is { Implicit: false };
+    public bool AreGiven(ParseResult parsed) => parsed.GetValue(_forOriginals) || parsed.GetResult(_version) is { Implicit: false };
 
     /// <summary>Returns the release that <c>--original</c> names, or null to use the release from the settings.</summary>
     public RuleSet? Version(ParseResult parsed) => parsed.GetValue(_version);
@@ -32,8 +32,8 @@ internal sealed class OriginalOptions
         CustomParser = result =>
         {
             if (result.Tokens.Count == 0) return null;
-            if (OriginalVersion.TryFind(result.Tokens[0].Value, out var rules, out string why)) return rules;
-            result.AddError($"--original: {why}.");
+            if (OriginalVersion.TryFind(result.Tokens[0].Value, out var rules, out string error)) return rules;
+            result.AddError($"--original: {error}.");
             return null;
         },
     };

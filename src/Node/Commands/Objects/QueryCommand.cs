@@ -32,12 +32,12 @@ internal static partial class QueryCommand
             }
             catch (Exception refused) when (refused is DbException or HhsException { Why.Code: RejectCode.InvalidOperation })
             {
-                string why = refused is DbException wrong ? NodeTables.WordsOf("", wrong) : refused.Message;
-                if (why.Contains("only reads", StringComparison.Ordinal))
-                    why += ". Write with 'hhs set' or 'hhs remove', or into the tables of 'hhs tables add --write'";
-                else if (words.Length > 1) why += ". Put the query in quotes: the shell expands '*' and other characters";
-                else if (!words[0].Contains(' ')) why += $". Try \"select * from {words[0]}\"";
-                throw CommandException.BadInput(why);
+                string message = refused is DbException dbError ? NodeTables.DescribeError("", dbError) : refused.Message;
+                if (message.Contains("only reads", StringComparison.Ordinal))
+                    message += ". Write with 'hhs set' or 'hhs remove', or into the tables of 'hhs tables add --write'";
+                else if (words.Length > 1) message += ". Put the query in quotes: the shell expands '*' and other characters";
+                else if (!words[0].Contains(' ')) message += $". Try \"select * from {words[0]}\"";
+                throw CommandException.BadInput(message);
             }
         });
         return command;
@@ -47,38 +47,38 @@ internal static partial class QueryCommand
     {
         await using var node = await context.OpenOfflineAsync();
         var read = new Dictionary<string, ObjectProtocol.Status>(StringComparer.Ordinal);
-        await using var rows = await NodeQueries.QueryTellingAsync(node, sql, (name, status) => read[name] = status, cancel);
+        await using var rows = await NodeQueries.QueryWithCallbackAsync(node, sql, (name, status) => read[name] = status, cancel);
         if (rows.FieldCount == 0) throw CommandException.BadInput("that is not a query: try 'select * from people'");
         string[] columns = [.. Enumerable.Range(0, rows.FieldCount).Select(rows.GetName)];
         if (asCsv) await WriteCsvAsync(rows, columns, cancel);
-        else if (context.Report.Json) await WriteJsonAsync(rows, Apart(columns), cancel);
+        else if (context.Report.Json) await WriteJsonAsync(rows, MakeUnique(columns), cancel);
         else await WriteTableAsync(context.Report, rows, columns, cancel);
-        foreach (var (name, status) in read) await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, name, "queried");
-        Damage.Warn(context.Report, node.Journal, read.Values.Select(status => status.Id));
-        foreach (string date in DatesIn(sql)) context.Report.Warn(date);
+        foreach (var (name, status) in read) await MissingData.WarnAsync(context.Report, node.PrivateIndex.Home, status, name, "queried");
+        DamageCheck.Warn(context.Report, node.Journal, read.Values.Select(status => status.Id));
+        foreach (string date in DateWarnings(sql)) context.Report.Warn(date);
         if (await HasMoreAsync(rows, cancel)) throw CommandException.BadInput("a second query follows the ';': run it by itself");
         return ExitCode.Ok;
     }
 
     // Returns a warning for each date in the query that is not in ISO format. SQL compares dates as text, so '1.3.2020' would sort before every stored date.
-    private static IEnumerable<string> DatesIn(string sql) => Quoted().Matches(sql).Select(match => match.Groups["text"].Value).Distinct()
+    private static IEnumerable<string> DateWarnings(string sql) => Quoted().Matches(sql).Select(match => match.Groups["text"].Value).Distinct()
         .Where(text => text is not [.., '.', _])   // Skip version numbers such as 1.10.0.
         .Select(text => (Text: text, Date: DateSpelling.Read(text, dayFirst: true), Other: DateSpelling.Read(text, dayFirst: false)))
-        .Where(each => each.Date is not null && !each.Text.StartsWith(each.Date[..IsoLength], StringComparison.Ordinal))
+        .Where(each => each.Date is not null && !each.Text.StartsWith(each.Date[..IsoDateLength], StringComparison.Ordinal))
         .Select(each => $"dates are compared as they are stored: '{each.Text}' is '{each.Date}'{(each.Other == each.Date ? "" : $" or '{each.Other}'")} there");
 
     // Makes column names unique by adding a number. Joined tables can have columns of the same name, and in JSON one would hide the other.
-    private static string[] Apart(string[] columns)
+    private static string[] MakeUnique(string[] columns)
     {
         var taken = columns.ToHashSet(StringComparer.Ordinal);
-        var apart = new List<string>();
+        var unique = new List<string>();
         foreach (string column in columns)
         {
             string name = column;
-            for (int i = 2; apart.Contains(name) || (name != column && taken.Contains(name)); i++) name = $"{column}_{i}";
-            apart.Add(name);
+            for (int i = 2; unique.Contains(name) || (name != column && taken.Contains(name)); i++) name = $"{column}_{i}";
+            unique.Add(name);
         }
-        return [.. apart];
+        return [.. unique];
     }
 
     private static async Task<bool> HasMoreAsync(DbDataReader rows, CancellationToken cancel)
@@ -100,7 +100,7 @@ internal static partial class QueryCommand
         string[] Cells() => [.. columns.Select((_, i) => Report.Visible(TextOf(rows, i)))];
 
         var first = new List<string[]>();
-        for (long units = 0; first.Count < FirstRowsMax && units < FirstUnitsMax; units += first[^1].Sum(cell => cell.Length + 1L))
+        for (long chars = 0; first.Count < BufferedRowsMax && chars < BufferedCharsMax; chars += first[^1].Sum(cell => cell.Length + 1L))
         {
             if (!await rows.ReadAsync(cancel))
             {
@@ -112,7 +112,7 @@ internal static partial class QueryCommand
         int[] widths = [.. columns.Select((name, i) => Math.Max(name.Length, first.Max(row => row[i].Length)))];
         string Line(string[] row) => string.Join("  ", row.Select((cell, i) => i < row.Length - 1 ? cell.PadRight(widths[i]) : cell)).TrimEnd();
 
-        await using var output = new Blocks();
+        await using var output = new BufferedOutput();
         foreach (string[] row in first.Prepend(columns)) await output.WriteAsync(Line(row) + Environment.NewLine);
         while (await rows.ReadAsync(cancel)) await output.WriteAsync(Line(Cells()) + Environment.NewLine);
     }
@@ -134,7 +134,7 @@ internal static partial class QueryCommand
 
     private static async Task WriteCsvAsync(DbDataReader rows, string[] columns, CancellationToken cancel)
     {
-        await using var output = new Blocks();
+        await using var output = new BufferedOutput();
         var csv = CsvWriter.Create(output, new() { Separator = ',', WriteByteOrderMark = false }, leaveOpen: true);
         await using (csv)
         {
@@ -155,9 +155,9 @@ internal static partial class QueryCommand
         var value => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };
 
-    private const int FirstRowsMax = 10_001;   // This is one row more than a terminal shows in a framed table.
-    private const int FirstUnitsMax = 2_000_000;
-    private const int IsoLength = 10;   // Only the date part is compared, because SQL's datetime() puts no T before the time.
+    private const int BufferedRowsMax = 10_001;   // This is one row more than a terminal shows in a framed table.
+    private const int BufferedCharsMax = 2_000_000;
+    private const int IsoDateLength = 10;   // Only the date part is compared, because SQL's datetime() puts no T before the time.
 
     [GeneratedRegex("'(?<text>[^']{6,48})'", RegexOptions.ExplicitCapture)]
     private static partial Regex Quoted();

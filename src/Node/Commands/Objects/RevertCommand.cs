@@ -10,8 +10,8 @@ internal static class RevertCommand
 {
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
-        var child = ObjectCommand.Child();
+        var target = ObjectCommand.ObjectArgument();
+        var child = ObjectCommand.ChildOption();
         var entry = new Argument<string?>("ENTRY")
         {
             Description = "The change to take back, as 'hhs history' lists it. Later changes stay", Arity = ArgumentArity.ZeroOrOne,
@@ -20,14 +20,14 @@ internal static class RevertCommand
         var command = new Command("undo", "Take back one change, or go back to an earlier version") { target, entry, to, child };
         command.SetAction(async (parsed, cancel) =>
         {
-            var (name, undone, kept) = (parsed.GetValue(target)!, parsed.GetValue(entry), parsed.GetValue(to));
-            if ((undone is null) == (kept is null))
+            var (name, undone, restoreTo) = (parsed.GetValue(target)!, parsed.GetValue(entry), parsed.GetValue(to));
+            if ((undone is null) == (restoreTo is null))
                 throw CommandException.BadInput("give ENTRY to take back one change, or --to ENTRY to take back all later ones. 'hhs history' lists them");
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync(isSerial: true);
             var handle = await ObjectCommand.OpenAsync(store, name, parsed.GetValue(child));
-            var change = await handle.FindChangeAsync(undone ?? kept!, cancel);
-            Tell(context.Report, await EndedAccess.WriteAsync(store, handle, () => WriteAsync(handle, change, isRestore: kept is not null)));
+            var change = await handle.FindChangeAsync(undone ?? restoreTo!, cancel);
+            Print(context.Report, await EndedAccess.WriteAsync(store, handle, () => WriteAsync(handle, change, isRestore: restoreTo is not null)));
             return ExitCode.Ok;
         });
         return command;
@@ -37,17 +37,17 @@ internal static class RevertCommand
     /// <param name="Done">A description of the result, for the user.</param>
     /// <param name="Written">The new entries.</param>
     /// <param name="Differences">The differences that the new entries made, or null if the type cannot list them.</param>
-    /// <param name="Back">The last entry before the undo, which <c>--to</c> can restore. Null if nothing changed.</param>
-    private sealed record Outcome(string Done, IReadOnlyList<ContentHash> Written, IReadOnlyList<ShownDifference>? Differences, ContentHash? Back);
+    /// <param name="PreviousEntry">The last entry before the undo, which <c>--to</c> can restore. Null if nothing changed.</param>
+    private sealed record Outcome(string Done, IReadOnlyList<ContentHash> Written, IReadOnlyList<DifferenceDisplay>? Differences, ContentHash? PreviousEntry);
 
     // Works on one pinned version, so that changes that peers write in the meantime are not reported as this command's result.
     private static async Task<Outcome> WriteAsync(ObjectHandle handle, HistoryChange change, bool isRestore)
     {
         var before = (await handle.StatusAsync()).Frontier;
         var last = (await handle.HistoryAsync(before))[0].Last;
-        var seen = handle.At(before);
-        var written = await (isRestore ? seen.RestoreAsync(change.Version) : seen.RevertAsync(change));
-        var differences = written.Count == 0 ? [] : await ShownDifference.BetweenAsync(handle, before, seen.Version!);
+        var pinned = handle.At(before);
+        var written = await (isRestore ? pinned.RestoreAsync(change.Version) : pinned.RevertAsync(change));
+        var differences = written.Count == 0 ? [] : await DifferenceDisplay.BetweenAsync(handle, before, pinned.Version!);
         string done = (isRestore, differences) switch
         {
             (true, []) => $"nothing changed: it shows what it did after {change.Last.Short}",
@@ -58,14 +58,14 @@ internal static class RevertCommand
         return new(done, written, differences, differences is [] ? null : last);
     }
 
-    private static void Tell(Report report, Outcome outcome)
+    private static void Print(Report report, Outcome outcome)
     {
-        var (done, written, differences, back) = outcome;
+        var (done, written, differences, previousEntry) = outcome;
         report.Write(() => new JsonObject
         {
             ["done"] = done, ["entries"] = JsonLine.Array(written, entry => entry.ToString()),
-            ["differences"] = ShownDifference.Json(differences), ["back"] = back?.ToString(),
-        }, () => back is { } entry ? $"{done}. To reverse this, run it with --to {entry.Short}" : done);
-        if (!report.Json && differences is [_, ..]) ShownDifference.Table(report, differences);
+            ["differences"] = DifferenceDisplay.Json(differences), ["back"] = previousEntry?.ToString(),
+        }, () => previousEntry is { } entry ? $"{done}. To reverse this, run it with --to {entry.Short}" : done);
+        if (!report.Json && differences is [_, ..]) DifferenceDisplay.Table(report, differences);
     }
 }

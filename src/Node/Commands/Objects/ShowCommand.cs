@@ -9,11 +9,12 @@ internal static class ShowCommand
 {
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
-        var child = ObjectCommand.Child();
+        var target = ObjectCommand.ObjectArgument();
+        var child = ObjectCommand.ChildOption();
         var at = Options.Repeated("--at", "ENTRY", "Show the version at this entry of 'hhs log'; repeat for a version with several latest entries");
         var command = new Command("show", "Show the contents of an object") { target, child, at };
-        command.SetAction((parsed, _) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child), ObjectCommand.Version(parsed.GetValue(at)!)));
+        command.SetAction((parsed, _) =>
+            RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child), ObjectCommand.ParseVersion(parsed.GetValue(at)!)));
         return command;
     }
 
@@ -23,13 +24,14 @@ internal static class ShowCommand
         var names = new ObjectNames(store.Journal);
         var handle = await ObjectCommand.OpenAsync(store, target, child);
         var status = await handle.StatusAsync();
-        var shown = await Shown.ReadAsync(handle, at);
+        var display = await ObjectDisplay.ReadAsync(handle, at);
         var ended = await EndedAccess.OfAsync(store.Home, status);
-        if (status.OnlyHere > 0 && at is null && child is null) shown = OnlyHere.Mark(shown, await Shown.ReadAsync(handle.AsMembersSee(), null));
-        var original = RuleSet.IsOfOriginal(handle.TypeId) ? await handle.OriginalAsync() : null;
+        if (status.OnlyHere > 0 && at is null && child is null)
+            display = LocalOnlyRows.Mark(display, await ObjectDisplay.ReadAsync(handle.AsMembersSee(), null));
+        var original = RuleSet.IsTypeScriptType(handle.TypeId) ? await handle.OriginalAsync() : null;
         if (context.Report.Json)
         {
-            var json = new JsonParts
+            var json = new StreamingJsonObject
             {
                 ["id"] = status.Id.ToString(),
                 ["type"] = handle.TypeId,
@@ -43,20 +45,20 @@ internal static class ShowCommand
             if (status.MissingEntries > 0) json["missingEntries"] = status.MissingEntries;
             if (status.Moves.Count > 0) json["movedTo"] = JsonLine.Array(status.Moves, move => move.To.ToString());
             if (original is { Version: not null }) json["original"] = OriginalCommand.Json(original);
-            if (status.Part is { } part) json["part"] = PartText.Json(part);
-            json.Add(shown.Json);
-            using var output = new Blocks();
+            if (status.Part is { } part) json["part"] = PartialCopyText.Json(part);
+            json.Add(display.Json);
+            using var output = new BufferedOutput();
             json.WriteTo(output);
             return ExitCode.Ok;
         }
-        if (shown.Rows.Any()) context.Report.Table(shown.Columns, shown.Rows);
-        Console.Out.WriteLine($"{shown.Line}; {status.Entries} entries{(status.IsPrivate ? "; end-to-end encrypted" : "")}");
+        if (display.Rows.Any()) context.Report.Table(display.Columns, display.Rows);
+        Console.Out.WriteLine($"{display.Summary}; {status.Entries} entries{(status.IsPrivate ? "; end-to-end encrypted" : "")}");
         if (original is { Version: not null }) Console.Out.WriteLine(OriginalCommand.Text(original));
-        if (shown.Warning is { } warning) Console.Out.WriteLine(warning);
+        if (display.Warning is { } warning) Console.Out.WriteLine(warning);
         if (ended is not null) Console.Out.WriteLine(ended.Text(target));
-        if (MissingData.KeysOf(status) is { } keys) Console.Out.WriteLine(keys);
-        await MovedObject.TellAsync(context.Report, store.Home, status);
-        if (status.Part is { } held) Console.Out.WriteLine(PartText.Of(held));
+        if (MissingData.MissingKeysText(status) is { } keys) Console.Out.WriteLine(keys);
+        await MovedObject.WarnAsync(context.Report, store.Home, status);
+        if (status.Part is { } heldPart) Console.Out.WriteLine(PartialCopyText.Of(heldPart));
         return ExitCode.Ok;
     }
 }

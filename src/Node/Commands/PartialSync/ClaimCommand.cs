@@ -20,13 +20,13 @@ internal static class ClaimCommand
 
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
+        var target = ObjectCommand.ObjectArgument();
         var held = new Option<bool>("--held")
         {
             Description = "For a partial copy: show the signed snapshot that it relies on, so that a full copy can check it",
         };
-        var prepare = PreparedCommand.ReadFile(Check, Content, TextOf);
-        var accept = Damage.AcceptOption();
+        var prepare = PreparedCommand.ReadFile(Check, Content, ReadSnapshotText);
+        var accept = DamageCheck.AcceptOption();
         var command = new PreparedCommand("claim", "Sign a snapshot of an object for partial copies, or check one", prepare)
         {
             target, held, Check, Content, accept,
@@ -40,9 +40,9 @@ internal static class ClaimCommand
             var id = new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!);
             if (parsed.GetValue(held))
             {
-                if (new StoredPart(node.Journal, id).Head?.Claim is not { } relied)
+                if (new StoredPart(node.Journal, id).Head?.Claim is not { } snapshot)
                     throw new CommandException(ExitCode.Refused, $"object {id} is a full copy, and relies on no signed snapshot");
-                Show(context.Report, relied);
+                Show(context.Report, snapshot);
                 return ExitCode.Ok;
             }
             if (claim is not null && claim.Head.Object != id) throw CommandException.BadInput($"the snapshot is of object {claim.Head.Object}, not of {id}");
@@ -52,15 +52,15 @@ internal static class ClaimCommand
                 string orHeld = claim is null ? ". --held shows the snapshot that this copy relies on" : "";
                 throw new CommandException(ExitCode.Refused, $"object {id} is a partial copy here: sign or check snapshots on a full copy{orHeld}");
             }
-            Damage.Check(context.Report, node.Journal, [id], isAccepted: claim is not null || parsed.GetValue(accept));
+            DamageCheck.Check(context.Report, node.Journal, [id], isAccepted: claim is not null || parsed.GetValue(accept));
             if (claim is not null) return await CheckAsync(context.Report, node, handle, claim, cancel);
-            Show(context.Report, await node.ClaimAsync(handle, cancel));
+            Show(context.Report, await node.SignSnapshotAsync(handle, cancel));
             return ExitCode.Ok;
         });
         return command;
     }
 
-    private static string TextOf(string path)
+    private static string ReadSnapshotText(string path)
     {
         try
         {
@@ -85,17 +85,17 @@ internal static class ClaimCommand
 
     private static async Task<int> CheckAsync(Report report, HhsNode node, ObjectHandle handle, StateClaim claim, CancellationToken cancel)
     {
-        StateHead here;
+        StateHead local;
         try
         {
-            here = await handle.AskAsync<StateHead>(new StateMessages.GetHead(), claim.Head.Tips, cancel);
+            local = await handle.AskAsync<StateHead>(new StateMessages.GetHead(), claim.Head.Tips, cancel);
         }
         catch (HhsException missing) when (missing.Why.Code == RejectCode.InvalidOperation)
         {
             throw CommandException.NotFound($"the version of that snapshot is not here: 'hhs join {handle.Id} --peer ... --until-synced' may download it");
         }
-        var (author, claimed, truth) = (claim.Author.KeyId, claim.Head.Root, here.Root);
-        bool isTrue = claimed == truth;
+        var (author, claimed, actual) = (claim.Author.KeyId, claim.Head.Root, local.Root);
+        bool isTrue = claimed == actual;
         // The local log proves that the snapshot is false. The snapshot is stored, so that this node no longer trusts its signer.
         if (!isTrue) FalseClaims.Add(node.Journal, claim);
         report.Write(
@@ -104,15 +104,15 @@ internal static class ClaimCommand
                 ["isTrue"] = isTrue,
                 ["author"] = author.ToString(),
                 ["claimed"] = claimed.ToString(),
-                ["root"] = truth.ToString(),
-                ["entries"] = here.Entries,
+                ["root"] = actual.ToString(),
+                ["entries"] = local.Entries,
             },
             () => isTrue
-                ? $"true: {author} signed the state that the log here gives, {truth} with {here.Entries} entries"
+                ? $"true: {author} signed the state that the log here gives, {actual} with {local.Entries} entries"
                 : $"""
                 FALSE: {author} signed a state that the log does not give at that version. This node no longer trusts snapshots of this key.
                 signed   {Line(claim.Head)}
-                true     {Line(here)}
+                true     {Line(local)}
                 """);
         return isTrue ? ExitCode.Ok : ExitCode.Failed;
     }

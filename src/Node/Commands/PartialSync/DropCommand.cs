@@ -12,7 +12,7 @@ internal static class DropCommand
 {
     public static Command Make()
     {
-        var target = ObjectCommand.Target();
+        var target = ObjectCommand.ObjectArgument();
         var whole = new Option<bool>("--whole") { Description = "Also delete a full copy" };
         var lose = new Option<bool>("--lose-changes") { Description = "Delete it even if no connected peer has all changes and files. Those are then lost" };
         var command = new Command("drop", "Delete an object from this device. Peers keep their copies; 'hhs join' gets it again") { target, whole, lose };
@@ -58,7 +58,7 @@ internal static class DropCommand
 
     private static async Task WarnOfTablesAsync(Report report, HhsNode node, ContentHash id)
     {
-        await using var files = KeptFiles.Of(node);
+        await using var files = RegisteredDatabases.Of(node);
         foreach (var (path, table) in files.TablesOf(id))
         {
             string from = PostgresAddress.Argument(path);

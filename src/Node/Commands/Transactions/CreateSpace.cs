@@ -27,11 +27,11 @@ internal static class CreateSpace
             HelpName = "KEYID|none",
         };
         var command = new Command("space", "Create a space: objects that change together in transactions. You are its creator") { caps, requires, seals };
-        return CreateOptions.Of(command, parsed =>
+        return CreateOptions.BuildCommand(command, parsed =>
         {
-            var capabilities = CreateOptions.Capabilities(parsed.GetValue(caps)!, "--capability")
+            var capabilities = CreateOptions.ParseCapabilities(parsed.GetValue(caps)!, "--capability")
                 .ToDictionary(cap => cap.Key, cap => (IReadOnlyList<string>)cap.Value, StringComparer.Ordinal);
-            var required = CreateOptions.Requirements(parsed.GetValue(requires)!, "--requires", "action");
+            var required = CreateOptions.ParseRequirements(parsed.GetValue(requires)!, "--requires", "action");
             if (required.Count > 0 && capabilities.Count == 0)
                 throw CommandException.BadInput("--requires needs a --capability: such as --capability buy --requires transact=buy");
             if (required.Keys.FirstOrDefault(action => !Actions.Contains(action)) is { } unknown)
@@ -46,7 +46,7 @@ internal static class CreateSpace
                 Seed = made.Seed, Creators = [made.Creator!], SealAuthority = sealer, HasNoSealAuthority = authority == SpaceCreate.NoSealAuthority,
                 Capabilities = capabilities.Count == 0 ? null : capabilities, Requires = required,
             });
-        }, governed: false);
+        }, supportsPermissions: false);
     }
 
     private static readonly string[] Actions = ["member", "op", "resolve", "transact", AuthorityRules.All];

@@ -16,36 +16,36 @@ internal sealed class ExplanationText(IReadOnlyList<SpaceMember> members)
     public static string Fate(Fate fate) => fate switch { Model.Settling.Fate.Live => "live", Model.Settling.Fate.Void => "void", _ => "pending" };
 
     /// <summary>Returns the reason why an entry is not committed, or an empty string if it is committed.</summary>
-    public string Reason(Explanation account) => Report.Visible(SpaceText.Reason(account, Name));
+    public string Reason(Explanation explanation) => Report.Visible(SpaceText.Reason(explanation, Name));
 
     /// <summary>Returns the entry's preconditions as text.</summary>
-    public IReadOnlyList<string> Required(Explanation account) => [.. account.Require.Select(Condition)];
+    public IReadOnlyList<string> Preconditions(Explanation explanation) => [.. explanation.Require.Select(Condition)];
 
     /// <summary>Returns the entry's operations as text.</summary>
-    public static IReadOnlyList<string> Done(Explanation account) =>
-        [.. account.Operations.Select(op => Report.Visible(SpaceText.Operation(op.Member.Name, op.Payload)))];
+    public static IReadOnlyList<string> Operations(Explanation explanation) =>
+        [.. explanation.Operations.Select(op => Report.Visible(SpaceText.Operation(op.Member.Name, op.Payload)))];
 
     /// <summary>Returns the complete explanation as JSON.</summary>
-    public JsonObject Json(Explanation account)
+    public JsonObject Json(Explanation explanation)
     {
         var json = new JsonObject
         {
-            ["entry"] = account.Entry.ToString(),
-            ["action"] = account.Action,
-            ["author"] = account.Author,
-            ["fate"] = Fate(account.Verdict.Fate),
-            ["final"] = account.IsFinal,
-            ["reason"] = account.Verdict.Reason?.GetType().Name,
-            ["why"] = account.Verdict.Reason is null ? null : Reason(account),
-            ["require"] = JsonLine.Array(Required(account), each => each),
-            ["operations"] = JsonLine.Array(Done(account), each => each),
-            ["winners"] = Entries(account.Winners),
-            ["winnerCount"] = account.Winners.Count,
-            ["lost"] = Entries(account.Lost),
-            ["lostCount"] = account.Lost.Count,
+            ["entry"] = explanation.Entry.ToString(),
+            ["action"] = explanation.Action,
+            ["author"] = explanation.Author,
+            ["fate"] = Fate(explanation.Verdict.Fate),
+            ["final"] = explanation.IsFinal,
+            ["reason"] = explanation.Verdict.Reason?.GetType().Name,
+            ["why"] = explanation.Verdict.Reason is null ? null : Reason(explanation),
+            ["require"] = JsonLine.Array(Preconditions(explanation), each => each),
+            ["operations"] = JsonLine.Array(Operations(explanation), each => each),
+            ["winners"] = Entries(explanation.Winners),
+            ["winnerCount"] = explanation.Winners.Count,
+            ["lost"] = Entries(explanation.Lost),
+            ["lostCount"] = explanation.Lost.Count,
         };
-        if (account.Transaction is { } transaction) json["transaction"] = transaction.ToString();
-        if (account.Verdict.Reason is SettledReason.ConditionFails(var index, var seen)) (json["failed"], json["seen"]) = (index, JsonLine.From(seen));
+        if (explanation.Transaction is { } transaction) json["transaction"] = transaction.ToString();
+        if (explanation.Verdict.Reason is SettledReason.ConditionFails(var index, var seen)) (json["failed"], json["seen"]) = (index, JsonLine.From(seen));
         return json;
     }
 

@@ -9,7 +9,7 @@ internal static class MemberCommand
     public static Command Make()
     {
         var name = new Argument<string>("NAME") { Description = "Name of the object in the space" };
-        var type = new Argument<string?>("TYPE") { Description = $"Its type: {Kinds.Nestable}", Arity = ArgumentArity.ZeroOrOne };
+        var type = new Argument<string?>("TYPE") { Description = $"Its type: {TypeNames.NestableNames}", Arity = ArgumentArity.ZeroOrOne };
         var initial = new InitialOptions();
         var requires = new Option<string[]>("--requires", "--require")
         {
@@ -27,9 +27,9 @@ internal static class MemberCommand
                 ({ } text, null) => Values.Parse(text, true) as Literal.Map
                     ?? throw CommandException.BadInput("--create takes a JSON object: the create payload of a type"),
                 (null, { } kind) => Create(kind, parsed),
-                _ => throw CommandException.BadInput($"give either a TYPE ({Kinds.Nestable}) or --create JSON"),
+                _ => throw CommandException.BadInput($"give either a TYPE ({TypeNames.NestableNames}) or --create JSON"),
             };
-            var required = parsed.GetValue(requires) is { Length: > 0 } given ? CreateOptions.Requirements(given, "--requires", "action") : null;
+            var required = parsed.GetValue(requires) is { Length: > 0 } given ? CreateOptions.ParseRequirements(given, "--requires", "action") : null;
             var member = await space.AddMemberAsync(parsed.GetValue(name)!, payload, required);
             context.Report.Write(
                 () => new JsonObject { ["entry"] = member.Id.ToString(), ["member"] = member.Id.ToString(), ["name"] = member.Name, ["type"] = member.TypeId },
@@ -39,7 +39,8 @@ internal static class MemberCommand
 
         Literal.Map Create(string kind, ParseResult parsed)
         {
-            var known = Kinds.Nested(kind) ?? throw CommandException.BadInput($"a space cannot hold an object of type '{kind}'; types are {Kinds.Nestable}");
+            var known = TypeNames.Nested(kind)
+                ?? throw CommandException.BadInput($"a space cannot hold an object of type '{kind}'; types are {TypeNames.NestableNames}");
             return known.Create(new(parsed.GetValue(name)!) { Initial = initial.Read(parsed, known), IsMember = true, ForOriginals = true });
         }
     }

@@ -17,19 +17,19 @@ internal static class ReviewCommands
             HelpName = "N",
             CustomParser = Numbers.Parser("--skip", "0 or 100", 0, int.MaxValue),
         };
-        var most = new Option<int>("--most")
+        var limit = new Option<int>("--most")
         {
-            Description = $"How many to list at most. Default: {MostDefault}",
+            Description = $"How many to list at most. Default: {LimitDefault}",
             HelpName = "N",
             CustomParser = Numbers.Parser("--most", "10 or 1000", 1, 1000),
-            DefaultValueFactory = _ => MostDefault,
+            DefaultValueFactory = _ => LimitDefault,
         };
-        var command = new Command("review", "List the rolled-back (void) transactions of a space that wait for your decision") { skip, most };
+        var command = new Command("review", "List the rolled-back (void) transactions of a space that wait for your decision") { skip, limit };
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
-            var items = await space.ReviewAsync(parsed.GetValue(skip), parsed.GetValue(most));
+            var items = await space.ReviewAsync(parsed.GetValue(skip), parsed.GetValue(limit));
             var text = new ExplanationText(await space.MembersAsync());
-            var contradiction = await Contradiction.FindAsync(space.Object);
+            var contradiction = await SealContradiction.FindAsync(space.Object);
             if (context.Report.Json) foreach (var item in items) context.Report.Write(() => JsonOf(item, text, contradiction), () => "");
             else if (items.Count == 0) Console.Out.WriteLine("no transaction waits for a decision");
             else
@@ -38,7 +38,7 @@ internal static class ReviewCommands
                 [
                     item.Entry.ToString(), item.Author[..Math.Min(8, item.Author.Length)],
                     ExplanationText.Fate(item.Verdict.Fate) + (item.IsFinal ? ", final" : ""),
-                    string.Join("; ", ExplanationText.Done(item)), text.Reason(item),
+                    string.Join("; ", ExplanationText.Operations(item)), text.Reason(item),
                     string.Join(", ", item.Winners.First.Select(winner => winner.Short)),
                 ])]);
                 Console.Out.WriteLine("decide with 'hhs resolve SPACE ENTRY retry' or '... dismiss'; 'hhs explain SPACE ENTRY' tells more");
@@ -57,17 +57,17 @@ internal static class ReviewCommands
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
             var hash = await SpaceCommand.EntryOf(space, parsed.GetValue(entry)!);
-            var account = await AccountOf(space, hash);
+            var explanation = await ExplainEntryAsync(space, hash);
             var text = new ExplanationText(await space.MembersAsync());
-            var contradiction = await Contradiction.FindAsync(space.Object);
+            var contradiction = await SealContradiction.FindAsync(space.Object);
             if (context.Report.Json)
             {
-                var json = JsonOf(account, text, contradiction);
+                var json = JsonOf(explanation, text, contradiction);
                 json["canBeFinal"] = space.HasFinality;
                 context.Report.Write(() => json, () => "");
                 return ExitCode.Ok;
             }
-            foreach (string line in await LinesOf(account, text, space)) Console.Out.WriteLine(line);
+            foreach (string line in await LinesOf(explanation, text, space)) Console.Out.WriteLine(line);
             if (contradiction is not null) Console.Out.WriteLine(contradiction.Text);
             return ExitCode.Ok;
         });
@@ -98,23 +98,23 @@ internal static class ReviewCommands
         return words[1] == "retry" ? (await space.RetryAsync(transaction), "retried") : (await space.DismissAsync(transaction), "dismissed");
     }
 
-    private static JsonObject JsonOf(Explanation account, ExplanationText text, Contradiction? contradiction)
+    private static JsonObject JsonOf(Explanation explanation, ExplanationText text, SealContradiction? contradiction)
     {
-        var json = text.Json(account);
+        var json = text.Json(explanation);
         json["contradiction"] = contradiction?.Json;
         return json;
     }
 
-    private static async Task<List<string>> LinesOf(Explanation account, ExplanationText text, SpaceHandle space)
+    private static async Task<List<string>> LinesOf(Explanation explanation, ExplanationText text, SpaceHandle space)
     {
-        var lines = new List<string> { $"{account.Action}  {account.Entry}{(account.Author.Length > 0 ? $"  by {account.Author}" : "")}" };
-        Line("verdict", ExplanationText.Fate(account.Verdict.Fate) + (account.Verdict.IsLive ? "" : $": {text.Reason(account)}"));
-        if (account.Transaction is { } transaction) Line("answers", transaction.ToString());
-        foreach (string required in text.Required(account)) Line("required", required);
-        foreach (string done in ExplanationText.Done(account)) Line(account.Verdict.IsLive ? "did" : "would do", done);
-        await Others("lost to", account.Winners);
-        await Others("relied on", account.Lost);
-        Line("final", (account.IsFinal, space.HasFinality) switch
+        var lines = new List<string> { $"{explanation.Action}  {explanation.Entry}{(explanation.Author.Length > 0 ? $"  by {explanation.Author}" : "")}" };
+        Line("verdict", ExplanationText.Fate(explanation.Verdict.Fate) + (explanation.Verdict.IsLive ? "" : $": {text.Reason(explanation)}"));
+        if (explanation.Transaction is { } transaction) Line("answers", transaction.ToString());
+        foreach (string required in text.Preconditions(explanation)) Line("required", required);
+        foreach (string done in ExplanationText.Operations(explanation)) Line(explanation.Verdict.IsLive ? "did" : "would do", done);
+        await AddRelatedAsync("lost to", explanation.Winners);
+        await AddRelatedAsync("relied on", explanation.Lost);
+        Line("final", (explanation.IsFinal, space.HasFinality) switch
         {
             (true, _) => "yes: only a contradiction between two seals can change it",
             (false, true) => $"no: others' changes can still change it, until {space.Create.SealAuthority} runs 'hhs seal'",
@@ -122,20 +122,20 @@ internal static class ReviewCommands
         });
         return lines;
 
-        void Line(string what, string says) => lines.Add($"  {what,-11}{says}");
+        void Line(string label, string value) => lines.Add($"  {label,-11}{value}");
 
-        async Task Others(string what, Named entries)
+        async Task AddRelatedAsync(string label, Named entries)
         {
             foreach (var entry in entries.First)
             {
                 var other = await space.ExplainAsync(entry);
-                Line(what, $"{entry}  {other.Action} by {other.Author}: {string.Join("; ", ExplanationText.Done(other))}");
+                Line(label, $"{entry}  {other.Action} by {other.Author}: {string.Join("; ", ExplanationText.Operations(other))}");
             }
-            if (entries.Count > entries.First.Count) Line(what, $"and {entries.Count - entries.First.Count} more");
+            if (entries.Count > entries.First.Count) Line(label, $"and {entries.Count - entries.First.Count} more");
         }
     }
 
-    private static async Task<Explanation> AccountOf(SpaceHandle space, ContentHash entry)
+    private static async Task<Explanation> ExplainEntryAsync(SpaceHandle space, ContentHash entry)
     {
         try
         {
@@ -150,5 +150,5 @@ internal static class ReviewCommands
     private static void Write(CommandContext context, ContentHash entry, string done) =>
         context.Report.Write(() => new JsonObject { ["done"] = done, ["entry"] = entry.ToString() }, () => $"{done}  {entry}");
 
-    private const int MostDefault = 100;
+    private const int LimitDefault = 100;
 }

@@ -24,7 +24,7 @@ internal static class SpaceCommand
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync();
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, null);
-            if (handle.TypeId != SpaceType.Id) throw Kinds.Wrong(handle, command.Name, "space");
+            if (handle.TypeId != SpaceType.Id) throw TypeNames.WrongTypeError(handle, command.Name, "space");
             return await run(parsed, context, await OpenAsync(handle));
         });
         return command;

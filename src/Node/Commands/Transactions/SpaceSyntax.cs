@@ -8,7 +8,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Node.Commands.Spaces;
 
 /// <summary>
-/// Parses the preconditions and operations of <c>hhs tx</c>, such as <c>seats absent 12</c> and <c>stock add -1</c>. See <see cref="TypeWords"/>.
+/// Parses the preconditions and operations of <c>hhs tx</c>, such as <c>seats absent 12</c> and <c>stock add -1</c>. See <see cref="OperationParser"/>.
 /// </summary>
 /// <param name="members">The objects of the space.</param>
 /// <param name="isJson">Whether values are parsed as JSON.</param>
@@ -17,9 +17,9 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
     /// <summary>Parses a precondition. The text is <c>MEMBER KIND [ARGUMENT]</c>, several such alternatives separated by <c>||</c>, or JSON.</summary>
     public Requirement Condition(string text)
     {
-        if (text.TrimStart().StartsWith('{')) return new(WithIds(Values.Json(text, $"'{text}'"), text));
+        if (text.TrimStart().StartsWith('{')) return new(WithIds(Values.ParseJson(text, $"'{text}'"), text));
         string[] parts = text.Split(" || ", StringSplitOptions.TrimEntries);
-        return parts is [var only] ? One(only) : Requirement.AnyOf([.. parts.Select(One)]);
+        return parts is [var only] ? ParseSingleCondition(only) : Requirement.AnyOf([.. parts.Select(ParseSingleCondition)]);
     }
 
     /// <summary>
@@ -27,10 +27,10 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
     /// </summary>
     public void Operation(string text, Transaction transaction)
     {
-        var (member, rest) = Named(text, "--do");
+        var (member, rest) = SplitMember(text, "--do");
         if (rest.StartsWith('{'))
         {
-            if (Values.Json(rest, $"'{rest}'") is not Literal.Map payload)
+            if (Values.ParseJson(rest, $"'{rest}'") is not Literal.Map payload)
                 throw CommandException.BadInput($"--do '{text}': the operation is not a JSON object");
             transaction.Do(member, payload);
             return;
@@ -39,16 +39,16 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         if (Words(text).Operation(member.TypeId, verb, argument) is not var (operation, given))
         {
             throw CommandException.BadInput(
-                $"--do '{text}': a {Kinds.Of(member.TypeId)} has no operation '{verb}'; "
-                + $"it has {TypeWords.OperationsOf(member.TypeId)}, or its payload as JSON");
+                $"--do '{text}': a {TypeNames.Of(member.TypeId)} has no operation '{verb}'; "
+                + $"it has {OperationParser.OperationsOf(member.TypeId)}, or its payload as JSON");
         }
         try
         {
             transaction.Do(member, operation, given);
         }
-        catch (ArgumentException mistake)
+        catch (ArgumentException error)
         {
-            throw CommandException.BadInput($"'{text}': {Reject.Of(mistake).Detail}");
+            throw CommandException.BadInput($"'{text}': {Reject.Of(error).Detail}");
         }
     }
 
@@ -56,45 +56,46 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
     public SpaceMember Member(string text)
     {
         if (ContentHash.TryParse(text, out var id) && members.FirstOrDefault(member => member.Id == id) is { } known) return known;
-        var spellings = Accents.Spellings(text);
+        var spellings = NameNormalizer.Spellings(text);
         SpaceMember[] named = [.. members.Where(member => spellings.Contains(member.Name))];
         return named switch
         {
             [var only] => only,
             [] => throw CommandException.NotFound(members.Count == 0
                 ? $"the space has no object '{text}', nor any other: add one with 'hhs member SPACE NAME TYPE'"
-                : $"the space has no object '{text}': it has {string.Join(", ", members.Take(NamedMax).Select(member => member.Name))}"),
+                : $"the space has no object '{text}': it has {string.Join(", ", members.Take(ListedNamesMax).Select(member => member.Name))}"),
             _ => throw CommandException.BadInput(
                 $"{named.Length} objects of the space are called '{text}': give the id instead, one of {string.Join(", ", named.Select(one => one.Id))}"),
         };
     }
 
-    private TypeWords Words(string text) => new(value => Values.Parse(value, isJson), text);
+    private OperationParser Words(string text) => new(value => Values.Parse(value, isJson), text);
 
-    private Requirement One(string text)
+    private Requirement ParseSingleCondition(string text)
     {
-        if (text.StartsWith(SpacePayloads.Capabilities + " ", StringComparison.Ordinal) && Split(text) is var (_, asked))
+        if (text.StartsWith(SpacePayloads.Capabilities + " ", StringComparison.Ordinal) && Split(text) is var (_, arguments))
         {
-            var (kind, pair) = Split(asked);
+            var (kind, pair) = Split(arguments);
             if (kind != "holds" || pair is null) throw CommandException.BadInput($"--require '{text}': expected capabilities holds KEYID=PERMISSION");
             // Split at the last '=', because a key id itself ends with '='.
             int at = pair.LastIndexOf('=');
             if (at <= 0) throw CommandException.BadInput($"--require '{text}': expected capabilities holds KEYID=PERMISSION");
             return Requirement.Holds(Keys.ParseId(pair[..at]), pair[(at + 1)..]);
         }
-        var (member, rest) = Named(text, "--require");
+        var (member, rest) = SplitMember(text, "--require");
         var (word, argument) = Split(rest);
-        if (Words(text).Condition(member, word, argument) is { } condition) return condition;
+        if (Words(text).ParseCondition(member, word, argument) is { } condition) return condition;
         throw CommandException.BadInput(
-            $"--require '{text}': a {Kinds.Of(member.TypeId)} has no condition '{word}'; it has {TypeWords.ConditionsOf(member.TypeId)}, or any as JSON");
+            $"--require '{text}': a {TypeNames.Of(member.TypeId)} has no condition '{word}'; "
+            + $"it has {OperationParser.ConditionsOf(member.TypeId)}, or any as JSON");
     }
 
     // Splits the text into the object and the rest. A name can contain spaces, so the longest matching name wins.
-    private (SpaceMember Member, string Says) Named(string text, string option)
+    private (SpaceMember Member, string Says) SplitMember(string text, string option)
     {
-        var spellings = members.SelectMany(member => (string[])[.. Accents.Spellings(member.Name), member.Id.ToString()]);
-        var fitting = spellings.Where(name => text.StartsWith(name + " ", StringComparison.Ordinal));
-        string name = fitting.MaxBy(name => name.Length) ?? Split(text).Word;
+        var spellings = members.SelectMany(member => (string[])[.. NameNormalizer.Spellings(member.Name), member.Id.ToString()]);
+        var matching = spellings.Where(name => text.StartsWith(name + " ", StringComparison.Ordinal));
+        string name = matching.MaxBy(name => name.Length) ?? Split(text).Word;
         var member = Member(name);
         string rest = text.Length > name.Length ? text[(name.Length + 1)..].Trim() : "";
         if (rest.Length > 0) return (member, rest);
@@ -123,5 +124,5 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         return name == SpacePayloads.Capabilities ? map : map.With("member", Member(name).Id.ToString());
     }
 
-    private const int NamedMax = 20;
+    private const int ListedNamesMax = 20;
 }

@@ -16,7 +16,7 @@ internal static class TransactCommand
     {
         var require = Options.Repeated("--require", "CONDITION",
             "A precondition: \"seats absent 12\", \"stock atLeast 1\". Put || between alternatives; repeat for more");
-        var does = Options.Repeated("--do", "OPERATION", "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order");
+        var operations = Options.Repeated("--do", "OPERATION", "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order");
         var onConflict = new Option<string>("--on-conflict")
         {
             Description = "If a concurrent transaction wins: void rolls this one back, review also lists it in 'hhs review'",
@@ -26,19 +26,19 @@ internal static class TransactCommand
         var prepare = PreparedCommand.ReadFile(File, Content, TransactionFile.ReadText);
         var command = new PreparedCommand("tx", "Run a transaction in a space: it commits completely or not at all", prepare)
         {
-            require, does, onConflict, File, Content, json,
+            require, operations, onConflict, File, Content, json,
         };
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
             var syntax = new SpaceSyntax(await space.MembersAsync(), parsed.GetValue(json));
-            var written = parsed.GetValue(File) is { } path ? TransactionFile.Of(parsed.GetValue(Content)!, path) : TransactionFile.Empty;
+            var fromFile = parsed.GetValue(File) is { } path ? TransactionFile.Of(parsed.GetValue(Content)!, path) : TransactionFile.Empty;
             var transaction = new Transaction();
-            written.AddTo(transaction, syntax);
+            fromFile.AddTo(transaction, syntax);
             foreach (string text in parsed.GetValue(require)!) transaction.Require(syntax.Condition(text));
-            foreach (string text in parsed.GetValue(does)!) syntax.Operation(text, transaction);
+            foreach (string text in parsed.GetValue(operations)!) syntax.Operation(text, transaction);
             if (transaction.Operations.Count == 0)
                 throw CommandException.BadInput("the transaction does nothing: add an operation, such as --do \"stock add -1\"");
-            var outcome = await space.TransactAsync(transaction, OnConflictOf(parsed.GetValue(onConflict) ?? written.OnConflict));
+            var outcome = await space.TransactAsync(transaction, OnConflictOf(parsed.GetValue(onConflict) ?? fromFile.OnConflict));
             string fate = ExplanationText.Fate(outcome.Verdict.Fate);
             context.Report.Write(
                 () => new JsonObject
@@ -69,7 +69,7 @@ internal sealed record TransactionFile(IReadOnlyList<Literal> Require, IReadOnly
         {
             string text = InputText.ReadFile(path);
             if (string.IsNullOrWhiteSpace(text)) throw CommandException.BadInput($"{path} is empty: expected {Shape}");
-            return text.Length <= UnitsMax ? text : throw CommandException.BadInput($"{path} is larger than any transaction");
+            return text.Length <= TextLengthMax ? text : throw CommandException.BadInput($"{path} is larger than any transaction");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -79,7 +79,7 @@ internal sealed record TransactionFile(IReadOnlyList<Literal> Require, IReadOnly
 
     public static TransactionFile Of(string text, string path)
     {
-        if (Values.Json(text, path) is not Literal.Map map) throw CommandException.BadInput($"{path}: expected {Shape}");
+        if (Values.ParseJson(text, path) is not Literal.Map map) throw CommandException.BadInput($"{path}: expected {Shape}");
         foreach (var (key, _) in map.Entries)
         {
             if (key is not ("require" or "do" or "onConflict"))
@@ -111,5 +111,5 @@ internal sealed record TransactionFile(IReadOnlyList<Literal> Require, IReadOnly
     };
 
     private const string Shape = "{\"require\":[...], \"do\":[...], \"onConflict\":\"void\" or \"review\"}";
-    private const int UnitsMax = 4 * 1024 * 1024;
+    private const int TextLengthMax = 4 * 1024 * 1024;
 }

@@ -12,25 +12,25 @@ internal sealed class ClusterDemo
     private readonly DemoStage _stage;
     private readonly IJournal _database;
     private readonly DemoNode[] _nodes, _peers;
-    private readonly Dictionary<DemoNode, NodePlace> _places;
+    private readonly Dictionary<DemoNode, DemoNodeConfig> _endpoints;
     private readonly ClusterLoad _load;
     private readonly ClusterReport _report;
     private readonly string[] _ids;
     private readonly int _seed;
-    private ClusterPicture? _picture;
+    private ClusterStatusView? _state;
 
     private ClusterDemo(DemoStage stage, IJournal database, string connectionString, int objects, int seed)
     {
         (_stage, _database, _ids, _seed) = (stage, database, new string[objects], seed);
         _nodes = [stage.Add("node 1", "serve"), stage.Add("node 2", "serve"), stage.Add("node 3", "serve")];
-        var places = NodePlace.Choose(stage.Folder, _nodes.Length);
-        _places = _nodes.Zip(places).ToDictionary();
-        foreach (var (node, place) in _places) node.ConfigFile = place.WriteConfig(places, connectionString, stage.ConfigFile);
+        var places = DemoNodeConfig.Choose(stage.Folder, _nodes.Length);
+        _endpoints = _nodes.Zip(places).ToDictionary();
+        foreach (var (node, place) in _endpoints) node.ConfigFile = place.WriteConfig(places, connectionString, stage.ConfigFile);
         var key = IdentityFile.LoadOrCreate(Path.Combine(stage.Folder, "identity.json")).PublicKey.KeyId;
         // Each peer knows two of the nodes.
         _peers = [stage.Add("peer 1", $"{DemoNode.Serve} {Peer(0)} {Peer(1)}"), stage.Add("peer 2", $"{DemoNode.Serve} {Peer(1)} {Peer(2)}")];
         _load = new(_nodes);
-        _report = new(stage, _nodes, _places, objects, seed);
+        _report = new(stage, _nodes, _endpoints, objects, seed);
 
         string Peer(int node) => $"--peer {key}@ws://127.0.0.1:{places[node].PeerPort}";
     }
@@ -38,7 +38,7 @@ internal sealed class ClusterDemo
     public static async Task<int> RunAsync(DemoStage stage, int objects, int seed)
     {
         if (PostgresServer.Missing is { } missing) throw CommandException.NotFound($"the nodes of a cluster share a PostgreSQL database, and {missing}");
-        stage.Say($"A throw-away PostgreSQL server starts. In this demo {NodePlace.TimesInWords}.");
+        stage.Announce($"A throw-away PostgreSQL server starts. In this demo {DemoNodeConfig.TimeoutsDescription}.");
         using var server = await Task.Run(StartServer);
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = new() { ConnectionString = server.ConnectionString } };
         using var database = JournalStore.Open(settings, directory: null);
@@ -67,7 +67,7 @@ internal sealed class ClusterDemo
     }
 
     private IEnumerable<string[]> Progress() =>
-        _nodes.Select(node => (string[])[node.Name, node.IsRunning ? _report.ObjectsAt(node, _picture) : "-"]);
+        _nodes.Select(node => (string[])[node.Name, node.IsRunning ? _report.ObjectsAt(node, _state) : "-"]);
 
     private async Task PlayAsync()
     {
@@ -79,20 +79,20 @@ internal sealed class ClusterDemo
         var load = Task.CompletedTask;
         await _stage.PhaseAsync("write", "Peers and nodes write, from now on.", async () =>
         {
-            load = Task.WhenAll(_load.RunAsync(_ids, _peers, end.Token), RepeatAsync(LookAsync, pauseMs: 1000, end.Token));
-            await Task.Delay(Undisturbed, _stage.Cancel);
-            await PlacedAsync("at first", _nodes.Length);
+            load = Task.WhenAll(_load.RunAsync(_ids, _peers, end.Token), RepeatAsync(PollStatusAsync, pauseMs: 1000, end.Token));
+            await Task.Delay(WarmUp, _stage.Cancel);
+            await WaitForPlacementAsync("at first", _nodes.Length);
         });
         await _stage.PhaseAsync("kill", $"{victim.Name} is killed.", () => KillAsync(victim));
-        await _stage.PhaseAsync("back", $"{victim.Name} starts again.", () => ReturnAsync(victim));
+        await _stage.PhaseAsync("back", $"{victim.Name} starts again.", () => RestartAsync(victim));
         await _stage.PhaseAsync("drain", $"{leaver.Name} is asked to leave, and hands its objects over.", () => DrainAsync(leaver));
-        await _stage.PhaseAsync("back", $"{leaver.Name} starts again.", () => ReturnAsync(leaver));
+        await _stage.PhaseAsync("back", $"{leaver.Name} starts again.", () => RestartAsync(leaver));
         await _stage.PhaseAsync("agree", "The writing ends, and all sync.", async () =>
         {
             await end.CancelAsync();
             await load;
             // A timeout is ignored, because the next phase reports the differences.
-            await DemoTeam.HoldsAsync(AreSyncedAsync, _stage.Cancel, PhaseSecondsMax, LookEveryMs);
+            await DemoSteps.TryWaitUntilAsync(AreSyncedAsync, _stage.Cancel, PhaseSecondsMax, PollIntervalMs);
         });
         await _stage.PhaseAsync("check", "Every log is read from the database, and compared with the peers.", CheckAsync);
     }
@@ -106,33 +106,33 @@ internal sealed class ClusterDemo
 
     private async Task CreateAsync()
     {
-        await Enumerable.Range(0, _ids.Length).InTurnsAsync(CommandsAtOnce, async i =>
+        await Enumerable.Range(0, _ids.Length).ForEachLimitedAsync(CommandsAtOnce, async i =>
             _ids[i] = (await _nodes[i % _nodes.Length].DoAsync($"create set object-{i} --seed 'cluster demo {_seed} {i}'")).Last.Text("id"));
-        await _peers.EachAsync(peer => _ids.InTurnsAsync(CommandsAtOnce, id => peer.DoAsync($"join {id} --until-synced --timeout {PhaseSecondsMax}")));
+        await _peers.EachAsync(peer => _ids.ForEachLimitedAsync(CommandsAtOnce, id => peer.DoAsync($"join {id} --until-synced --timeout {PhaseSecondsMax}")));
     }
 
     private async Task KillAsync(DemoNode victim)
     {
-        string[] had = await HadAsync(victim);
+        string[] hosted = await HostedObjectsAsync(victim);
         var clock = Stopwatch.StartNew();
         await victim.KillAsync();
-        _report.Moves.Add(new("kill", victim.Name, await _load.TimeMovesAsync(had, _ => true, clock)));
-        await PlacedAsync($"after {victim.Name} was killed", _nodes.Length - 1);
+        _report.Failovers.Add(new("kill", victim.Name, await _load.MeasureFailoverAsync(hosted, _ => true, clock)));
+        await WaitForPlacementAsync($"after {victim.Name} was killed", _nodes.Length - 1);
     }
 
     private async Task DrainAsync(DemoNode leaver)
     {
-        string[] had = await HadAsync(leaver);
+        string[] hosted = await HostedObjectsAsync(leaver);
         var elsewhere = new ConcurrentDictionary<string, bool>();
         var clock = Stopwatch.StartNew();
         var leaving = LeaveAsync();
         using var moved = CancellationTokenSource.CreateLinkedTokenSource(_stage.Cancel);
-        var looking = RepeatAsync(LookElsewhereAsync, LookEveryMs, moved.Token);
-        var took = await _load.TimeMovesAsync(had, elsewhere.ContainsKey, clock);
+        var polling = RepeatAsync(PollOtherNodesAsync, PollIntervalMs, moved.Token);
+        var took = await _load.MeasureFailoverAsync(hosted, elsewhere.ContainsKey, clock);
         await moved.CancelAsync();
-        await looking;
-        _report.Moves.Add(new("drain", leaver.Name, took, await leaving));
-        await PlacedAsync($"after {leaver.Name} had left", _nodes.Length - 1);
+        await polling;
+        _report.Failovers.Add(new("drain", leaver.Name, took, await leaving));
+        await WaitForPlacementAsync($"after {leaver.Name} had left", _nodes.Length - 1);
 
         async Task<ClusterReport.NodeExit> LeaveAsync()
         {
@@ -140,24 +140,24 @@ internal sealed class ClusterDemo
             return new(code, errors, clock.Elapsed);
         }
 
-        async Task LookElsewhereAsync()
+        async Task PollOtherNodesAsync()
         {
             foreach (var node in _nodes.Except([leaver]))
             {
-                foreach (string id in ObjectsIn(await node.RunAsync("cluster objects", patience: LookMax))) elsewhere[id] = true;
+                foreach (string id in ObjectsIn(await node.RunAsync("cluster objects", timeout: PollTimeout))) elsewhere[id] = true;
             }
         }
     }
 
-    private async Task ReturnAsync(DemoNode node)
+    private async Task RestartAsync(DemoNode node)
     {
         var clock = Stopwatch.StartNew();
         // The node is removed from its own seed list. As the first seed, it would start a second cluster if the other nodes respond slowly.
-        var seeds = _nodes.Except([node]).Select(other => $"\"{_places[other].Node}\"");
+        var seeds = _nodes.Except([node]).Select(other => $"\"{_endpoints[other].Node}\"");
         await File.AppendAllTextAsync(node.ConfigFile!, $"\nhhs.cluster.seeds = [{string.Join(", ", seeds)}]\n");
         await node.StartAsync();
-        await PlacedAsync($"{node.Name} is back", _nodes.Length, isBalanced: true);
-        _report.Returns.Add((node.Name, clock.Elapsed));
+        await WaitForPlacementAsync($"{node.Name} is back", _nodes.Length, isBalanced: true);
+        _report.Restarts.Add((node.Name, clock.Elapsed));
     }
 
     // Comparing counts is enough: once the database has all writes of the peers, a peer with the same number of entries has the same entries.
@@ -165,8 +165,8 @@ internal sealed class ClusterDemo
     {
         var stored = _database.Objects.ToDictionary(one => one.ObjectId.ToString(), one => one.EntryCount);
         var counts = await Task.WhenAll(_peers.Select(peer => peer.EntryCountsAsync()));
-        bool areAsLong = counts.All(ofPeer => _ids.All(id => ofPeer.GetValueOrDefault(id) == stored.GetValueOrDefault(id)));
-        return areAsLong && ReadLogs().LostOfPeers == 0;
+        bool haveSameCounts = counts.All(ofPeer => _ids.All(id => ofPeer.GetValueOrDefault(id) == stored.GetValueOrDefault(id)));
+        return haveSameCounts && ReadLogs().LostOfPeers == 0;
     }
 
     private async Task CheckAsync()
@@ -181,39 +181,40 @@ internal sealed class ClusterDemo
 
     private ClusterLogs ReadLogs() => new(_database, _ids, [.. _peers.SelectMany(peer => peer.Acknowledged)], _load.Acknowledged);
 
-    private static async Task<string[]> HadAsync(DemoNode node) => ObjectsIn(await node.TryAsync("cluster objects", patience: LookMax)) is [_, ..] had
-        ? had
-        : throw DemoTeam.Failed($"{node.Name} has no objects, or did not list them");
+    private static async Task<string[]> HostedObjectsAsync(DemoNode node) =>
+        ObjectsIn(await node.TryAsync("cluster objects", timeout: PollTimeout)) is [_, ..] hosted
+        ? hosted
+        : throw DemoSteps.Failed($"{node.Name} has no objects, or did not list them");
 
     private static string[] ObjectsIn(CommandReply reply) => reply.IsOk ? reply.Last.Texts("objects") : [];
 
     // Waits until the given number of nodes together host all objects, and records how many objects each node hosts.
-    private async Task PlacedAsync(string when, int nodes, bool isBalanced = false)
+    private async Task WaitForPlacementAsync(string when, int nodes, bool isBalanced = false)
     {
         _report.Placements.Add((when, await UntilAsync(IsPlaced, $"{nodes} nodes did not share {_ids.Length} objects evenly")));
 
-        bool IsPlaced(ClusterPicture now)
+        bool IsPlaced(ClusterStatusView now)
         {
             bool areAllUp = now.Up == nodes && now.Nodes.Count == nodes;
             return areAllUp && now.Objects == _ids.Length && (now.IsBalanced || !isBalanced);
         }
     }
 
-    private async Task<ClusterPicture> UntilAsync(Func<ClusterPicture, bool> holds, string otherwise)
+    private async Task<ClusterStatusView> UntilAsync(Func<ClusterStatusView, bool> condition, string timeoutMessage)
     {
-        ClusterPicture? now = null;
-        await DemoTeam.UntilAsync(HoldsAsync, () => otherwise, _stage.Cancel, PhaseSecondsMax, LookEveryMs);
-        _stage.Screen.Typed(_nodes[^1].Name, "hhs cluster status");
+        ClusterStatusView? now = null;
+        await DemoSteps.UntilAsync(HoldsAsync, () => timeoutMessage, _stage.Cancel, PhaseSecondsMax, PollIntervalMs);
+        _stage.Screen.EchoCommand(_nodes[^1].Name, "hhs cluster status");
         return now!;
 
-        async Task<bool> HoldsAsync() => (now = await LookAsync()) is not null && holds(now);
+        async Task<bool> HoldsAsync() => (now = await PollStatusAsync()) is not null && condition(now);
     }
 
     // Queries the cluster's status at the last node, which the demo never stops. Returns null if that node does not respond in time.
-    private async Task<ClusterPicture?> LookAsync()
+    private async Task<ClusterStatusView?> PollStatusAsync()
     {
-        var status = await _nodes[^1].RunAsync("cluster status", patience: LookMax);
-        return status.IsOk ? _picture = ClusterPicture.Of(status.Last) : null;
+        var status = await _nodes[^1].RunAsync("cluster status", timeout: PollTimeout);
+        return status.IsOk ? _state = ClusterStatusView.Of(status.Last) : null;
     }
 
     private static async Task RepeatAsync(Func<Task> act, int pauseMs, CancellationToken end)
@@ -226,8 +227,8 @@ internal sealed class ClusterDemo
     }
 
     private const int CommandsAtOnce = 48;
-    private const int LookEveryMs = 250;
+    private const int PollIntervalMs = 250;
     private const int PhaseSecondsMax = 90;
-    private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Undisturbed = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
 }

@@ -30,9 +30,9 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
 
     /// <summary>Writes to each object until another node acknowledges a write. Returns each object's failover time, in ascending order.</summary>
     /// <param name="ids">The objects of the node that is killed or leaves.</param>
-    /// <param name="isElsewhere">Returns whether an object has certainly left that node.</param>
-    /// <param name="signalled">A stopwatch that was started when the node got its signal.</param>
-    public async Task<TimeSpan[]> TimeMovesAsync(string[] ids, Func<string, bool> isElsewhere, Stopwatch signalled)
+    /// <param name="hasMoved">Returns whether an object has certainly left that node.</param>
+    /// <param name="sinceSignal">A stopwatch that was started when the node got its signal.</param>
+    public async Task<TimeSpan[]> MeasureFailoverAsync(string[] ids, Func<string, bool> hasMoved, Stopwatch sinceSignal)
     {
         var waiting = new ConcurrentQueue<string>(ids);
         var took = new ConcurrentBag<TimeSpan>();
@@ -40,14 +40,14 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
         {
             while (waiting.TryDequeue(out string? id))
             {
-                bool hadLeft = isElsewhere(id);
+                bool hadLeft = hasMoved(id);
                 if (await WriteAsync(id, TimeSpan.FromSeconds(1)) && hadLeft)
                 {
-                    took.Add(signalled.Elapsed);
+                    took.Add(sinceSignal.Elapsed);
                     continue;
                 }
-                if (signalled.Elapsed.TotalSeconds > MoveSecondsMax)
-                    throw DemoTeam.Failed($"{waiting.Count + 1} objects accept no writes {MoveSecondsMax} s after their node stopped, such as {id}");
+                if (sinceSignal.Elapsed.TotalSeconds > MoveSecondsMax)
+                    throw DemoSteps.Failed($"{waiting.Count + 1} objects accept no writes {MoveSecondsMax} s after their node stopped, such as {id}");
                 waiting.Enqueue(id);
                 await Task.Delay(50, nodes[0].Cancel);
             }
@@ -56,11 +56,11 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
     }
 
     // Returns false if the write was not acknowledged in time.
-    private async Task<bool> WriteAsync(string id, TimeSpan patience)
+    private async Task<bool> WriteAsync(string id, TimeSpan timeout)
     {
         int number = Interlocked.Increment(ref _count);
         var running = Array.FindAll(nodes, node => node.IsRunning);
-        var added = await running[number % running.Length].TryAsync($"add {id} 'by the cluster {number}'", patience: patience);
+        var added = await running[number % running.Length].TryAsync($"add {id} 'by the cluster {number}'", timeout: timeout);
         if (added.IsOk) _acknowledged[added.Last.Text("entry")] = true;
         else Interlocked.Increment(ref _unanswered);
         return added.IsOk;
@@ -70,14 +70,14 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
     // A write that throws stays in the list, and fails the demo at the end.
     private static async Task RepeatAsync(Func<int, Task> write, CancellationToken end)
     {
-        using var often = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / WritesPerSecond));
-        var underWay = new List<Task>();
-        for (int i = 0; !end.IsCancellationRequested; await often.WaitForNextTickAsync(CancellationToken.None))
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / WritesPerSecond));
+        var pending = new List<Task>();
+        for (int i = 0; !end.IsCancellationRequested; await timer.WaitForNextTickAsync(CancellationToken.None))
         {
-            underWay.RemoveAll(task => task.IsCompletedSuccessfully);
-            if (underWay.Count < WritesAtOnce) underWay.Add(write(i++));
+            pending.RemoveAll(task => task.IsCompletedSuccessfully);
+            if (pending.Count < WritesAtOnce) pending.Add(write(i++));
         }
-        await Task.WhenAll(underWay);
+        await Task.WhenAll(pending);
     }
 
     private const int WritesPerSecond = 20;   // The rate applies to each peer, and to all cluster nodes together.

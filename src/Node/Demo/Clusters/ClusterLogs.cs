@@ -19,7 +19,7 @@ internal sealed class ClusterLogs
         foreach (string id in ids)
         {
             Header[] log = [.. database.ReadIndex(ContentHash.Parse(id)).Select(entry => entry.Header)];
-            var (forks, written) = Line(log, peers);
+            var (forks, written) = CountForks(log, peers);
             Forks += forks;
             Written += written;
             all.UnionWith(log.Select(entry => entry.Hash));
@@ -52,7 +52,7 @@ internal sealed class ClusterLogs
     /// So it is enough that each entry has the cluster's previous entry in its history. The rest follows by induction.
     /// </remarks>
     /// <returns>The number of entries at which the history forks, and the number of entries that the cluster wrote.</returns>
-    internal static (int Forks, int Written) Line(IReadOnlyList<Header> log, IReadOnlySet<ContentHash> peers)
+    internal static (int Forks, int Written) CountForks(IReadOnlyList<Header> log, IReadOnlySet<ContentHash> peers)
     {
         // Maps each entry to the position, in arrival order, of the latest cluster entry in its history, including the entry itself.
         var reach = new Dictionary<ContentHash, int>();
@@ -60,9 +60,9 @@ internal sealed class ClusterLogs
         foreach (var entry in log)
         {
             int below = entry.PrevEntryHashes.Select(p => reach.GetValueOrDefault(p)).DefaultIfEmpty().Max();
-            bool isOurs = entry.PrevEntryHashes.Count > 0 && !peers.Contains(entry.Hash);
-            if (isOurs && below < written++) forks++;
-            reach[entry.Hash] = isOurs ? written : below;
+            bool isByCluster = entry.PrevEntryHashes.Count > 0 && !peers.Contains(entry.Hash);
+            if (isByCluster && below < written++) forks++;
+            reach[entry.Hash] = isByCluster ? written : below;
         }
         return (forks, written);
     }

@@ -5,16 +5,16 @@ using static Hhs.Node.Demo.Nodes.DemoStage;
 namespace Hhs.Node.Demo.Clusters;
 
 /// <summary>Collects the measurements of the cluster demo, and prints its result.</summary>
-internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionary<DemoNode, NodePlace> places, int objects, int seed)
+internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionary<DemoNode, DemoNodeConfig> endpoints, int objects, int seed)
 {
     /// <summary>The distribution of the objects over the nodes at each step of the demo.</summary>
-    public List<(string When, ClusterPicture Picture)> Placements { get; } = [];
+    public List<(string When, ClusterStatusView Picture)> Placements { get; } = [];
 
     /// <summary>The failover times for each node that was killed or drained.</summary>
-    public List<Move> Moves { get; } = [];
+    public List<Failover> Failovers { get; } = [];
 
     /// <summary>The time that each restarted node needed to host its share of the objects again.</summary>
-    public List<(string Node, TimeSpan Took)> Returns { get; } = [];
+    public List<(string Node, TimeSpan Took)> Restarts { get; } = [];
 
     /// <summary>The logs as read from the database in the last phase. Set this before calling <see cref="Print"/>.</summary>
     public ClusterLogs Logs { get; set; } = null!;
@@ -30,8 +30,8 @@ internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionar
             Placements.Select(placed => (string[])[placed.When, .. nodes.Select(node => ObjectsAt(node, placed.Picture))]));
         stage.Table(
             ["objects take writes elsewhere after", "objects", "first", "half of them", "all"],
-            Moves.Select(m => (string[])[$"{m.What} of {m.Node}", $"{m.Took.Length}", Seconds(m.Took[0]), Seconds(m.Median), Seconds(m.Took[^1])]));
-        stage.Table(["has its share again", "time"], Returns.Select(back => (string[])[back.Node, Seconds(back.Took)]));
+            Failovers.Select(m => (string[])[$"{m.What} of {m.Node}", $"{m.Took.Length}", Seconds(m.Took[0]), Seconds(m.Median), Seconds(m.Took[^1])]));
+        stage.Table(["has its share again", "time"], Restarts.Select(back => (string[])[back.Node, Seconds(back.Took)]));
         stage.ShowPhases();
 
         int byPeers = peers.Sum(peer => peer.AcknowledgedCount), byCluster = load.Acknowledged.Count;
@@ -44,18 +44,18 @@ internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionar
         {
             seed, objects, acknowledgedByPeers = byPeers, acknowledgedByCluster = byCluster, load.Unanswered,
             Logs.LostOfPeers, Logs.LostOfCluster, writtenByCluster = Logs.Written, Logs.Forks, differing = Differing, Logs.Damaged,
-            times = NodePlace.TimesInWords,
+            times = DemoNodeConfig.TimeoutsDescription,
             stage.Phases,
             placements = Placements.Select(placed => new { placed.When, nodes = nodes.Select(node => Json(node, placed.Picture)) }),
-            moves = Moves.Select(Json),
-            returns = Returns.Select(back => new { back.Node, seconds = Round(back.Took) }),
+            moves = Failovers.Select(Json),
+            returns = Restarts.Select(back => new { back.Node, seconds = Round(back.Took) }),
         };
-        return stage.End(faults.Length == 0, verdict, figures, $"{load.Unanswered} writes at nodes got no answer in time while objects moved.");
+        return stage.PrintResult(faults.Length == 0, verdict, figures, $"{load.Unanswered} writes at nodes got no answer in time while objects moved.");
     }
 
     /// <summary>Returns the number of objects on a node as text, or "-" if the status does not have that number.</summary>
-    public string ObjectsAt(DemoNode node, ClusterPicture? picture) =>
-        picture?.Nodes.GetValueOrDefault(places[node].Node)?.Objects is { } has ? $"{has}" : "-";
+    public string ObjectsAt(DemoNode node, ClusterStatusView? state) =>
+        state?.Nodes.GetValueOrDefault(endpoints[node].Node)?.Objects is { } has ? $"{has}" : "-";
 
     private IEnumerable<string> Faults()
     {
@@ -64,14 +64,14 @@ internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionar
         if (Logs.Forks > 0) yield return $"{Logs.Forks} entries FORK a log";
         if (Differing > 0) yield return $"{Differing} objects DIFFER";
         if (Logs.Damaged > 0) yield return $"{Logs.Damaged} records are DAMAGED";
-        if (Moves[^1].Exit is { Code: not ExitCode.Ok } exit)
+        if (Failovers[^1].Exit is { Code: not ExitCode.Ok } exit)
             yield return $"the node that was asked to leave ended with {exit.Code} after {Seconds(exit.Took)}: {exit.Errors}";
     }
 
-    private object Json(DemoNode node, ClusterPicture picture) =>
-        picture.Nodes.TryGetValue(places[node].Node, out var seen) ? new { node.Name, seen.Shards, seen.Objects } : new { node.Name };
+    private object Json(DemoNode node, ClusterStatusView state) =>
+        state.Nodes.TryGetValue(endpoints[node].Node, out var seen) ? new { node.Name, seen.Shards, seen.Objects } : new { node.Name };
 
-    private static object Json(Move move) => new
+    private static object Json(Failover move) => new
     {
         move.What, move.Node, objects = move.Took.Length,
         firstSeconds = Round(move.Took[0]), medianSeconds = Round(move.Median), allSeconds = Round(move.Took[^1]),
@@ -82,7 +82,7 @@ internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionar
     /// The failover of one node's objects. <paramref name="Took"/> has each object's time from the signal until another node acknowledged a
     /// write, in ascending order.
     /// </summary>
-    public sealed record Move(string What, string Node, TimeSpan[] Took, NodeExit? Exit = null)
+    public sealed record Failover(string What, string Node, TimeSpan[] Took, NodeExit? Exit = null)
     {
         public TimeSpan Median => Took[Took.Length / 2];
     }

@@ -67,16 +67,16 @@ internal sealed class PostgresServer : IDisposable
             if (Port == 0 || attempt > 0) Port = FreePort();
             string[] settings = ["-c", "max_connections=60", "-c", "shared_buffers=32MB", "-c", "jit=off"];
             _server = Launch("postgres", ["-D", Data, "-h", "127.0.0.1", "-p", $"{Port}", "-k", "", .. settings]);
-            if (Answers()) return;
+            if (WaitUntilReady()) return;
             Kill();
         }
         throw new InvalidOperationException($"the server did not start: {File.ReadAllText(Path.Combine(_folder, "log"))}");
     }
 
-    private bool Answers()
+    private bool WaitUntilReady()
     {
-        var patience = Stopwatch.StartNew();
-        while (!_server!.HasExited && patience.Elapsed < TimeSpan.FromMinutes(2))
+        var clock = Stopwatch.StartNew();
+        while (!_server!.HasExited && clock.Elapsed < TimeSpan.FromMinutes(2))
         {
             try
             {

@@ -30,13 +30,13 @@ internal sealed class ArchiveCards(int count)
     {
         var cards = (ReplicatedMap<Card>)await node.MapAsync<Card>(Name, cancel: cancel);
         var record = (await cards.RecordAsync(cancel)).Object;
-        var underWay = new Queue<Task>();   // The next batch is validated while the previous batch is written to disk.
+        var pending = new Queue<Task>();   // The next batch is validated while the previous batch is written to disk.
         foreach (int[] batch in Enumerable.Range(0, count).Chunk(BatchCards))
         {
-            if (underWay.Count == BatchesUnderWayMax) await underWay.Dequeue().WaitAsync(cancel);
-            underWay.Enqueue(record.ApplyAllAsync([.. batch.Select(card => new MapMessages.Put([cards.Format.Write(KeyOf(card), CardOf(card))]))]));
+            if (pending.Count == PendingBatchesMax) await pending.Dequeue().WaitAsync(cancel);
+            pending.Enqueue(record.ApplyAllAsync([.. batch.Select(card => new MapMessages.Put([cards.Format.Write(KeyOf(card), CardOf(card))]))]));
         }
-        await Task.WhenAll(underWay);
+        await Task.WhenAll(pending);
     }
 
     /// <summary>
@@ -60,13 +60,13 @@ internal sealed class ArchiveCards(int count)
     private static Card CardOf(int card)
     {
         // A deterministic pseudo-random value gives varied texts that are the same in each run.
-        uint chance = unchecked((uint)card * 2654435761u) >> 8;
-        return new($"{Pick(Hows)} {Pick(Whats)} {Pick(Wheres)}, no. {chance % 100_000}", $"box {card % 977}, {Pick(Whats)}");
+        uint random = unchecked((uint)card * 2654435761u) >> 8;
+        return new($"{Pick(Adjectives)} {Pick(Subjects)} {Pick(Scenes)}, no. {random % 100_000}", $"box {card % 977}, {Pick(Subjects)}");
 
         string Pick(string[] words)
         {
-            string word = words[chance % words.Length];
-            chance = unchecked((chance * 1103515245u) + 12345u) >> 1;
+            string word = words[random % words.Length];
+            random = unchecked((random * 1103515245u) + 12345u) >> 1;
             return word;
         }
     }
@@ -77,14 +77,14 @@ internal sealed class ArchiveCards(int count)
     private const int Years = 100;
     private const int EditedMax = 20;
     private const int BatchCards = 4096;
-    private const int BatchesUnderWayMax = 3;
+    private const int PendingBatchesMax = 3;
 
-    private static readonly string[] Hows = "blurred,coloured,damaged,early,faded,framed,large,printed,signed,small,torn,unsigned".Split(',');
+    private static readonly string[] Adjectives = "blurred,coloured,damaged,early,faded,framed,large,printed,signed,small,torn,unsigned".Split(',');
 
-    private static readonly string[] Whats =
+    private static readonly string[] Subjects =
         "bridge,families,fishing boats,harbour,market,mill,orchard,portrait,procession,railway station,school,street,wedding,workshop".Split(',');
 
-    private static readonly string[] Wheres =
+    private static readonly string[] Scenes =
     [
         "after the flood", "at night", "before the fire", "by the river", "from the air", "from the east",
         "from the tower", "in the rain", "in the snow", "in the old town", "on a holiday", "with a crowd",

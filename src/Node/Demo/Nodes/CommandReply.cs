@@ -24,11 +24,11 @@ internal sealed record CommandReply(string Command, int? Code, IReadOnlyList<Jso
     public string? Refusal => Code == ExitCode.Refused ? JsonElement.Parse(Errors.TrimEnd().Split('\n')[^1]).Text("error") : null;
 
     /// <summary>Returns this reply if the command succeeded. Otherwise it throws, which fails the demo.</summary>
-    public CommandReply Required() => IsOk ? this : throw DemoTeam.Failed($"{Command}: {Errors.TrimEnd()}");
+    public CommandReply EnsureSuccess() => IsOk ? this : throw DemoSteps.Failed($"{Command}: {Errors.TrimEnd()}");
 }
 
 /// <summary>Splits a command line as a shell does: at spaces, except between single quotes.</summary>
-internal static partial class TypedLine
+internal static partial class CommandLineSplitter
 {
     public static IEnumerable<string> Words(string line) => Word().Matches(line).Select(match => match.Groups["word"].Value);
 
@@ -37,8 +37,8 @@ internal static partial class TypedLine
 }
 
 /// <summary>Parses a command's output into JSON lines. The output may arrive in chunks of any length.</summary>
-/// <param name="heard">A callback for each line. With a callback only the last line is retained; with null, all lines are.</param>
-internal sealed class JsonLines(Action<JsonElement>? heard) : TextWriter
+/// <param name="onLine">A callback for each line. With a callback only the last line is retained; with null, all lines are.</param>
+internal sealed class JsonLineCollector(Action<JsonElement>? onLine) : TextWriter
 {
     private readonly StringBuilder _line = new();
 
@@ -51,9 +51,9 @@ internal sealed class JsonLines(Action<JsonElement>? heard) : TextWriter
         string[] pieces = value!.Split('\n');
         foreach (string piece in pieces[..^1])
         {
-            if (heard is not null) Lines.Clear();
+            if (onLine is not null) Lines.Clear();
             Lines.Add(JsonElement.Parse(_line.Append(piece).ToString()));
-            heard?.Invoke(Lines[^1]);
+            onLine?.Invoke(Lines[^1]);
             _line.Clear();
         }
         _line.Append(pieces[^1]);

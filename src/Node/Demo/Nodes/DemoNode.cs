@@ -68,19 +68,19 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
         string command = $"{start} {options}".TrimEnd();
         Directory.CreateDirectory(folder);
         string[] config = ConfigFile is null ? [] : ["--config", ConfigFile];
-        Screen?.Typed(name, ConfigFile is null ? $"hhs {command} &" : $"hhs {command} --config {Path.GetFileName(ConfigFile)} &");
-        string[] words = [.. Launcher, DemoNodeCommand.Name, "--", .. TypedLine.Words(command), .. config, "--data", folder, "--json"];
+        Screen?.EchoCommand(name, ConfigFile is null ? $"hhs {command} &" : $"hhs {command} --config {Path.GetFileName(ConfigFile)} &");
+        string[] words = [.. Launcher, DemoNodeCommand.Name, "--", .. CommandLineSplitter.Words(command), .. config, "--data", folder, "--json"];
         _process = new(words, Path.Combine(folder, "log"), IsLong);
-        string listening = await _process.FirstLine.WaitAsync(cancel) ?? throw DemoTeam.Failed($"{name} did not start: {_process.Errors}");
+        string listening = await _process.FirstLine.WaitAsync(cancel) ?? throw DemoSteps.Failed($"{name} did not start: {_process.Errors}");
         Address = JsonElement.Parse(listening).Texts("addresses")[0];
         (IsRunning, State) = (true, new(0, 0, ""));
-        if (Watched is not null) _watching = RunAsync($"{DemoOrders.Name} watch {Watched}", heard: line => State = ObjectState.Of(line));
+        if (Watched is not null) _watching = RunAsync($"{DemoHelperCommand.Name} watch {Watched}", onLine: line => State = ObjectState.Of(line));
     }
 
     /// <summary>Ends the process with SIGKILL.</summary>
     public async Task KillAsync()
     {
-        Screen?.Typed(name, $"kill -KILL {_process!.Id}");
+        Screen?.EchoCommand(name, $"kill -KILL {_process!.Id}");
         await DisposeAsync();
         await _watching;
         (_sentBefore, _sentNow, State) = (_sentBefore + _sentNow, 0, State with { Peers = 0 });
@@ -90,7 +90,7 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     public async Task<(int Code, string Errors)> TerminateAsync()
     {
         IsRunning = false;
-        Screen?.Typed(name, $"kill -TERM {_process!.Id}");
+        Screen?.EchoCommand(name, $"kill -TERM {_process!.Id}");
         var ended = (await _process!.TerminateAsync().WaitAsync(cancel), _process.Errors);
         await DisposeAsync();
         return ended;
@@ -99,26 +99,26 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     /// <summary>Echoes and runs a command that may fail.</summary>
     /// <param name="command">The command line after <c>hhs</c>. Single quotes keep words together.</param>
     /// <param name="input">The command's standard input.</param>
-    /// <param name="heard">A callback for each line of output as it arrives. With a callback, the reply has only the last line.</param>
-    /// <param name="patience">The time after which the command is cancelled, as with Ctrl-C. Null means no limit.</param>
-    public Task<CommandReply> TryAsync(string command, string? input = null, Action<JsonElement>? heard = null, TimeSpan? patience = null)
+    /// <param name="onLine">A callback for each line of output as it arrives. With a callback, the reply has only the last line.</param>
+    /// <param name="timeout">The time after which the command is cancelled, as with Ctrl-C. Null means no limit.</param>
+    public Task<CommandReply> TryAsync(string command, string? input = null, Action<JsonElement>? onLine = null, TimeSpan? timeout = null)
     {
-        Screen?.Typed(name, input is null ? $"hhs {command}" : $"hhs {command} < input.txt");
-        return RunAsync(command, input, heard, patience);
+        Screen?.EchoCommand(name, input is null ? $"hhs {command}" : $"hhs {command} < input.txt");
+        return RunAsync(command, input, onLine, timeout);
     }
 
     /// <summary>Echoes and runs a command that must succeed.</summary>
-    public async Task<CommandReply> DoAsync(string command, string? input = null) => (await TryAsync(command, input)).Required();
+    public async Task<CommandReply> DoAsync(string command, string? input = null) => (await TryAsync(command, input)).EnsureSuccess();
 
     /// <summary>Echoes and runs a command that must succeed, and resolves its relative paths against the node's folder.</summary>
     public async Task<CommandReply> DoInFolderAsync(string command)
     {
-        Screen?.Typed(name, $"hhs {command}");
-        return (await RunAsync(command, more: [Caller.In(folder)])).Required();
+        Screen?.EchoCommand(name, $"hhs {command}");
+        return (await RunAsync(command, extraArguments: [CallerContext.FolderArgument(folder)])).EnsureSuccess();
     }
 
     /// <summary>Runs a command that must succeed, without echoing it. Use this for polling.</summary>
-    public async Task<CommandReply> LookAsync(string command) => (await RunAsync(command)).Required();
+    public async Task<CommandReply> QueryAsync(string command) => (await RunAsync(command)).EnsureSuccess();
 
     /// <summary>
     /// Echoes and runs a write command that may fail. Each entry counts as acknowledged once it is printed, even if the node is killed afterwards.
@@ -126,13 +126,13 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     public Task<CommandReply> TryWriteAsync(string command, string? input = null) => TryAsync(command, input, line => _acknowledged[line.Text("entry")] = true);
 
     /// <summary>Echoes and runs a write command that must succeed. Returns the hash of the last entry.</summary>
-    public async Task<string> WriteAsync(string command, string? input = null) => (await TryWriteAsync(command, input)).Required().Last.Text("entry");
+    public async Task<string> WriteAsync(string command, string? input = null) => (await TryWriteAsync(command, input)).EnsureSuccess().Last.Text("entry");
 
     /// <summary>Echoes and starts a background command that runs until the node ends.</summary>
-    public void Begin(string command)
+    public void StartInBackground(string command)
     {
-        Screen?.Typed(name, $"hhs {command} &");
-        _ = RunAsync(command, heard: _ => { });
+        Screen?.EchoCommand(name, $"hhs {command} &");
+        _ = RunAsync(command, onLine: _ => { });
     }
 
     public async Task BlockAsync(IEnumerable<DemoNode> others)
@@ -151,26 +151,26 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     /// </summary>
     public async Task<long> BytesSentAsync()
     {
-        if (IsRunning) _sentNow = (await LookAsync($"{DemoOrders.Name} bytes")).Last.GetProperty("sent").GetInt64();
+        if (IsRunning) _sentNow = (await QueryAsync($"{DemoHelperCommand.Name} bytes")).Last.GetProperty("sent").GetInt64();
         return _sentBefore + _sentNow;
     }
 
     /// <summary>Runs a command like <see cref="TryAsync"/>, but without echoing it.</summary>
     public async Task<CommandReply> RunAsync(
-        string command, string? input = null, Action<JsonElement>? heard = null, TimeSpan? patience = null, string[]? more = null)
+        string command, string? input = null, Action<JsonElement>? onLine = null, TimeSpan? timeout = null, string[]? extraArguments = null)
     {
-        var (output, errors) = (new JsonLines(heard), new StringWriter());
-        using var interrupt = new CancellationTokenSource(patience ?? Timeout.InfiniteTimeSpan);
+        var (output, errors) = (new JsonLineCollector(onLine), new StringWriter());
+        using var interrupt = new CancellationTokenSource(timeout ?? Timeout.InfiniteTimeSpan);
         try
         {
-            string[] words = [.. TypedLine.Words(command), .. more ?? [], "--json"];
+            string[] words = [.. CommandLineSplitter.Words(command), .. extraArguments ?? [], "--json"];
             int? code = await ControlClient.TryRunAsync(folder, words, output, errors, interrupt.Token, new StringReader(input ?? "")).WaitAsync(cancel);
             return new($"{name}: hhs {command}", code, output.Lines, code is null ? "the node does not run" : errors.ToString());
         }
-        catch (Exception gone) when (gone is CommandException or IOException or OperationCanceledException)
+        catch (Exception error) when (error is CommandException or IOException or OperationCanceledException)
         {
             cancel.ThrowIfCancellationRequested();
-            return new($"{name}: hhs {command}", null, [], gone.Message);
+            return new($"{name}: hhs {command}", null, [], error.Message);
         }
     }
 

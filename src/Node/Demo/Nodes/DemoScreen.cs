@@ -8,31 +8,31 @@ namespace Hhs.Node.Demo.Nodes;
 /// <summary>Prints the steps and progress of a running demo, and with <c>--verbose</c> its commands. It prints nothing with <c>--json</c>.</summary>
 internal sealed partial class DemoScreen(Report report, bool isVerbose)
 {
-    private readonly Dictionary<string, int> _typedInStep = [];
+    private readonly Dictionary<string, int> _echoedInStep = [];
 
     public bool IsVerbose => isVerbose;
 
     public Stopwatch Clock { get; } = Stopwatch.StartNew();
 
     /// <summary>Prints a sentence that announces a step or its outcome, with the elapsed time.</summary>
-    public void Say(string sentence)
+    public void Announce(string sentence)
     {
-        lock (_typedInStep) _typedInStep.Clear();
+        lock (_echoedInStep) _echoedInStep.Clear();
         Write($"{Seconds(Clock.Elapsed),8}  {sentence}");
     }
 
     /// <summary>
     /// Echoes a command, with long ids and keys shortened. A step can run thousands of commands, so only the first few of each kind are shown.
     /// </summary>
-    public void Typed(string node, string line)
+    public void EchoCommand(string node, string line)
     {
         if (report.Json || !isVerbose) return;
         string kind = string.Join(' ', line.Split(' ').Take(2));
-        lock (_typedInStep)
+        lock (_echoedInStep)
         {
-            int count = _typedInStep[kind] = _typedInStep.GetValueOrDefault(kind) + 1;
-            if (count <= OfOneKindMax) Write($"{Indent}{node}$ {LongId().Replace(line, "$1...")}");
-            if (count == OfOneKindMax + 1) Write($"{Indent}(more of '{kind}' in this step, not shown)");
+            int count = _echoedInStep[kind] = _echoedInStep.GetValueOrDefault(kind) + 1;
+            if (count <= EchoesPerKindMax) Write($"{Indent}{node}$ {LongId().Replace(line, "$1...")}");
+            if (count == EchoesPerKindMax + 1) Write($"{Indent}(more of '{kind}' in this step, not shown)");
         }
     }
 
@@ -48,12 +48,12 @@ internal sealed partial class DemoScreen(Report report, bool isVerbose)
 
         void WriteIfNew()
         {
-            string line = string.Join("; ", rows().Select(InWords));
+            string line = string.Join("; ", rows().Select(FormatRow));
             if (line != last) Write(Indent + line);
             last = line;
         }
 
-        string InWords(string[] row) => $"{row[0]}: {string.Join(", ", columns.Zip(row, (column, cell) => $"{column} {cell}").Skip(1))}";
+        string FormatRow(string[] row) => $"{row[0]}: {string.Join(", ", columns.Zip(row, (column, cell) => $"{column} {cell}").Skip(1))}";
 
         async Task RepeatAsync(int everyMs, Action show)
         {
@@ -80,5 +80,5 @@ internal sealed partial class DemoScreen(Report report, bool isVerbose)
     private static partial Regex LongId();
 
     private const string Indent = "            ";
-    private const int OfOneKindMax = 5;
+    private const int EchoesPerKindMax = 5;
 }

@@ -39,12 +39,12 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
         return _nodes[^1];
     }
 
-    public void Say(string sentence) => Screen.Say(sentence);
+    public void Announce(string sentence) => Screen.Announce(sentence);
 
     /// <summary>Announces and runs a phase of the demo, and records its duration for the result.</summary>
     public async Task PhaseAsync(string name, string sentence, Func<Task> run)
     {
-        Say(sentence);
+        Announce(sentence);
         var clock = Stopwatch.StartNew();
         await run();
         long? sent = Metered is null ? null : (await Task.WhenAll(Metered.Select(node => node.BytesSentAsync()))).Sum();
@@ -73,9 +73,9 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
     /// <param name="verdict">The outcome as a sentence.</param>
     /// <param name="figures">An object whose properties become the scenario's own fields in the JSON output.</param>
     /// <param name="remarks">Lines that the text output has above the verdict.</param>
-    public int End(bool isGood, string verdict, object figures, params IEnumerable<string> remarks)
+    public int PrintResult(bool isGood, string verdict, object figures, params IEnumerable<string> remarks)
     {
-        string[] kept = keep ? [$"The nodes' folders are in {Folder}"] : [];
+        string[] folderNote = keep ? [$"The nodes' folders are in {Folder}"] : [];
         report.Write(
             () =>
             {
@@ -86,7 +86,7 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
                 json["kept"] = keep ? Folder : null;
                 return json;
             },
-            () => string.Join(Environment.NewLine, ["", .. remarks, $"Verdict: {verdict}.", .. kept]));
+            () => string.Join(Environment.NewLine, ["", .. remarks, $"Verdict: {verdict}.", .. folderNote]));
         return isGood ? ExitCode.Ok : ExitCode.Failed;
     }
 

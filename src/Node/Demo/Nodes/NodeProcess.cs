@@ -14,11 +14,11 @@ internal sealed class NodeProcess : IAsyncDisposable
     /// <summary>Starts the process.</summary>
     /// <param name="words">The program and its arguments.</param>
     /// <param name="logFile">The file to which the process's standard error is appended.</param>
-    /// <param name="isLong">Whether the process has a long, heavy workload, so that early JIT optimization pays off.</param>
-    public NodeProcess(IReadOnlyList<string> words, string logFile, bool isLong)
+    /// <param name="isLongRunning">Whether the process has a long, heavy workload, so that early JIT optimization pays off.</param>
+    public NodeProcess(IReadOnlyList<string> words, string logFile, bool isLongRunning)
     {
         var start = new ProcessStartInfo(words[0], words.Skip(1)) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
-        if (!isLong)
+        if (!isLongRunning)
         {
             start.Environment["DOTNET_TC_CallCountThreshold"] = "200";   // The value is hexadecimal: methods are recompiled after 512 calls.
             start.Environment["DOTNET_TC_CallCountingDelayMs"] = "1000";
@@ -72,9 +72,9 @@ internal sealed class NodeProcess : IAsyncDisposable
         {
             await log.WriteLineAsync(line);
             _errors.Enqueue(line);
-            if (_errors.Count > ErrorsKept) _errors.TryDequeue(out _);
+            if (_errors.Count > ErrorLinesMax) _errors.TryDequeue(out _);
         }
     }
 
-    private const int ErrorsKept = 20;
+    private const int ErrorLinesMax = 20;
 }

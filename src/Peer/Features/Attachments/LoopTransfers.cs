@@ -29,13 +29,14 @@ internal sealed class LoopTransfers(IObjectHost objects, Connections connections
         if (kind == VisitKind.Transfer) connections.Objects.EndExpecting(id);
     });
 
-    protected override async Task<object> SeekAsync(ContentHash id, int piecesMax, CancellationToken cancel)
+    protected override async Task<object> OpenQuietlyAsync(ContentHash id, int piecesMax, CancellationToken cancel)
     {
-        var answer = new TaskCompletionSource<object>();
-        using var givenUp = cancel.Register(() => answer.TrySetCanceled(cancel));
-        await connections.Loop.DoAsync(() => connections.Objects.Expect(id, piecesMax).Say(ObjectProtocol.Open.Instance, answer)).ConfigureAwait(false);
-        return await answer.Task.ConfigureAwait(false);
+        var response = new TaskCompletionSource<object>();
+        using var registration = cancel.Register(() => response.TrySetCanceled(cancel));
+        await connections.Loop.InvokeAsync(() =>
+            connections.Objects.Expect(id, piecesMax).Handle(ObjectProtocol.Open.Instance, response)).ConfigureAwait(false);
+        return await response.Task.ConfigureAwait(false);
     }
 
-    private Session[] SessionsWith(KeyId peer) => [.. connections.Sessions.Where(session => session.TakesVisits && session.Remote!.KeyId == peer)];
+    private SessionDriver[] SessionsWith(KeyId peer) => [.. connections.Sessions.Where(session => session.TakesVisits && session.Remote!.KeyId == peer)];
 }

@@ -28,49 +28,49 @@ internal sealed class PieceChain(JournalEntry create)
     public ContentHash Last { get; set; } = create.Entry;
 
     /// <summary>Whether all pieces are stored.</summary>
-    public bool IsWhole => Slots.Count == Digits.Length / 4 * 3 / ContentHash.SizeBytes;
+    public bool IsComplete => Slots.Count == HashDigits.Length / 4 * 3 / ContentHash.SizeBytes;
 
     /// <summary>The whole chain as one change.</summary>
-    public PieceRun Whole => new(Id, create, 0, Slots, Last);
+    public PieceRun AsRun => new(Id, create, 0, Slots, Last);
 
     /// <summary>The headers of the stored pieces. Enumerating them computes one hash for each piece.</summary>
     public IEnumerable<Header> Headers
     {
         get
         {
-            var before = Id;
+            var previous = Id;
             for (int number = 0; number < Slots.Count; number++)
             {
-                var header = new Header(HashOf(number), Position.Of([before]));
+                var header = new Header(HashOf(number), Position.Of([previous]));
                 yield return header;
-                before = header.Hash;
+                previous = header.Hash;
             }
         }
     }
 
     /// <summary>Returns whether an entry is the create entry of the attachment with this id.</summary>
     public static bool IsCreate(ContentHash id, JournalEntry entry) =>
-        entry.Entry == id && entry.Payload.Span.StartsWith(Opening) && entry.Payload.Span.EndsWith(Closing);
+        entry.Entry == id && entry.Payload.Span.StartsWith(PayloadPrefix) && entry.Payload.Span.EndsWith(PayloadSuffix);
 
     /// <summary>Returns the index of the piece in an entry; -1 if the entry is not a stored piece.</summary>
-    public int NumberOf(ContentHash entry) => Headers.Select(header => header.Hash).ToList().IndexOf(entry);
+    public int IndexOf(ContentHash entry) => Headers.Select(header => header.Hash).ToList().IndexOf(entry);
 
     /// <summary>Returns the change that truncates the attachment to <paramref name="count"/> pieces.</summary>
-    public PieceRun CutTo(int count) => new(Id, null, count, [], count == 0 ? Id : Headers.ElementAt(count - 1).Hash);
+    public PieceRun TruncateTo(int count) => new(Id, null, count, [], count == 0 ? Id : Headers.ElementAt(count - 1).Hash);
 
     /// <summary>Returns the payload hash of a piece. Only the Base64 digits around that hash are decoded, because the whole list can take 700 KB.</summary>
     public ContentHash HashOf(int number)
     {
         var (group, skipped) = Math.DivRem(number * ContentHash.SizeBytes, 3);
-        var digits = Digits[(4 * group)..];
+        var digits = HashDigits[(4 * group)..];
         Span<byte> bytes = stackalloc byte[36];
         Base64.DecodeFromUtf8(digits[..Math.Min(48, digits.Length)], bytes, out _, out _);
         return ContentHash.FromDigest(bytes.Slice(skipped, ContentHash.SizeBytes));
     }
 
-    private ReadOnlySpan<byte> Digits => create.Payload.Span[Opening.Length..^Closing.Length];
+    private ReadOnlySpan<byte> HashDigits => create.Payload.Span[PayloadPrefix.Length..^PayloadSuffix.Length];
 
-    private static ReadOnlySpan<byte> Opening => "{\"action\":\"create\",\"pieces\":\""u8;
+    private static ReadOnlySpan<byte> PayloadPrefix => "{\"action\":\"create\",\"pieces\":\""u8;
 
-    private static readonly byte[] Closing = Encoding.ASCII.GetBytes($"\",\"type\":\"{AttachmentType.Id}\"}}");
+    private static readonly byte[] PayloadSuffix = Encoding.ASCII.GetBytes($"\",\"type\":\"{AttachmentType.Id}\"}}");
 }

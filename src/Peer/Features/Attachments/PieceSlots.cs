@@ -9,35 +9,35 @@ internal readonly record struct Slot(int Number, int Length);
 /// <remarks>Only the journal's records say which piece a slot holds. Errors are thrown as <see cref="IOException"/>.</remarks>
 /// <param name="file">The file of pieces.</param>
 /// <param name="records">The journal's file, which shares the disk quota.</param>
-/// <param name="spareBytes">The free space that must remain for the journal's file when the file of pieces grows.</param>
-internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spareBytes) : IDisposable
+/// <param name="reservedBytes">The free space that must remain for the journal's file when the file of pieces grows.</param>
+internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long reservedBytes) : IDisposable
 {
-    private readonly List<int> _holders = [];   // The reference count of each slot. It exceeds 1 only if the record of a deletion was damaged.
+    private readonly List<int> _referenceCounts = [];   // The reference count of each slot. It exceeds 1 only if the record of a deletion was damaged.
     private int _firstFree;
-    private long _roomUpTo;
+    private long _quotaCheckedUpTo;
 
     /// <summary>Writes pieces durably into free slots, and reserves those slots.</summary>
-    public Slot[] Write(IReadOnlyList<byte[]> boxes)
+    public Slot[] Write(IReadOnlyList<byte[]> pieces)
     {
-        var slots = new Slot[boxes.Count];
+        var slots = new Slot[pieces.Count];
         for (int i = 0; i < slots.Length; i++)
         {
-            while (_firstFree < _holders.Count && _holders[_firstFree] > 0) _firstFree++;
-            Hold(slots[i] = new(_firstFree, boxes[i].Length));
+            while (_firstFree < _referenceCounts.Count && _referenceCounts[_firstFree] > 0) _firstFree++;
+            Reserve(slots[i] = new(_firstFree, pieces[i].Length));
         }
         try
         {
-            if (slots.Length > 0) CheckRoom(EndOf(slots[^1]));
+            if (slots.Length > 0) CheckQuota(EndOf(slots[^1]));
             for (int from = 0, to = 1; from < slots.Length; from = to++)
             {
                 while (to < slots.Length && slots[to].Number == slots[to - 1].Number + 1) to++;
-                WriteTogether(slots.AsSpan(from..to), boxes, from);
+                WriteAdjacent(slots.AsSpan(from..to), pieces, from);
             }
             return slots;
         }
         catch (IOException)
         {
-            _roomUpTo = 0;
+            _quotaCheckedUpTo = 0;
             Free(slots);
             throw;
         }
@@ -47,30 +47,30 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spare
     public byte[]? Read(Slot slot)
     {
         if (EndOf(slot) > file.Length) return null;
-        byte[] box = new byte[slot.Length];
-        file.Read(StartOf(slot), box);
-        return box;
+        byte[] piece = new byte[slot.Length];
+        file.Read(StartOf(slot), piece);
+        return piece;
     }
 
     /// <summary>Returns a predicate that tests whether a slot is within the current length of the file.</summary>
-    public Predicate<Slot> Within()
+    public Predicate<Slot> CreateBoundsCheck()
     {
         long length = file.Length;
         return slot => EndOf(slot) <= length;
     }
 
-    public void Hold(Slot slot)
+    public void Reserve(Slot slot)
     {
-        while (_holders.Count <= slot.Number) _holders.Add(0);
-        _holders[slot.Number]++;
+        while (_referenceCounts.Count <= slot.Number) _referenceCounts.Add(0);
+        _referenceCounts[slot.Number]++;
     }
 
     /// <summary>Frees slots that no record refers to any more, and truncates free slots at the end of the file.</summary>
     public void Free(IEnumerable<Slot> slots)
     {
-        foreach (var slot in slots) if (--_holders[slot.Number] == 0) _firstFree = Math.Min(_firstFree, slot.Number);
-        while (_holders is [.., 0]) _holders.RemoveAt(_holders.Count - 1);
-        long end = StartOf(new(_holders.Count, 0));
+        foreach (var slot in slots) if (--_referenceCounts[slot.Number] == 0) _firstFree = Math.Min(_firstFree, slot.Number);
+        while (_referenceCounts is [.., 0]) _referenceCounts.RemoveAt(_referenceCounts.Count - 1);
+        long end = StartOf(new(_referenceCounts.Count, 0));
         try
         {
             if (file.Length > end) file.Truncate(end);
@@ -84,25 +84,25 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spare
     public void Dispose() => file.Dispose();
 
     // Adjacent slots are written in one call, because each write waits for the disk.
-    private void WriteTogether(ReadOnlySpan<Slot> neighbours, IReadOnlyList<byte[]> boxes, int first)
+    private void WriteAdjacent(ReadOnlySpan<Slot> adjacent, IReadOnlyList<byte[]> pieces, int first)
     {
-        byte[] bytes = new byte[EndOf(neighbours[^1]) - StartOf(neighbours[0])];
-        for (int i = 0; i < neighbours.Length; i++) boxes[first + i].CopyTo(bytes, i * Pieces.SealedBytes);
-        file.Write(StartOf(neighbours[0]), bytes);
+        byte[] bytes = new byte[EndOf(adjacent[^1]) - StartOf(adjacent[0])];
+        for (int i = 0; i < adjacent.Length; i++) pieces[first + i].CopyTo(bytes, i * PieceCodec.EncryptedBytes);
+        file.Write(StartOf(adjacent[0]), bytes);
     }
 
     // A browser does not report its remaining quota. So this method tests the quota by briefly growing a file, by enough for many pieces.
     // It grows the journal's file, because Chromium reserves the granted space for the file that asked for it.
-    private void CheckRoom(long end)
+    private void CheckQuota(long end)
     {
-        if (spareBytes == 0 || end <= _roomUpTo || end <= file.Length) return;
+        if (reservedBytes == 0 || end <= _quotaCheckedUpTo || end <= file.Length) return;
         long length = records.Length;
-        records.Write(length + (2 * spareBytes), [0]);
+        records.Write(length + (2 * reservedBytes), [0]);
         records.Truncate(length);
-        _roomUpTo = end + spareBytes;
+        _quotaCheckedUpTo = end + reservedBytes;
     }
 
-    private static long StartOf(Slot slot) => (long)slot.Number * Pieces.SealedBytes;
+    private static long StartOf(Slot slot) => (long)slot.Number * PieceCodec.EncryptedBytes;
 
     private static long EndOf(Slot slot) => StartOf(slot) + slot.Length;
 }

@@ -26,19 +26,19 @@ namespace Hhs.Peer.Store;
 internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, MissingEntries missing, PieceSlots? slots) : IDisposable
 {
     private readonly Dictionary<ContentHash, PieceChain> _chains = [];
-    private readonly List<QuarantinedRecord> _cutAttachments = [];
+    private readonly List<QuarantinedRecord> _quarantine = [];
 
     /// <summary>Raised when an attachment was truncated at a damaged piece. Its open object must then be reloaded.</summary>
     /// <remarks>The event is raised under the store's lock, so a handler must only queue its work.</remarks>
-    public event Action<ContentHash>? CutOff;
+    public event Action<ContentHash>? Truncated;
 
     /// <summary>The stored attachments, by id.</summary>
     public IReadOnlyDictionary<ContentHash, PieceChain> Chains => _chains;
 
     /// <summary>One record for each attachment that was truncated at a damaged piece.</summary>
-    public IReadOnlyList<QuarantinedRecord> Quarantine => _cutAttachments;
+    public IReadOnlyList<QuarantinedRecord> Quarantine => _quarantine;
 
-    public void ForgetQuarantine() => _cutAttachments.Clear();
+    public void ClearQuarantine() => _quarantine.Clear();
 
     /// <summary>Returns whether a batch creates or continues an attachment whose pieces belong in the file of pieces.</summary>
     public bool IsAttachment(ObjectBatch batch) =>
@@ -50,21 +50,21 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     {
         var chain = _chains.GetValueOrDefault(id);
         var (create, last) = (chain is null ? entries.First() : null, chain?.Last ?? id);
-        var (boxes, taken) = (new List<byte[]>(), new HashSet<ContentHash> { id });
+        var (pieces, seen) = (new List<byte[]>(), new HashSet<ContentHash> { id });
         foreach (var entry in entries)
         {
-            if (entry.Header.PrevEntryHashes is not [var before] || before != last)
+            if (entry.Header.PrevEntryHashes is not [var previous] || previous != last)
             {
-                if (taken.Contains(entry.Entry) || chain?.NumberOf(entry.Entry) >= 0) continue;
+                if (seen.Contains(entry.Entry) || chain?.IndexOf(entry.Entry) >= 0) continue;
                 throw JournalException.MissingPredecessor(id, entry.Entry, entry.Header.PrevEntryHashes.FirstOrDefault());
             }
-            if (!entry.Tags.IsEmpty || !AttachmentPayloads.TryReadPiece(entry.Payload, out byte[]? box))
+            if (!entry.Tags.IsEmpty || !AttachmentPayloads.TryReadPiece(entry.Payload, out byte[]? piece))
                 throw new UnreachableException($"entry {entry.Entry.Short} of attachment {id.Short} is not a piece");
-            boxes.Add(box);
-            taken.Add(last = entry.Entry);
+            pieces.Add(piece);
+            seen.Add(last = entry.Entry);
         }
         Slot[] written = [];
-        FileJournal.Guard(() => written = slots!.Write(boxes));
+        FileJournal.TranslateIoErrors(() => written = slots!.Write(pieces));
         return new(id, create, chain?.Slots.Count ?? 0, written, last);
     }
 
@@ -72,7 +72,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     public void Abandon(IEnumerable<PieceRun> runs) => slots!.Free(runs.SelectMany(run => run.Slots));
 
     /// <summary>Applies a change of an attachment to the state in memory.</summary>
-    public void Take(PieceRun run)
+    public void Apply(PieceRun run)
     {
         if (run.Create is { } create)
         {
@@ -87,13 +87,13 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         chain.Slots.RemoveRange(run.First, chain.Slots.Count - run.First);
         chain.Slots.AddRange(run.Slots);
         chain.Last = run.Last;
-        if (!missing.IsEmpty && chain.IsWhole) missing.Remove(run.Id);
+        if (!missing.IsEmpty && chain.IsComplete) missing.Remove(run.Id);
     }
 
     /// <summary>Applies the changes in a record while the store is loaded. They are ignored if there is no file of pieces.</summary>
     public void Replay(IReadOnlyList<PieceRun> runs)
     {
-        if (slots is not null) foreach (var run in runs) Take(run);
+        if (slots is not null) foreach (var run in runs) Apply(run);
     }
 
     /// <summary>Removes an attachment and frees its slots.</summary>
@@ -107,14 +107,14 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
 
     /// <summary>Reserves the slots of all attachments. Call it after all records are loaded.</summary>
     /// <remarks>Attachments are truncated where the file of pieces is too short, for example because it was deleted.</remarks>
-    public void HoldSlots()
+    public void ReserveSlots()
     {
         if (slots is null) return;
-        var isThere = slots.Within();
-        foreach (var chain in _chains.Values) chain.Slots.ForEach(slots.Hold);
-        foreach (var chain in _chains.Values) if (chain.Slots.FindIndex(slot => !isThere(slot)) is >= 0 and var absent) Cut(chain, absent);
+        var isInFile = slots.CreateBoundsCheck();
+        foreach (var chain in _chains.Values) chain.Slots.ForEach(slots.Reserve);
+        foreach (var chain in _chains.Values) if (chain.Slots.FindIndex(slot => !isInFile(slot)) is >= 0 and var absent) Truncate(chain, absent);
         slots.Free([]);   // Truncate the unused slots that a crash has left at the end of the file.
-        foreach (var chain in _chains.Values.Where(chain => chain.IsWhole != HasCopiedPlaces(chain.Id))) CopyPlaces(chain);
+        foreach (var chain in _chains.Values.Where(chain => chain.IsComplete != HasSlotBackup(chain.Id))) BackUpSlots(chain);
     }
 
     /// <summary>Reads the payload of a piece; returns false if the attachment has no stored piece with that number.</summary>
@@ -124,18 +124,18 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     {
         payload = default;
         if (number < 0 || number >= chain.Slots.Count) return false;
-        byte[] box;
+        byte[] piece;
         try
         {
-            box = slots!.Read(chain.Slots[number]) ?? [];
+            piece = slots!.Read(chain.Slots[number]) ?? [];
         }
         catch (IOException failure)
         {
             throw new JournalException(JournalFault.InputOutput, failure.Message, failure);
         }
-        payload = PieceJson.Of(box);
-        if (CanonicalJson.Hash(AttachmentPayloads.Piece(box)) == chain.HashOf(number)) return true;
-        throw new JournalException(JournalFault.DamagedRecord, Cut(chain, number).Reason);
+        payload = PieceJson.Of(piece);
+        if (CanonicalJson.Hash(AttachmentPayloads.Piece(piece)) == chain.HashOf(number)) return true;
+        throw new JournalException(JournalFault.DamagedRecord, Truncate(chain, number).Reason);
     }
 
     /// <summary>Verifies all pieces, and adds their counts to the result for the other entries.</summary>
@@ -150,35 +150,36 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
             }
             catch (JournalException failure) when (failure.Fault == JournalFault.DamagedRecord)
             {
-                damaged.Add(_cutAttachments[^1]);
+                damaged.Add(_quarantine[^1]);
             }
         }
         return new(entries, bytes, damaged);
     }
 
     /// <summary>Copies the slots of a complete attachment into a setting, or removes the setting of an incomplete attachment.</summary>
-    public void CopyPlaces(PieceChain chain) => IfThereIsRoom(() =>
+    public void BackUpSlots(PieceChain chain) => IgnoreStoreErrors(() =>
     {
-        if (chain.IsWhole) journal.PutSetting(PlacesKey + chain.Id, RecordOf(chain.Whole).ToRecord(journal.Format).AsMemory(FileRecord.HeadBytes));
-        else ForgetCopiedPlaces(chain.Id);
+        if (chain.IsComplete)
+            journal.PutSetting(SlotBackupPrefix + chain.Id, RecordOf(chain.AsRun).ToRecord(journal.Format).AsMemory(RecordFraming.HeaderBytes));
+        else DeleteSlotBackup(chain.Id);
     });
 
     /// <summary>Removes the setting with the slots of an attachment, if it exists.</summary>
-    public void ForgetCopiedPlaces(ContentHash id)
+    public void DeleteSlotBackup(ContentHash id)
     {
-        if (HasCopiedPlaces(id)) journal.PutSetting(PlacesKey + id, null);
+        if (HasSlotBackup(id)) journal.PutSetting(SlotBackupPrefix + id, null);
     }
 
     /// <summary>Restores the attachments that have a setting but no record.</summary>
     /// <remarks>An outdated setting does no harm, because each piece is checked when it is read.</remarks>
-    public void TakeCopiedPlaces()
+    public void RestoreSlotBackups()
     {
         if (slots is null) return;
-        foreach (var (_, copy) in memory.Settings(PlacesKey))
+        foreach (var (_, copy) in memory.Settings(SlotBackupPrefix))
         {
             if (StoredChange.Read(copy) is not StoredChange.Entries { Runs: [var run] } || _chains.ContainsKey(run.Id)) continue;
-            IfThereIsRoom(() => journal.Write(RecordOf(run)));   // Later records of the attachment depend on this record.
-            Take(run);
+            IgnoreStoreErrors(() => journal.Write(RecordOf(run)));   // Later records of the attachment depend on this record.
+            Apply(run);
         }
     }
 
@@ -187,23 +188,23 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
 
     public void Dispose() => slots?.Dispose();
 
-    private bool HasCopiedPlaces(ContentHash id) => memory.TryGetSetting(PlacesKey + id, out _);
+    private bool HasSlotBackup(ContentHash id) => memory.TryGetSetting(SlotBackupPrefix + id, out _);
 
-    private QuarantinedRecord Cut(PieceChain chain, int count)
+    private QuarantinedRecord Truncate(PieceChain chain, int count)
     {
-        var (run, lost) = (chain.CutTo(count), chain.Slots[count..]);
-        IfThereIsRoom(() => journal.Write(RecordOf(run)));   // If this write fails, the damage is found again after the next start.
-        Take(run);
+        var (run, lost) = (chain.TruncateTo(count), chain.Slots[count..]);
+        IgnoreStoreErrors(() => journal.Write(RecordOf(run)));   // If this write fails, the damage is found again after the next start.
+        Apply(run);
         slots!.Free(lost);
-        CopyPlaces(chain);
+        BackUpSlots(chain);
         var damage = new QuarantinedRecord(chain.Id, null, $"piece {count} of attachment {chain.Id.Short} is damaged: it will be fetched again from a peer");
-        _cutAttachments.RemoveAll(earlier => earlier.ObjectId == chain.Id);
-        _cutAttachments.Add(damage);
-        CutOff?.Invoke(chain.Id);
+        _quarantine.RemoveAll(earlier => earlier.ObjectId == chain.Id);
+        _quarantine.Add(damage);
+        Truncated?.Invoke(chain.Id);
         return damage;
     }
 
-    private static void IfThereIsRoom(Action write)
+    private static void IgnoreStoreErrors(Action write)
     {
         try
         {
@@ -215,5 +216,5 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         }
     }
 
-    private const string PlacesKey = "piece-places/";
+    private const string SlotBackupPrefix = "piece-places/";
 }

@@ -14,26 +14,26 @@ namespace Hhs.Peer.Sessions;
 /// <remarks>The <see cref="Introducer"/> makes the decisions. Source: docs/protocol/peer-exchange.md.</remarks>
 internal sealed class LoopPeerExchange
 {
-    private readonly LoopObjects _objects;
+    private readonly OpenObjects _objects;
     private readonly TimeProvider _clock;
-    private readonly Action<AcquaintanceDial> _call;
-    private readonly StoredAcquaintances _stored;
+    private readonly Action<MemberDial> _dial;
+    private readonly StoredPeers _stored;
     private readonly Introducer _introducer;
-    private readonly Dictionary<PeerId, Session> _sessions = [];
-    private IReadOnlyList<string> _own = [];
-    private IDisposable? _look;
-    private TimeSpan _lookAt = TimeSpan.MaxValue;
+    private readonly Dictionary<PeerId, SessionDriver> _sessions = [];
+    private IReadOnlyList<string> _ownAddresses = [];
+    private IDisposable? _updateTimer;
+    private TimeSpan _nextUpdateAt = TimeSpan.MaxValue;
 
     /// <summary>Restores the known peers from the store, and schedules the first update.</summary>
     /// <param name="objects">The objects to sync.</param>
     /// <param name="clock">The wall clock, by which known peers expire.</param>
-    /// <param name="call">Dials a peer for an object.</param>
-    public LoopPeerExchange(LoopObjects objects, TimeProvider clock, Action<AcquaintanceDial> call)
+    /// <param name="dialPeer">Dials a peer for an object.</param>
+    public LoopPeerExchange(OpenObjects objects, TimeProvider clock, Action<MemberDial> dialPeer)
     {
-        (_objects, _clock, _call, _stored) = (objects, clock, call, new(objects.Journal));
+        (_objects, _clock, _dial, _stored) = (objects, clock, dialPeer, new(objects.Journal));
         _introducer = new(objects.Identity.KeyId, SwarmSettings.Default.TargetPeers);
         foreach (var member in _stored.All()) _introducer.Restore(member, Today);
-        LookSoon();
+        ScheduleUpdate();
     }
 
     private TimeSpan Now => _objects.Loop.Now;
@@ -41,103 +41,104 @@ internal sealed class LoopPeerExchange
     private int Today => (int)(_clock.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalDays;
 
     /// <summary>Sets the addresses at which other peers can reach this peer.</summary>
-    public void Move(IEnumerable<string> addresses)
+    public void SetOwnAddresses(IEnumerable<string> addresses)
     {
-        string[] own = [.. addresses.Where(ToldAddress.MayBeTold)];
-        if (own.SequenceEqual(_own)) return;
-        _own = own;
-        _introducer.Move(own, Now);
-        LookSoon();
+        string[] own = [.. addresses.Where(ReportedAddress.MayBeShared)];
+        if (own.SequenceEqual(_ownAddresses)) return;
+        _ownAddresses = own;
+        _introducer.SetOwnAddresses(own, Now);
+        ScheduleUpdate();
     }
 
     /// <summary>Tries the known peers again. Call it when the network may be available again.</summary>
     public void DialNow()
     {
-        _introducer.Move(_own, Now);
-        LookSoon();
+        _introducer.SetOwnAddresses(_ownAddresses, Now);
+        ScheduleUpdate();
     }
 
     /// <summary>Handles an object that was opened or deleted.</summary>
-    public void Changed(ContentHash id)
+    public void OnObjectChanged(ContentHash id)
     {
         if (!_objects.Has(id)) _introducer.Forget(id);
-        LookSoon();
+        ScheduleUpdate();
     }
 
-    public void Joined(Session session, string topic)
+    public void OnJoined(SessionDriver session, string topic)
     {
-        _introducer.Joined(session.Peer, session.Remote!.KeyId, ContentHash.Parse(topic), session.Way.Address, session.Way.IsThroughDoor, Now, Today);
+        _introducer.Joined(session.Peer, session.Remote!.KeyId, ContentHash.Parse(topic), session.Origin.Address, session.Origin.IsRelayed, Now, Today);
         if (_introducer.Has(session.Peer)) _sessions[session.Peer] = session;
-        LookSoon();
+        ScheduleUpdate();
     }
 
-    public void Left(Session session, string topic)
+    public void OnLeft(SessionDriver session, string topic)
     {
         _introducer.Left(session.Peer, ContentHash.Parse(topic), Now);
         if (!_introducer.Has(session.Peer)) _sessions.Remove(session.Peer);
-        LookSoon();
+        ScheduleUpdate();
     }
 
-    public void Heard(Session from, Introduction whom)
+    public void OnIntroduction(SessionDriver from, Introduction introduction)
     {
-        _introducer.Heard(from.Peer, whom, Now, Today);
-        LookSoon();
+        _introducer.Receive(from.Peer, introduction, Now, Today);
+        ScheduleUpdate();
     }
 
     // The short delay lets one update handle a burst of events.
-    private void LookSoon() => LookAt(Now + GatherFor);
+    private void ScheduleUpdate() => ScheduleUpdateAt(Now + BatchDelay);
 
-    private void LookAt(TimeSpan at)
+    private void ScheduleUpdateAt(TimeSpan at)
     {
-        if (at >= _lookAt) return;
-        _look?.Dispose();
-        _lookAt = at;
-        _look = _objects.Loop.After(at - Now > GatherFor ? at - Now : GatherFor, Look);
+        if (at >= _nextUpdateAt) return;
+        _updateTimer?.Dispose();
+        _nextUpdateAt = at;
+        _updateTimer = _objects.Loop.Schedule(at - Now > BatchDelay ? at - Now : BatchDelay, Update);
     }
 
-    private void Look()
+    private void Update()
     {
-        _lookAt = TimeSpan.MaxValue;
-        var here = _objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id));
-        _introducer.Carry(here.Where(id => !_objects.IsQuiet(id)), Now);
+        _nextUpdateAt = TimeSpan.MaxValue;
+        var localIds = _objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id));
+        _introducer.SetObjects(localIds.Where(id => !_objects.IsQuiet(id)), Now);
         // A page does not know its local networks, so private addresses are not dialled.
-        foreach (var dial in _introducer.Dial([], Now)) _call(dial);
-        foreach (var peer in _introducer.ToTell(Now))
+        foreach (var dial in _introducer.Dial([], Now)) _dial(dial);
+        foreach (var peer in _introducer.PeersDueForSend(Now))
         {
-            var news = _introducer.NewsFor(peer, Now, Today);
-            if (news.Count > 0) _ = TellAsync(peer, news);
+            var updates = _introducer.ChangesFor(peer, Now, Today);
+            if (updates.Count > 0) _ = SendIntroductionsAsync(peer, updates);
         }
-        if (_introducer.NextAt is { } next) LookAt(next);
+        if (_introducer.NextAt is { } next) ScheduleUpdateAt(next);
         foreach (var key in _introducer.Changed) _stored.Put(key, _introducer.Find(key) is { HasAddress: true } member ? member.Write() : null);
         _introducer.Changed.Clear();
     }
 
     // For a private object, only members are introduced, and only to other members.
-    private async Task TellAsync(PeerId peer, IReadOnlyList<(ContentHash Object, bool HasOthers)> news)
+    private async Task SendIntroductionsAsync(PeerId peer, IReadOnlyList<(ContentHash Object, bool HasOthers)> updates)
     {
         var members = new Dictionary<ContentHash, IReadOnlySet<KeyId>?>();
-        foreach (var (id, _) in news.Where(one => _objects.Journal.Contains(one.Object, one.Object)))
-            members.Add(id, PrivateObjects.Is(_objects.Journal, id) ? await MembersOfAsync(id).ConfigureAwait(false) : null);
+        foreach (var (id, _) in updates.Where(update => _objects.Journal.Contains(update.Object, update.Object)))
+            members.Add(id, PrivateObjects.IsPrivate(_objects.Journal, id) ? await MembersOfAsync(id).ConfigureAwait(false) : null);
         _objects.Loop.Post(() =>
         {
             if (!_sessions.TryGetValue(peer, out var session)) return;
-            foreach (var whom in _introducer.Tell(peer, members.Keys, (id, key) => members[id]?.Contains(key) != false, Today)) session.Introduce(whom);
+            foreach (var introduction in _introducer.BuildIntroductions(peer, members.Keys, (id, key) => members[id]?.Contains(key) != false, Today))
+                session.Introduce(introduction);
         });
     }
 
     private async Task<IReadOnlySet<KeyId>> MembersOfAsync(ContentHash id)
     {
-        var answer = new TaskCompletionSource<object>();
+        var response = new TaskCompletionSource<object>();
         _objects.Loop.Post(() =>
         {
-            if (_objects.Find(id) is { } found) found.Say(new ObjectProtocol.Ask(new MemberMessages.GetMembers()), answer);
-            else answer.TrySetCanceled();
+            if (_objects.Find(id) is { } found) found.Handle(new ObjectProtocol.Ask(new MemberMessages.GetMembers()), response);
+            else response.TrySetCanceled();
         });
-        await ((Task)answer.Task.WaitAsync(AnswerWithin, _clock)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!answer.Task.IsCompletedSuccessfully) return new HashSet<KeyId>();
-        return answer.Task.Result is ObjectProtocol.Answered { Value: MemberList list } ? list.Keys() : new HashSet<KeyId>();
+        await ((Task)response.Task.WaitAsync(RequestTimeout, _clock)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!response.Task.IsCompletedSuccessfully) return new HashSet<KeyId>();
+        return response.Task.Result is ObjectProtocol.Answered { Value: MemberList list } ? list.Keys() : new HashSet<KeyId>();
     }
 
-    private static readonly TimeSpan GatherFor = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 }

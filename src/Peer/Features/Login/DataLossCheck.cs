@@ -10,19 +10,19 @@ using Hhs.Peer.Objects;
 namespace Hhs.Peer.Login;
 
 /// <summary>Finds data that may exist only on this device, before a sign-out deletes the store or a collection is deleted.</summary>
-internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker, LoopObjects objects, Device device)
+internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker, OpenObjects objects, Device device)
 {
     /// <summary>Runs an action on the event loop, in the same step as a check that deleting the store would lose nothing.</summary>
     /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
-    public async Task WhenNothingIsLostAsync(bool lose, Action then)
+    public async Task RunIfNoLossAsync(bool lose, Action action)
     {
-        var loss = await WaitForNoLossAsync(lose ? () => Task.FromResult<Func<string?>>(() => null) : CheckStoreAsync, then).ConfigureAwait(false);
+        var loss = await WaitForNoLossAsync(lose ? () => Task.FromResult<Func<string?>>(() => null) : CheckStoreAsync, action).ConfigureAwait(false);
         if (loss is not null) throw new HhsException(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
     }
 
     /// <summary>Returns a description of the data that deleting a collection of the server would lose; null if there is none.</summary>
     /// <remarks>The caller checks the copies of peers, which is the only check that other objects need.</remarks>
-    public Task<string?> LossByDropAsync(ContentHash id) => WaitForNoLossAsync(() => CheckCollectionsAsync(only: id), () => { });
+    public Task<string?> FindLossByDropAsync(ContentHash id) => WaitForNoLossAsync(() => CheckCollectionsAsync(only: id), () => { });
 
     private EventLoop Loop => objects.Loop;
 
@@ -30,39 +30,39 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
 
     // A check has two phases, because asking about files and peers is slow. The slow phase returns a function that completes the check on the loop,
     // where no write can come between the check and the action. That function returns a message about the data at risk, or null if there is none.
-    private async Task<string?> WaitForNoLossAsync(Func<Task<Func<string?>>> check, Action then)
+    private async Task<string?> WaitForNoLossAsync(Func<Task<Func<string?>>> check, Action action)
     {
-        for (var until = Loop.Now + SavedWithin; ; await Task.Delay(SyncStateTracker.LookAfter * 5, Loop.Time).ConfigureAwait(false))
+        for (var deadline = Loop.Now + ServerTimeout; ; await Task.Delay(SyncStateTracker.RefreshDelay * 5, Loop.Time).ConfigureAwait(false))
         {
-            var lossNow = await check().ConfigureAwait(false);
+            var finishCheck = await check().ConfigureAwait(false);
             string? loss = null;
-            await Loop.DoAsync(() =>
+            await Loop.InvokeAsync(() =>
             {
                 objects.Commit();
-                if ((loss = lossNow()) is null) then();
+                if ((loss = finishCheck()) is null) action();
             }).ConfigureAwait(false);
-            if (loss is null || !login.IsConnected || Loop.Now >= until) return loss;
+            if (loss is null || !login.IsConnected || Loop.Now >= deadline) return loss;
         }
     }
 
     private async Task<Func<string?>> CheckStoreAsync()
     {
         // Count unreferenced files first. A file that an item starts to refer to meanwhile is then counted as unsaved.
-        int unnamedFiles = await device.Kept.CountUnnamedAsync().ConfigureAwait(false);
-        var ofServer = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
+        int unreferencedFiles = await device.Attachments.CountUnreferencedAsync().ConfigureAwait(false);
+        var finishServerCheck = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
         var (others, rejectedFiles) = await Loop
-            .GetAsync(() => (OtherObjects(), login.Collections.ToDictionary(one => one.Key, one => one.Value.RejectedFiles)))
+            .GetAsync(() => (OtherObjects(), login.Collections.ToDictionary(item => item.Key, item => item.Value.RejectedFiles)))
             .ConfigureAwait(false);
         var losses = await Task.WhenAll(others.Select(other => device.LossByDropAsync(other.Id, default))).ConfigureAwait(false);
-        int sharedFiles = await device.Kept.CountSharedOnlyHereAsync((id, file) => rejectedFiles.GetValueOrDefault(id)?.Contains(file) == false)
+        int sharedFiles = await device.Attachments.CountSharedLocalOnlyAsync((id, file) => rejectedFiles.GetValueOrDefault(id)?.Contains(file) == false)
             .ConfigureAwait(false);
         return () =>
         {
-            if (ofServer() is { } loss) return loss;
-            if (others.Where((_, place) => losses[place] is not null).Concat(OtherObjects().Except(others)).ToList() is [var other, ..])
+            if (finishServerCheck() is { } loss) return loss;
+            if (others.Where((_, index) => losses[index] is not null).Concat(OtherObjects().Except(others)).ToList() is [var other, ..])
                 return $"{NameOf(other.Id)} may be on this device only: sync it with a peer or delete it first";
             if (sharedFiles > 0) return $"{sharedFiles} of your files may be on this device only: sync them with a peer first";
-            return unnamedFiles > 0 ? $"{unnamedFiles} of your files are not in any item yet: save them in items first" : null;
+            return unreferencedFiles > 0 ? $"{unreferencedFiles} of your files are not in any item yet: save them in items first" : null;
         };
     }
 
@@ -70,38 +70,38 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
     private async Task<Func<string?>> CheckCollectionsAsync(ContentHash? only)
     {
         var collections = login.Collections.Values
-            .Where(named => only is null || (named.Id == only && Journal.Contains(only.Value, only.Value)));
-        var (files, wasHeard) = await Loop.GetAsync(() =>
+            .Where(collection => only is null || (collection.Id == only && Journal.Contains(only.Value, only.Value)));
+        var (files, serverHadAnswered) = await Loop.GetAsync(() =>
         {
             objects.Commit();
-            foreach (var named in collections) tracker.Judge(named);   // This updates the set of files that only rejected writes refer to.
-            return (collections.Where(tracker.HasFiles).Select(tracker.UnsavedFilesAsync).ToList(), !collections.Any(IsAwaitingServer));
+            foreach (var collection in collections) tracker.ComputeState(collection);   // This updates the set of files that only rejected writes refer to.
+            return (collections.Where(tracker.HasFiles).Select(tracker.CountUnsavedFilesAsync).ToList(), !collections.Any(IsAwaitingServer));
         }).ConfigureAwait(false);
         int unsavedFiles = (await Task.WhenAll(files).ConfigureAwait(false)).Sum();
         return () =>
         {
-            var states = collections.Select(named => (named.Name, State: tracker.Judge(named))).ToList();
-            int unsaved = unsavedFiles + states.Sum(one => one.State?.Unsaved ?? 0);
+            var states = collections.Select(collection => (collection.Name, State: tracker.ComputeState(collection))).ToList();
+            int unsaved = unsavedFiles + states.Sum(item => item.State?.Unsaved ?? 0);
             if (unsaved > 0) return $"the server has not saved {unsaved} of your changes and files yet: connect first";
-            if (states.Find(one => one.State?.Rejected.Count > 0).Name is { } name) return $"'{name}' has rejected changes: dismiss them first";
+            if (states.Find(item => item.State?.Rejected.Count > 0).Name is { } name) return $"'{name}' has rejected changes: dismiss them first";
             bool isOtherServer = login.Failure?.Status == SyncStatus.OtherServer && (only is null || states.Count > 0);
-            return !wasHeard || collections.Any(IsAwaitingServer) || isOtherServer ? "the server has not saved your data yet: connect first" : null;
+            return !serverHadAnswered || collections.Any(IsAwaitingServer) || isOtherServer ? "the server has not saved your data yet: connect first" : null;
         };
     }
 
     // The connected server may have been restored from a backup, so its confirmation on an earlier connection is not enough.
-    private bool IsAwaitingServer(ServerObject named) =>
-        login.IsConnected && named is { MayHaveWritten: true, Trouble: null } && tracker.IsHere(named) && !tracker.HasHeardServer(named);
+    private bool IsAwaitingServer(ServerCollection collection) =>
+        login.IsConnected && collection is { MayHaveWritten: true, Error: null } && tracker.IsDownloaded(collection) && !tracker.HasServerAnnounced(collection);
 
     // Returns the objects that the server does not store: local, private and joined objects. Attachments are checked with the objects that refer to them.
     // Objects with one entry are skipped, because they were never written to. The index of private objects is skipped, because it has no data of its own.
     private List<(ContentHash Id, long Entries)> OtherObjects()
     {
-        var attachments = QuietObjects.In(Journal).Keys.ToHashSet();
+        var attachments = AttachmentIndex.All(Journal).Keys.ToHashSet();
         return
         [
             .. Journal.Objects.Select(stored => (Id: stored.ObjectId, Entries: stored.EntryCount))
-                .Where(one => one.Entries > 1 && !attachments.Contains(one.Id) && one.Id != device.Keeper.Home.Id && !IsOfServer(one.Id)),
+                .Where(item => item.Entries > 1 && !attachments.Contains(item.Id) && item.Id != device.PrivateIndex.Home.Id && !IsOfServer(item.Id)),
         ];
     }
 
@@ -111,7 +111,7 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
             && Audience.Read(text.Span) is Audience.Keys(var keys) && keys.Contains(login.Owner.Server));
 
     private string NameOf(ContentHash id) =>
-        new LocalNames(Journal).All.FirstOrDefault(one => one.Id == id).Name is { } name ? $"'{name}'" : $"object {id}";
+        new LocalNames(Journal).All.FirstOrDefault(item => item.Id == id).Name is { } name ? $"'{name}'" : $"object {id}";
 
-    public static readonly TimeSpan SavedWithin = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ServerTimeout = TimeSpan.FromSeconds(3);
 }

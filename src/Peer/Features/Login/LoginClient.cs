@@ -31,51 +31,51 @@ namespace Hhs.Peer.Login;
 /// After a sign-out, all writes are refused.
 /// </para>
 /// <para>
-/// <see cref="ServerObject"/> holds the state of one collection, and <see cref="SyncStateTracker"/> computes its sync state.
+/// <see cref="ServerCollection"/> holds the state of one collection, and <see cref="SyncStateTracker"/> computes its sync state.
 /// <see cref="DataLossCheck"/> guards the sign-out. Source: docs/protocol/login.md.
 /// </para>
 /// </remarks>
 internal sealed class LoginClient
 {
-    private readonly LoopObjects _objects;
+    private readonly OpenObjects _objects;
     private readonly Connections _connections;
     private readonly SyncStateTracker _states;
     private readonly DataLossCheck _lossCheck;
-    private readonly Dictionary<string, ServerObject> _named = new(StringComparer.Ordinal);
-    private readonly Dictionary<ContentHash, ServerObject> _byId = [];
-    private LoginMessage.Welcome? _own;
+    private readonly Dictionary<string, ServerCollection> _byName = new(StringComparer.Ordinal);
+    private readonly Dictionary<ContentHash, ServerCollection> _byId = [];
+    private LoginMessage.Welcome? _owner;
     private PeerAddress? _address;
     private LoginFrames? _socket;   // This is null until the server has welcomed the user of this store.
-    private (SyncStatus Status, string Why)? _trouble;
+    private (SyncStatus Status, string Why)? _failure;
     private bool _isSignedOut, _isRevoked;
 
-    public LoginClient(LoopObjects objects, Connections connections, Device device)
+    public LoginClient(OpenObjects objects, Connections connections, Device device)
     {
         (_objects, _connections) = (objects, connections);
         _states = new(this, objects, device);
         _lossCheck = new(this, _states, objects, device);
-        (objects.WriterOf, objects.Moved) = (WriterOf, _states.Moved);
-        device.LoginLossAsync = _lossCheck.LossByDropAsync;
-        foreach (var (key, value) in Journal.Settings(Names))
+        (objects.WriterOf, objects.OnSyncActivity) = (WriterOf, _states.ScheduleRefresh);
+        device.LoginLossAsync = _lossCheck.FindLossByDropAsync;
+        foreach (var (key, value) in Journal.Settings(CollectionPrefix))
         {
-            var kept = ServerObject.Read(key[Names.Length..], objects.Identity, value.Span);
-            _named[kept.Name] = _byId[kept.Id!.Value] = kept;
+            var stored = ServerCollection.Read(key[CollectionPrefix.Length..], objects.Identity, value.Span);
+            _byName[stored.Name] = _byId[stored.Id!.Value] = stored;
         }
-        if (Journal.TryGetSetting(Server, out var own) && LoginMessage.TryRead(own.Span, out var welcome))
-            _own = welcome as LoginMessage.Welcome;
+        if (Journal.TryGetSetting(OwnerKey, out var storedOwner) && LoginMessage.TryRead(storedOwner.Span, out var welcome))
+            _owner = welcome as LoginMessage.Welcome;
     }
 
     /// <summary>The names of the server's collections that this device has opened.</summary>
-    public IEnumerable<string> Opened => _byId.Values.Select(named => named.Name);
+    public IEnumerable<string> OpenedNames => _byId.Values.Select(collection => collection.Name);
 
     /// <summary>Whether the server has been added to the peers that this device stays connected to.</summary>
     public bool IsDialling => _address is not null;
 
     /// <summary>The reason why the device cannot sync with the server; null if no reason is known. Any thread may read it.</summary>
-    public string? Trouble { get; private set; }
+    public string? Error { get; private set; }
 
     /// <summary>Called each time the server reports the logged-in user. The argument is true if the store belongs to that user.</summary>
-    public Action<bool>? UserNamed { get; set; }
+    public Action<bool>? UserReported { get; set; }
 
     /// <summary>Whether a sign-out has passed its check, so that the store must be deleted.</summary>
     public bool IsSignedOut => _isSignedOut;
@@ -87,79 +87,79 @@ internal sealed class LoginClient
     public bool IsRevoked => _isRevoked;
 
     /// <summary>The user and the server to which this store belongs; null before the first login.</summary>
-    public LoginMessage.Welcome? Owner => _own;
+    public LoginMessage.Welcome? Owner => _owner;
 
     /// <summary>The status and the reason of the last failure to connect or log in; null if there is none.</summary>
-    public (SyncStatus Status, string Why)? Failure => _trouble;
+    public (SyncStatus Status, string Why)? Failure => _failure;
 
     /// <summary>The collections of the server whose ids are known.</summary>
-    public IReadOnlyDictionary<ContentHash, ServerObject> Collections => _byId;
+    public IReadOnlyDictionary<ContentHash, ServerCollection> Collections => _byId;
 
     // The connection
 
     /// <summary>Stays connected to the server from now on, if its key is known.</summary>
     /// <param name="address">The WebSocket address of the server.</param>
-    /// <param name="greeting">The user and the key that the server has just reported; null if the request failed.</param>
-    public void Begin(Uri address, LoginMessage.Welcome? greeting)
+    /// <param name="welcome">The user and the key that the server has just reported; null if the request failed.</param>
+    public void Start(Uri address, LoginMessage.Welcome? welcome)
     {
-        if (_own is null && greeting is not null) Journal.PutSetting(Server, greeting.ToBytes());
-        _own ??= greeting;
-        if (greeting is null) _trouble ??= (SyncStatus.Offline, "the server cannot be reached");
-        else if (IsOwn(greeting)) _trouble = null;
-        if (_own is not null) _connections.Add(_address = new(_own.Server.Hash, address));
-        if (greeting is not null) _connections.DialNow();
-        Changed();
+        if (_owner is null && welcome is not null) Journal.PutSetting(OwnerKey, welcome.ToBytes());
+        _owner ??= welcome;
+        if (welcome is null) _failure ??= (SyncStatus.Offline, "the server cannot be reached");
+        else if (CheckOwner(welcome)) _failure = null;
+        if (_owner is not null) _connections.Add(_address = new(_owner.Server.Hash, address));
+        if (welcome is not null) _connections.DialNow();
+        RefreshStates();
     }
 
     /// <summary>Records that the server has refused the login. Local writes stay unsaved until the next login.</summary>
-    public void Expire(string why = "your login has expired: log in again") => Fail(SyncStatus.Expired, why);
+    public void Expire(string why = "your login has expired: log in again") => ReportFailure(SyncStatus.Expired, why);
 
     /// <summary>Closes the socket, so that the next connection uses the newest login.</summary>
     public void Reconnect() => _socket?.Close("there is a new login");
 
     /// <summary>Opens a connection with <paramref name="connect"/>. A connection to the server is wrapped, so that it also carries login messages.</summary>
-    public async Task<IFrames> ConnectAsync(Connect connect, Uri address)
+    public async Task<IFrameTransport> ConnectAsync(Connect connect, Uri address)
     {
         if (address != _address?.Endpoint) return await connect(address).ConfigureAwait(false);
         try
         {
             var frames = await connect(address).ConfigureAwait(false);
-            return new LoginFrames(frames, (from, message) => Loop.DoAsync(() => Hear(from, message)));
+            return new LoginFrames(frames, (socket, message) => Loop.InvokeAsync(() => OnMessage(socket, message)));
         }
         catch (Exception failure)
         {
             // A network error replaces an earlier network error, but not a refused login.
             Loop.Post(() =>
             {
-                bool isLoginRefused = _trouble is { Status: not SyncStatus.Offline };
-                if (!isLoginRefused) Fail(SyncStatus.Offline, $"the server cannot be reached: {failure.Message}");
+                bool isLoginRefused = _failure is { Status: not SyncStatus.Offline };
+                if (!isLoginRefused) ReportFailure(SyncStatus.Offline, $"the server cannot be reached: {failure.Message}");
             });
             throw;
         }
     }
 
     /// <summary>Returns whether a welcome names the server and the user of this store. A mismatch is recorded as the reason why the sync fails.</summary>
-    public bool IsOwn(LoginMessage.Welcome welcome)
+    public bool CheckOwner(LoginMessage.Welcome welcome)
     {
-        UserNamed?.Invoke(welcome.User == _own!.User);
-        if (welcome.Server != _own!.Server)
-            Fail(SyncStatus.OtherServer, "the server has another identity than before: its operator has to restore it");
-        else if (welcome.User != _own.User)
+        UserReported?.Invoke(welcome.User == _owner!.User);
+        if (welcome.Server != _owner!.Server)
+            ReportFailure(SyncStatus.OtherServer, "the server has another identity than before: its operator has to restore it");
+        else if (welcome.User != _owner.User)
             Expire("another user is logged in");
-        return welcome == _own;
+        return welcome == _owner;
     }
 
     /// <summary>Records the reason why the device cannot sync with the server.</summary>
-    public void Fail(SyncStatus status, string why)
+    public void ReportFailure(SyncStatus status, string why)
     {
-        _trouble = (status, why);
-        Changed();
+        _failure = (status, why);
+        RefreshStates();
     }
 
     /// <summary>Publishes the current error, and schedules a refresh of all sync states.</summary>
-    public void Changed()
+    public void RefreshStates()
     {
-        Trouble = _trouble?.Why;
+        Error = _failure?.Why;
         _states.RefreshAll();
     }
 
@@ -170,20 +170,20 @@ internal sealed class LoginClient
     public async Task<(ContentHash Id, string Kind)> OpenAsync(string name, CancellationToken cancel)
     {
         // Extra blanks are refused. Otherwise a name could have any length, and the server closes a socket whose request is too long.
-        string? odd = Accents.Seen(name) == name
+        string? spellingError = NameNormalizer.Clean(name) == name
             ? null
             : $"'{Reject.Excerpt(name)}' cannot be a name: it has extra blanks or invisible characters";
-        if ((LocalNames.WhyNot(name) ?? odd) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
-        ServerObject named = null!;
-        await Loop.DoAsync(() =>
+        if ((LocalNames.WhyInvalid(name) ?? spellingError) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
+        ServerCollection collection = null!;
+        await Loop.InvokeAsync(() =>
         {
-            if (!_named.TryGetValue(name, out named!)) _named[name] = named = new(name, _objects.Identity);
-            if (!_states.IsHere(named)) Ask(named);
+            if (!_byName.TryGetValue(name, out collection!)) _byName[name] = collection = new(name, _objects.Identity);
+            if (!_states.IsDownloaded(collection)) RequestOpen(collection);
         }).ConfigureAwait(false);
-        string refusal = await _states.UntilAsync(() => _states.IsHere(named) ? "" : WhyNotOpen(named), cancel)
+        string refusal = await _states.WaitUntilAsync(() => _states.IsDownloaded(collection) ? "" : GetOpenError(collection), cancel)
             .ConfigureAwait(false);
         if (refusal.Length > 0) throw new HhsException(new(RejectCode.Declined, $"'{name}' cannot be opened: {refusal}"));
-        return (named.Id!.Value, named.Kind);
+        return (collection.Id!.Value, collection.Kind);
     }
 
     /// <inheritdoc cref="SyncStateTracker.StatesAsync"/>
@@ -194,11 +194,11 @@ internal sealed class LoginClient
 
     /// <summary>Stores the access, the signing key and the saved version of a collection, if they have changed.</summary>
     /// <remarks>A full store is ignored, so that the sync continues. The server repeats its answers on the next connection.</remarks>
-    public void Keep(ServerObject named)
+    public void Save(ServerCollection collection)
     {
-        byte[] bytes = named.ToBytes();
-        bool isKept = Journal.TryGetSetting(Names + named.Name, out var kept) && kept.Span.SequenceEqual(bytes);
-        if (named.Id is not null && !isKept) LoopObjects.TryStore(() => Journal.PutSetting(Names + named.Name, bytes));
+        byte[] bytes = collection.ToBytes();
+        bool isUnchanged = Journal.TryGetSetting(CollectionPrefix + collection.Name, out var stored) && stored.Span.SequenceEqual(bytes);
+        if (collection.Id is not null && !isUnchanged) OpenObjects.TryStore(() => Journal.PutSetting(CollectionPrefix + collection.Name, bytes));
     }
 
     // Signing out
@@ -207,18 +207,18 @@ internal sealed class LoginClient
     /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
     public async Task SignOutAsync(bool lose)
     {
-        await _lossCheck.WhenNothingIsLostAsync(lose, () =>
+        await _lossCheck.RunIfNoLossAsync(lose, () =>
         {
             _isSignedOut = true;
-            _socket?.Say(new LoginMessage.Ended());
+            _socket?.Send(new LoginMessage.Ended());
         }).ConfigureAwait(false);
         // The server closes the socket when it has forgotten the device.
-        var closed = _states.UntilAsync(() => _socket is null ? "" : null, default);
-        await Task.WhenAny(closed, Task.Delay(DataLossCheck.SavedWithin, Loop.Time)).ConfigureAwait(false);
+        var closed = _states.WaitUntilAsync(() => _socket is null ? "" : null, default);
+        await Task.WhenAny(closed, Task.Delay(DataLossCheck.ServerTimeout, Loop.Time)).ConfigureAwait(false);
     }
 
     /// <summary>Throws if <see cref="SignOutAsync"/> would refuse now. It does not sign out.</summary>
-    public Task CheckSignOutAsync() => _lossCheck.WhenNothingIsLostAsync(lose: false, () => { });
+    public Task CheckSignOutAsync() => _lossCheck.RunIfNoLossAsync(lose: false, () => { });
 
     // Helpers
 
@@ -229,96 +229,96 @@ internal sealed class LoginClient
     private SecretKey? WriterOf(ContentHash id)
     {
         if (_isSignedOut) return null;
-        if (!_byId.TryGetValue(id, out var named)) return _objects.Identity;
-        return named.Access == Access.Write ? named.Writer : null;
+        if (!_byId.TryGetValue(id, out var collection)) return _objects.Identity;
+        return collection.Access == Access.Write ? collection.Writer : null;
     }
 
-    private string? WhyNotOpen(ServerObject named)
+    private string? GetOpenError(ServerCollection collection)
     {
         if (!_connections.IsOnline) return "you are offline";
-        if (named is { IsAnswered: true, Access: Access.None }) return NoAccess;
-        return _socket is null ? _trouble?.Why : named.Trouble;
+        if (collection is { IsAnswered: true, Access: Access.None }) return NoAccess;
+        return _socket is null ? _failure?.Why : collection.Error;
     }
 
-    private void Hear(LoginFrames from, LoginMessage? message)
+    private void OnMessage(LoginFrames socket, LoginMessage? message)
     {
-        if (message is LoginMessage.Welcome welcome) OnWelcome(from, welcome);
-        if (from != _socket) return;
+        if (message is LoginMessage.Welcome welcome) OnWelcome(socket, welcome);
+        if (socket != _socket) return;
         switch (message)
         {
             case null:
                 _socket = null;
-                foreach (var named in _named.Values) (named.IsAnswered, named.Trouble) = (false, null);
+                foreach (var collection in _byName.Values) (collection.IsAnswered, collection.Error) = (false, null);
                 break;
-            case LoginMessage.Opened opened when _named.TryGetValue(opened.Name, out var named):
-                OnOpened(named, opened);
+            case LoginMessage.Opened opened when _byName.TryGetValue(opened.Name, out var collection):
+                OnOpened(collection, opened);
                 break;
-            case LoginMessage.Retired(var name, var writer) when _named.TryGetValue(name, out var named):
-                if (writer == named.Writer.KeyId) named.RetireWriter();
-                Keep(named);
-                Ask(named);
+            case LoginMessage.Retired(var name, var writer) when _byName.TryGetValue(name, out var collection):
+                if (writer == collection.Writer.KeyId) collection.RetireWriter();
+                Save(collection);
+                RequestOpen(collection);
                 break;
             case LoginMessage.Trouble("", var why):
-                Fail(SyncStatus.Offline, why);
+                ReportFailure(SyncStatus.Offline, why);
                 break;
-            case LoginMessage.Trouble(var name, var why) when _named.TryGetValue(name, out var named):
-                (named.IsAnswered, named.Trouble) = (false, why);
-                Loop.After(AskAgainAfter, () =>
+            case LoginMessage.Trouble(var name, var why) when _byName.TryGetValue(name, out var collection):
+                (collection.IsAnswered, collection.Error) = (false, why);
+                Loop.Schedule(RetryDelay, () =>
                 {
-                    if (from == _socket && named is { IsAnswered: false, Id: not null }) Ask(named);
+                    if (socket == _socket && collection is { IsAnswered: false, Id: not null }) RequestOpen(collection);
                 });
                 break;
             case LoginMessage.Ended:
-                foreach (var named in _byId.Values.Where(named => named.Access != Access.None)) Lose(named);
+                foreach (var collection in _byId.Values.Where(collection => collection.Access != Access.None)) RevokeAccess(collection);
                 _isRevoked = true;
                 Expire(Revoked);
                 break;
         }
-        Changed();
+        RefreshStates();
     }
 
-    private void OnWelcome(LoginFrames from, LoginMessage.Welcome welcome)
+    private void OnWelcome(LoginFrames socket, LoginMessage.Welcome welcome)
     {
-        if (!IsOwn(welcome) || _isSignedOut)
+        if (!CheckOwner(welcome) || _isSignedOut)
         {
-            from.Close("this store is not for that login");
+            socket.Close("this store is not for that login");
             return;
         }
-        (_socket, _trouble) = (from, null);
-        foreach (var named in _named.Values) named.OutdateState();
-        foreach (var named in _named.Values) _states.AddCheckpoint(named);
-        foreach (var named in _named.Values) Ask(named);
+        (_socket, _failure) = (socket, null);
+        foreach (var collection in _byName.Values) collection.OutdateState();
+        foreach (var collection in _byName.Values) _states.AddCheckpoint(collection);
+        foreach (var collection in _byName.Values) RequestOpen(collection);
     }
 
-    private void OnOpened(ServerObject named, LoginMessage.Opened opened)
+    private void OnOpened(ServerCollection collection, LoginMessage.Opened opened)
     {
-        (named.IsAnswered, named.Trouble, named.Access) = (true, null, opened.Access);
+        (collection.IsAnswered, collection.Error, collection.Access) = (true, null, opened.Access);
         _isRevoked = false;
-        if (opened.Objects is [var id, ..] && id != named.Id)
+        if (opened.Objects is [var id, ..] && id != collection.Id)
         {
-            foreach (var one in opened.Objects) _objects.Audiences.Set(one, [_own!.Server]);
-            (named.Id, named.Kind, _byId[id]) = (id, opened.Kind, named);
+            foreach (var objectId in opened.Objects) _objects.AllowLists.Set(objectId, [_owner!.Server]);
+            (collection.Id, collection.Kind, _byId[id]) = (id, opened.Kind, collection);
         }
-        Keep(named);
-        foreach (var one in opened.Objects) _objects.Follow(one);
+        Save(collection);
+        foreach (var objectId in opened.Objects) _objects.Follow(objectId);
     }
 
-    private void Lose(ServerObject named)
+    private void RevokeAccess(ServerCollection collection)
     {
-        if (named.Access == Access.Write) named.RetireWriter();
-        named.Access = Access.None;
-        Keep(named);
+        if (collection.Access == Access.Write) collection.RetireWriter();
+        collection.Access = Access.None;
+        Save(collection);
     }
 
-    private void Ask(ServerObject named)
+    private void RequestOpen(ServerCollection collection)
     {
-        if (named.Id is null) (named.IsAnswered, named.Trouble) = (false, null);
-        _socket?.Say(LoginMessage.Open.By(named.Name, named.Writer, _objects.Identity.KeyId));
+        if (collection.Id is null) (collection.IsAnswered, collection.Error) = (false, null);
+        _socket?.Send(LoginMessage.Open.By(collection.Name, collection.Writer, _objects.Identity.KeyId));
     }
 
     public const string NoAccess = "you have no access to it";
     public const string Revoked = "your login was revoked: log in again";
 
-    private const string Server = StoreKeys.Login + "server", Names = StoreKeys.Login + "name/";
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
+    private const string OwnerKey = StoreKeys.Login + "server", CollectionPrefix = StoreKeys.Login + "name/";
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 }

@@ -5,9 +5,9 @@ namespace Hhs.Peer.Login;
 
 /// <summary>A connection to an app's server, which carries both session frames and login messages.</summary>
 /// <remarks>Login messages go to the callback instead of the session. The callback receives null when the connection is closed.</remarks>
-internal sealed class LoginFrames(IFrames socket, Func<LoginFrames, LoginMessage?, Task> heard) : IFrames
+internal sealed class LoginFrames(IFrameTransport socket, Func<LoginFrames, LoginMessage?, Task> onMessage) : IFrameTransport
 {
-    public void Say(LoginMessage message) => socket.SendAsync(message.ToBytes()).ContinueWith(sent => sent.Exception, TaskScheduler.Default);
+    public void Send(LoginMessage message) => socket.SendAsync(message.ToBytes()).ContinueWith(sent => sent.Exception, TaskScheduler.Default);
 
     public Task SendAsync(ReadOnlyMemory<byte> frame) => socket.SendAsync((byte[])[LoginMessage.FrameMark, .. frame.Span]);
 
@@ -17,7 +17,7 @@ internal sealed class LoginFrames(IFrames socket, Func<LoginFrames, LoginMessage
         {
             if (bytes is [LoginMessage.FrameMark, .. var frame]) return frame;
             // Unknown messages are ignored, because a newer server may send them.
-            if (LoginMessage.TryRead(bytes, out var message)) await heard(this, message).ConfigureAwait(false);
+            if (LoginMessage.TryRead(bytes, out var message)) await onMessage(this, message).ConfigureAwait(false);
         }
         return null;
     }
@@ -25,6 +25,6 @@ internal sealed class LoginFrames(IFrames socket, Func<LoginFrames, LoginMessage
     public void Close(string why)
     {
         socket.Close(why);
-        _ = heard(this, null);
+        _ = onMessage(this, null);
     }
 }

@@ -49,7 +49,7 @@ internal sealed class LoginGuard(IJournal journal, bool requireLogin)
     {
         if (user == _user) return;
         _user = user;
-        LoopObjects.TryStore(() => journal.PutSetting(Key, Encoding.UTF8.GetBytes(user)));
+        OpenObjects.TryStore(() => journal.PutSetting(Key, Encoding.UTF8.GetBytes(user)));
     }
 
     private const string Key = StoreKeys.Login + "last-user";

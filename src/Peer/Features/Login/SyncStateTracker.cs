@@ -15,9 +15,9 @@ namespace Hhs.Peer.Login;
 /// A state is refreshed on the event loop after its object has changed or has received a message.
 /// Refreshes are delayed while writes are unsaved, so that a long upload causes few of them.
 /// </remarks>
-internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, Device device)
+internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, Device device)
 {
-    private readonly HashSet<ServerObject> _moved = [], _awaited = [], _toKeep = [];
+    private readonly HashSet<ServerCollection> _refreshPending = [], _recheckPending = [], _savePending = [];
     // Continuations are asynchronous, because app code must not run on the loop.
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -25,80 +25,82 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
     /// <exception cref="HhsException">The object does not belong to the server.</exception>
     public async IAsyncEnumerable<SyncState> StatesAsync(ContentHash id, [EnumeratorCancellation] CancellationToken cancel)
     {
-        await Loop.DoAsync(() => Look(Of(id))).ConfigureAwait(false);
-        SyncState? told = null;
-        while (true) yield return told = await UntilAsync(() => StateOf(Of(id)) is var now && now != told ? now : null, cancel).ConfigureAwait(false);
+        await Loop.InvokeAsync(() => Refresh(GetCollection(id))).ConfigureAwait(false);
+        SyncState? last = null;
+        while (true) yield return last = await WaitUntilAsync(() =>
+            CurrentStateOf(GetCollection(id)) is var current && current != last ? current : null, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Stops reporting the writes of a collection that have been rejected so far.</summary>
     public void Dismiss(ContentHash id)
     {
-        var (named, log) = (Of(id), objects.Get(id).Local!.Replica.Log);
-        named.Dismissed = log.Count;
-        named.Voided(Journal).Dismiss(log.Frontier);
-        login.Keep(named);
-        Look(named);
+        var (collection, log) = (GetCollection(id), objects.GetOrOpen(id).Local!.Replica.Log);
+        collection.DismissedUpTo = log.Count;
+        collection.GetVoidedWrites(Journal).Dismiss(log.Frontier);
+        login.Save(collection);
+        Refresh(collection);
     }
 
     /// <summary>Records the current permissions of a collection as a checkpoint, if they can be read.</summary>
     /// <remarks>The server of a new connection may have been restored from a backup, and may then void writes that this device has shown.</remarks>
-    public void AddCheckpoint(ServerObject named)
+    public void AddCheckpoint(ServerCollection collection)
     {
-        if (!IsHere(named)) return;
-        if (objects.Find(named.Id!.Value) is not LoopObject { IsHere: true, Object: GuardedObject { Authority: { } authority } }) return;
-        if (authority.CheckReadable(authority.Scope.Log.FrontierVersion) is null) named.Voided(Journal).AddCheckpoint(authority);
+        if (!IsDownloaded(collection)) return;
+        if (objects.Find(collection.Id!.Value) is not FullCopyDriver { IsStored: true, Object: GuardedObject { Authority: { } authority } }) return;
+        if (authority.CheckReadable(authority.Scope.Log.FrontierVersion) is null) collection.GetVoidedWrites(Journal).AddCheckpoint(authority);
     }
 
     /// <summary>Returns whether a collection has its local name, which it gets once its entries and the grant of access have arrived.</summary>
-    public bool IsHere(ServerObject named) => new LocalNames(Journal).TryFind(named.Name, out var id) && id == named.Id;
+    public bool IsDownloaded(ServerCollection collection) => new LocalNames(Journal).TryFind(collection.Name, out var id) && id == collection.Id;
 
     /// <summary>Returns whether the server has answered for a collection on this connection, and has announced its heads.</summary>
     /// <remarks>The answer is enough for a user without access, because the server announces nothing to that user.</remarks>
-    public bool HasHeardServer(ServerObject named) =>
-        named.IsAnswered
-        && (named.Access == Access.None || (objects.Find(named.Id!.Value) as LoopObject)?.Sync?.AnnouncedBy(login.Owner!.Server) is not null);
+    public bool HasServerAnnounced(ServerCollection collection) =>
+        collection.IsAnswered
+        && (collection.Access == Access.None || (objects.Find(collection.Id!.Value) as FullCopyDriver)?.Sync?.AnnouncedBy(login.Owner!.Server) is not null);
 
     /// <summary>Computes the state of a collection, without the connection status and the attachments; null while it cannot be read.</summary>
-    public SyncState? Judge(ServerObject named)
+    public SyncState? ComputeState(ServerCollection collection)
     {
-        if (objects.Find(named.Id!.Value) is not LoopObject replica) return null;
-        if (replica.Sync?.AnnouncedBy(login.Owner!.Server) is { } announced) named.Heard(announced, replica.Local.Replica.Log);
-        return named.StateOf(replica, Journal);
+        if (objects.Find(collection.Id!.Value) is not FullCopyDriver replica) return null;
+        if (replica.Sync?.AnnouncedBy(login.Owner!.Server) is { } announced) collection.UpdateSaved(announced, replica.Local.Replica.Log);
+        return collection.ComputeState(replica, Journal);
     }
 
     /// <summary>Schedules a refresh of the state of an object. Objects that do not belong to the server are ignored.</summary>
-    public void Moved(ContentHash id)
+    public void ScheduleRefresh(ContentHash id)
     {
-        if (!login.Collections.TryGetValue(id, out var named) || !_moved.Add(named)) return;
+        if (!login.Collections.TryGetValue(id, out var collection) || !_refreshPending.Add(collection)) return;
         // Refresh without delay, because a caller may be waiting to open the collection, or the state "saved" may have just become false.
-        if (named.State is null or { Unsaved: 0 }) Loop.Post(() => Look(named));
-        else Loop.After(LookAfter, () => Look(named));
+        if (collection.State is null or { Unsaved: 0 }) Loop.Post(() => Refresh(collection));
+        else Loop.Schedule(RefreshDelay, () => Refresh(collection));
     }
 
     /// <summary>Returns whether a collection may refer to attachments that this device still has to upload.</summary>
     /// <remarks>Former writers count too, because the upload for a saved item can outlast the right to write.</remarks>
-    public bool HasFiles(ServerObject named) => named.MayHaveWritten && NamingMarks.Has(Journal, named.Id!.Value);
+    public bool HasFiles(ServerCollection collection) => collection.MayHaveWritten && ReferenceMarkers.Has(Journal, collection.Id!.Value);
 
     /// <summary>Counts the attachments of a collection that the server has not confirmed.</summary>
-    public Task<int> UnsavedFilesAsync(ServerObject named) =>
-        device.Kept.UnsavedAsync(named.Id!.Value, login.Owner!.Server, named.SavedFiles, named.RejectedFiles, canAsk: named.Access != Access.None);
+    public Task<int> CountUnsavedFilesAsync(ServerCollection collection) =>
+        device.Attachments.CountUnconfirmedAsync(collection.Id!.Value, login.Owner!.Server, collection.SavedFiles,
+            collection.RejectedFiles, canAsk: collection.Access != Access.None);
 
     /// <summary>Schedules a refresh of all states, and wakes all waiting callers.</summary>
     public void RefreshAll()
     {
-        foreach (var id in login.Collections.Keys) Moved(id);
+        foreach (var id in login.Collections.Keys) ScheduleRefresh(id);
         Loop.Post(Signal);
     }
 
     /// <summary>Evaluates a function on the event loop, now and after each change, until its result is not null.</summary>
-    public async Task<T> UntilAsync<T>(Func<T?> ask, CancellationToken cancel) where T : class
+    public async Task<T> WaitUntilAsync<T>(Func<T?> evaluate, CancellationToken cancel) where T : class
     {
         while (true)
         {
-            (T? Answer, Task Next) now = (null, Task.CompletedTask);
-            await Loop.DoAsync(() => now = (ask(), _changed.Task)).ConfigureAwait(false);
-            if (now.Answer is not null) return now.Answer;
-            await Task.WhenAny(now.Next, Loop.Ended).WaitAsync(cancel).ConfigureAwait(false);
+            (T? Answer, Task Next) current = (null, Task.CompletedTask);
+            await Loop.InvokeAsync(() => current = (evaluate(), _changed.Task)).ConfigureAwait(false);
+            if (current.Answer is not null) return current.Answer;
+            await Task.WhenAny(current.Next, Loop.Ended).WaitAsync(cancel).ConfigureAwait(false);
         }
     }
 
@@ -106,56 +108,58 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
 
     private IJournal Journal => objects.Journal;
 
-    private ServerObject Of(ContentHash id) =>
+    private ServerCollection GetCollection(ContentHash id) =>
         login.Collections.GetValueOrDefault(id)
         ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a sync state"));
 
-    private SyncState? StateOf(ServerObject named)
+    private SyncState? CurrentStateOf(ServerCollection collection)
     {
-        if (named.State is not { } state) return null;
+        if (collection.State is not { } state) return null;
         // This also applies while the device reconnects.
         if (login.IsRevoked) return state with { Status = SyncStatus.Expired, Trouble = LoginClient.Revoked };
         if (!login.IsConnected) return state with { Status = login.Failure?.Status ?? SyncStatus.Offline, Trouble = login.Failure?.Why };
-        return IsOnline(named) ? state with { Status = SyncStatus.Online } : state with { Trouble = named.Trouble };
+        return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Error };
     }
 
     // "Online" with no unsaved writes means "saved". So it requires a count from the current connection, because the server may have been restored.
-    private static bool IsOnline(ServerObject named) => named is { IsAnswered: true, IsStateCurrent: true } && named.State?.Access == named.Access;
+    private static bool IsOnline(ServerCollection collection) =>
+        collection is { IsAnswered: true, IsStateCurrent: true } && collection.State?.Access == collection.Access;
 
-    private void Look(ServerObject named)
+    private void Refresh(ServerCollection collection)
     {
-        _moved.Remove(named);
-        var id = named.Id!.Value;
-        bool isHere = IsHere(named), isSynced = (objects.Find(id) as LoopObject)?.Sync?.ProgressAt(Loop.Now).IsSynced == true;
-        var state = isHere || isSynced ? Judge(named) : null;
-        if (!isHere && state?.Access == named.Access) new LocalNames(Journal).Give(named.Name, id);
-        else if (!isHere && named is { IsAnswered: true, Access: not Access.None } && _awaited.Add(named))
+        _refreshPending.Remove(collection);
+        var id = collection.Id!.Value;
+        bool isDownloaded = IsDownloaded(collection), isSynced = (objects.Find(id) as FullCopyDriver)?.Sync?.ProgressAt(Loop.Now).IsSynced == true;
+        var state = isDownloaded || isSynced ? ComputeState(collection) : null;
+        if (!isDownloaded && state?.Access == collection.Access) new LocalNames(Journal).Assign(collection.Name, id);
+        else if (!isDownloaded && collection is { IsAnswered: true, Access: not Access.None } && _recheckPending.Add(collection))
             // Check again later, because a sync can complete by time alone, without an event.
-            Loop.After(LookAfter * 5, () => { if (_awaited.Remove(named)) Moved(id); });
-        if (state is not null) Take(named, state);
+            Loop.Schedule(RefreshDelay * 5, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
+        if (state is not null) Publish(collection, state);
         Signal();
     }
 
-    private void Take(ServerObject named, SyncState state)
+    private void Publish(ServerCollection collection, SyncState state)
     {
-        if (named.Access == Access.Write && _toKeep.Add(named)) Loop.After(KeepAfter, () => { if (_toKeep.Remove(named)) login.Keep(named); });
+        if (collection.Access == Access.Write && _savePending.Add(collection))
+            Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection)) login.Save(collection); });
         // Publish now, so that the state does not say "saved" while the files are counted.
-        if (state.Unsaved > 0 && named.State is { Unsaved: 0 }) named.State = state;
-        if (HasFiles(named)) _ = AddFilesAsync(named, state, HasHeardServer(named), ++named.Looks);
-        else (named.State, named.IsStateCurrent, named.Looks) = (state, HasHeardServer(named), named.Looks + 1);
+        if (state.Unsaved > 0 && collection.State is { Unsaved: 0 }) collection.State = state;
+        if (HasFiles(collection)) _ = PublishWithFilesAsync(collection, state, HasServerAnnounced(collection), ++collection.RefreshCount);
+        else (collection.State, collection.IsStateCurrent, collection.RefreshCount) = (state, HasServerAnnounced(collection), collection.RefreshCount + 1);
     }
 
     // The state is published only with its unsaved files. Otherwise it would say "saved" when a reference is saved but its file is not.
-    private async Task AddFilesAsync(ServerObject named, SyncState state, bool isCurrent, int look)
+    private async Task PublishWithFilesAsync(ServerCollection collection, SyncState state, bool isCurrent, int refreshCount)
     {
-        int files = await UnsavedFilesAsync(named).ConfigureAwait(false);
-        await Loop.DoAsync(() =>
+        int files = await CountUnsavedFilesAsync(collection).ConfigureAwait(false);
+        await Loop.InvokeAsync(() =>
         {
-            if (look == named.Looks)
+            if (refreshCount == collection.RefreshCount)
             {
-                (named.State, named.IsStateCurrent) = (state with { Unsaved = state.Unsaved + files }, isCurrent);
+                (collection.State, collection.IsStateCurrent) = (state with { Unsaved = state.Unsaved + files }, isCurrent);
                 // Poll, because no event reports an uploaded file.
-                if (files > 0 && login.IsConnected) Loop.After(KeepAfter, () => Moved(named.Id!.Value));
+                if (files > 0 && login.IsConnected) Loop.Schedule(SaveDelay, () => ScheduleRefresh(collection.Id!.Value));
             }
             Signal();
         }).ConfigureAwait(false);
@@ -163,11 +167,11 @@ internal sealed class SyncStateTracker(LoginClient login, LoopObjects objects, D
 
     private void Signal()
     {
-        (var before, _changed) = (_changed, new(TaskCreationOptions.RunContinuationsAsynchronously));
-        before.SetResult();
+        (var previous, _changed) = (_changed, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        previous.SetResult();
     }
 
-    public static readonly TimeSpan LookAfter = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan RefreshDelay = TimeSpan.FromMilliseconds(20);
 
-    private static readonly TimeSpan KeepAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
 }

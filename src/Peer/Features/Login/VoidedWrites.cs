@@ -20,7 +20,7 @@ internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string
     private (int[] Advances, int[] Entries)? _cache;
 
     /// <summary>Returns the log indices of the voided entries. The same array is returned until the permissions or the checkpoints change.</summary>
-    public int[] In(ObjectAuthority authority)
+    public int[] Find(ObjectAuthority authority)
     {
         int[] advances = [.. authority.Advances(authority.Scope.Log.FrontierVersion)];
         if (_cache is not { } cache || !cache.Advances.AsSpan().SequenceEqual(advances))
@@ -51,7 +51,7 @@ internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string
         if (checkpoints.SequenceEqual(_checkpoints)) return;
         (_checkpoints, _cache) = (checkpoints, null);
         byte[] bytes = Encoding.UTF8.GetBytes(string.Join('\n', checkpoints.Select(checkpoint => string.Join(' ', checkpoint))));
-        LoopObjects.TryStore(() => journal.PutSetting(Prefix + id, bytes));
+        OpenObjects.TryStore(() => journal.PutSetting(Prefix + id, bytes));
     }
 
     private static Position[] Parse(ReadOnlySpan<byte> bytes) =>

@@ -9,37 +9,37 @@ namespace Hhs.Peer.Sessions;
 internal sealed class LoopPresence(Connections connections)
 {
     private readonly EventLoop _loop = connections.Loop;
-    private readonly PresenceMachine _machine = new(connections.Objects.Random, connections.Loop.Date - connections.Loop.Now);
+    private readonly PresenceMachine _machine = new(connections.Objects.Random, connections.Loop.UtcNow - connections.Loop.Now);
     private IDisposable? _timer;
     private EffectPump<PresenceEffect>? _pump;
 
-    public void Asked(PresenceRequest request) => Do(() => _machine.Asked(request, _loop.Now));
+    public void OnRequest(PresenceRequest request) => Apply(() => _machine.HandleRequest(request, _loop.Now));
 
-    public void Heard(Session session, PresenceFrame frame) => Do(() => _machine.Heard(session, frame, _loop.Now));
+    public void OnFrame(SessionDriver session, PresenceFrame frame) => Apply(() => _machine.Receive(session, frame, _loop.Now));
 
-    public void Joined(Session session, ContentHash id)
+    public void OnJoined(SessionDriver session, ContentHash id)
     {
-        if (session.TakesPresence) Do(() => _machine.Joined(session, id, _loop.Now));
+        if (session.TakesPresence) Apply(() => _machine.Joined(session, id, _loop.Now));
     }
 
-    public void Left(Session session, ContentHash id) => Do(() => _machine.Left(session, id, _loop.Now));
+    public void OnLeft(SessionDriver session, ContentHash id) => Apply(() => _machine.Left(session, id, _loop.Now));
 
-    private void Do(Action input) => (_pump ??= new(() => _machine.TryTake(out var effect) ? effect : null, CarryOut)).Do(input);
+    private void Apply(Action input) => (_pump ??= new(() => _machine.TryTake(out var effect) ? effect : null, Execute)).Apply(input);
 
-    private void CarryOut(PresenceEffect effect)
+    private void Execute(PresenceEffect effect)
     {
         switch (effect)
         {
             case PresenceEffect.ArmTimer(var after):
                 _timer?.Dispose();
-                _timer = _loop.After(after, () => Do(() => _machine.TimerFired(_loop.Now)));
+                _timer = _loop.Schedule(after, () => Apply(() => _machine.TimerFired(_loop.Now)));
                 break;
-            case PresenceEffect.Charge(Session session, var why): session.Charge(why, PresenceLimits.Charge); break;
+            case PresenceEffect.Charge(SessionDriver session, var why): session.Penalize(why, PresenceLimits.PenaltyPoints); break;
             case PresenceEffect.Closed: break;
             case PresenceEffect.Opened(var id):
-                foreach (var each in connections.Sessions.Where(session => session.Has(id.ToString())).ToArray()) Joined(each, id);
+                foreach (var joined in connections.Sessions.Where(session => session.HasJoined(id.ToString())).ToArray()) OnJoined(joined, id);
                 break;
-            case PresenceEffect.Send(Session session, var frames): session.Send(frames, () => Do(() => _machine.Drained(session, _loop.Now))); break;
+            case PresenceEffect.Send(SessionDriver session, var frames): session.Send(frames, () => Apply(() => _machine.Drained(session, _loop.Now))); break;
             case PresenceEffect.Show(var watcher, var people): watcher.Show(people); break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }

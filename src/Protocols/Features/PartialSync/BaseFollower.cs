@@ -14,131 +14,131 @@ namespace Hhs.Protocols.Parts;
 /// </remarks>
 internal sealed class BaseFollower(PartContext context)
 {
-    private readonly Dictionary<ContentHash, Offered> _offered = [];
-    private readonly Queue<(PeerId From, Entry Entry, int Bytes)> _held = new();   // The entries that arrived while a new base was being downloaded.
-    private BoundedSet<ContentHash> _beside = new(BesideMax);
-    private int _heldBytes;
-    private Walk? _walk;
+    private readonly Dictionary<ContentHash, OfferedEntry> _offered = [];
+    private readonly Queue<(PeerId From, Entry Entry, int Bytes)> _buffered = new();   // The entries that arrived while a new base was being downloaded.
+    private BoundedSet<ContentHash> _skipped = new(SkippedMax);
+    private int _bufferedBytes;
+    private EntriesRequest? _request;
 
     /// <summary>Whether a request for entries is pending.</summary>
-    public bool IsAsking => _walk is not null;
+    public bool HasPendingRequest => _request is not null;
 
     /// <summary>Handles a peer's announcement of its frontier, and any entries sent with it.</summary>
-    public void Heard(PartPeer peer, Position frontier, IReadOnlyList<(Entry Entry, int Bytes)> entries, bool isMoving)
+    public void OnFrontier(PartPeer peer, Position frontier, IReadOnlyList<(Entry Entry, int Bytes)> entries, bool isReplacingBase)
     {
         if (!peer.IsPart) peer.Announced = frontier;
-        var news = entries.Where(one => !IsHere(one.Entry.Hash)).ToList();
-        if (isMoving) foreach (var (entry, bytes) in news) Hold(peer.Id, entry, bytes);
-        else if (context.Replica.Base is not null) Offer(peer.Id, news.Select(one => one.Entry), isAll: false);
+        var newEntries = entries.Where(one => !IsKnown(one.Entry.Hash)).ToList();
+        if (isReplacingBase) foreach (var (entry, bytes) in newEntries) Buffer(peer.Id, entry, bytes);
+        else if (context.Replica.Base is not null) Offer(peer.Id, newEntries.Select(one => one.Entry), isAll: false);
         // Count the bytes of unused entries as wasted work, because a peer could send them again and again.
-        long vain = entries.Sum(one => (long)one.Bytes) - news.Where(one => _offered.ContainsKey(one.Entry.Hash)).Sum(one => (long)one.Bytes);
-        peer.Vain.Spend(VainWork.Reading(vain), context.Now);
+        long wastedBytes = entries.Sum(one => (long)one.Bytes) - newEntries.Where(one => _offered.ContainsKey(one.Entry.Hash)).Sum(one => (long)one.Bytes);
+        peer.WastedWork.Spend(WastedWorkBudget.ParseCost(wastedBytes), context.Now);
     }
 
     /// <summary>Handles a peer's response to a request for entries.</summary>
-    public void Answered(PartPeer peer, EntriesMessage message, bool isMoving)
+    public void OnResponse(PartPeer peer, EntriesMessage message, bool isReplacingBase)
     {
         // Ignore a late response to an abandoned request.
-        if (_walk is not { } walk || walk.Peer != peer || walk.RequestId != message.RequestId) return;
+        if (_request is not { } request || request.Peer != peer || request.RequestId != message.RequestId) return;
         if (!message.TryRead(out var entries, out _, out var why))
         {
-            _walk = null;
+            _request = null;
             context.Fail(peer, why, Penalties.Malformed);
             return;
         }
-        walk.LastHeard = context.Now;
-        walk.Received += entries.Count;
-        bool isTooMuch = entries.Count == 0 && message.Number > 0 && walk.Received == 0;
-        if (walk.Received > EntriesMax || (entries.Count == 0 && message.Number > 0 && !isTooMuch))
+        request.LastReceivedAt = context.Now;
+        request.Received += entries.Count;
+        bool isTooMuch = entries.Count == 0 && message.Number > 0 && request.Received == 0;
+        if (request.Received > EntriesMax || (entries.Count == 0 && message.Number > 0 && !isTooMuch))
         {
-            _walk = null;
+            _request = null;
             context.Fail(peer, new(RejectCode.UnexpectedMessage, "more entries than were asked for, or none though some are left"), Penalties.Unexpected);
             return;
         }
         context.IsBehind |= isTooMuch;
-        if (isMoving) foreach (var (entry, bytes) in entries) Hold(peer.Id, entry, bytes);
+        if (isReplacingBase) foreach (var (entry, bytes) in entries) Buffer(peer.Id, entry, bytes);
         else Offer(peer.Id, entries.Select(one => one.Entry), isAll: true);
         if (message.Number > 0 && !isTooMuch) return;
-        _walk = null;
+        _request = null;
         peer.Failures = 0;
         // A requested head that is still missing is older than the base or concurrent with it.
-        foreach (var tip in walk.Start) if (!IsHere(tip)) _beside.Add(tip);
-        foreach (var other in context.Peers.Values) Claimed(other);
+        foreach (var tip in request.Start) if (!IsKnown(tip)) _skipped.Add(tip);
+        foreach (var other in context.Peers.Values) OnClaim(other);
     }
 
     /// <summary>Marks the copy as behind if the peer's latest snapshot is trusted and has a head that cannot be applied to the current base.</summary>
-    public void Claimed(PartPeer peer)
+    public void OnClaim(PartPeer peer)
     {
         if (peer.Claim is not { } claim || claim.Head.Entries <= (context.Replica.Base?.Entries ?? 0)) return;
-        if (claim.Head.Tips.Any(_beside.Contains)) context.IsBehind |= context.Replica.Believes(claim);
+        if (claim.Head.Tips.Any(_skipped.Contains)) context.IsBehind |= context.Replica.Trusts(claim);
     }
 
     /// <summary>Records that the replica has admitted these entries.</summary>
-    public void Admitted(IReadOnlyList<ContentHash> entries)
+    public void OnAdmitted(IReadOnlyList<ContentHash> entries)
     {
         foreach (var entry in entries) _offered.Remove(entry);
     }
 
     /// <summary>Drops an offered entry that the replica cannot validate with its partial data, and marks the copy as behind.</summary>
-    public void Deferred(ContentHash entry)
+    public void OnDeferred(ContentHash entry)
     {
         if (Drop(entry) is not null) context.IsBehind = true;
     }
 
     /// <summary>Drops an offered entry that is invalid. Returns the peer that sent the entry, or null if the entry was not pending.</summary>
-    public PeerId? Refused(ContentHash entry) => Drop(entry);
+    public PeerId? OnRefused(ContentHash entry) => Drop(entry);
 
     /// <summary>Resets the follower after the replica has switched to a new base, and offers the buffered entries.</summary>
-    public void Moved()
+    public void OnBaseReplaced()
     {
         _offered.Clear();
-        _beside = new(BesideMax);
-        _walk = null;
-        _heldBytes = 0;
-        while (_held.TryDequeue(out var held)) Offer(held.From, [held.Entry], isAll: false);
+        _skipped = new(SkippedMax);
+        _request = null;
+        _bufferedBytes = 0;
+        while (_buffered.TryDequeue(out var buffered)) Offer(buffered.From, [buffered.Entry], isAll: false);
     }
 
     /// <summary>Cancels any pending request to a peer that has left.</summary>
-    public void Left(PartPeer peer)
+    public void CancelRequest(PartPeer peer)
     {
-        if (_walk?.Peer == peer) _walk = null;
+        if (_request?.Peer == peer) _request = null;
     }
 
     /// <summary>Cancels the pending request and penalizes the peer if the request has timed out.</summary>
-    public void TimePassed()
+    public void CheckTimeout()
     {
-        if (_walk is not { } walk || context.Now < walk.LastHeard + context.Settings.RequestTimeout) return;
-        _walk = null;
-        context.Fail(walk.Peer, PartContext.Silence, Penalties.Silent);
+        if (_request is not { } request || context.Now < request.LastReceivedAt + context.Settings.RequestTimeout) return;
+        _request = null;
+        context.Fail(request.Peer, PartContext.RequestTimedOut, Penalties.Timeout);
     }
 
     /// <summary>Requests announced entries that are missing. Only one peer is asked at a time, because most peers have the same entries.</summary>
     /// <remarks>A peer with a trusted snapshot is preferred. Its request replaces a pending request to an untrusted peer, which may never respond.</remarks>
     public void Pump()
     {
-        if (_offered.Count > OfferedMax / 2 || (_walk is { } walk && IsBelieved(walk.Peer))) return;
-        if (!TryAsk(IsBelieved) && _walk is null) TryAsk(_ => true);
+        if (_offered.Count > OfferedMax / 2 || (_request is { } request && IsTrusted(request.Peer))) return;
+        if (!TryRequest(IsTrusted) && _request is null) TryRequest(_ => true);
     }
 
-    private bool TryAsk(Func<PartPeer, bool> whom)
+    private bool TryRequest(Func<PartPeer, bool> filter)
     {
         foreach (var peer in context.Peers.Values)
         {
-            if (!context.IsAskable(peer) || !whom(peer)) continue;
-            ContentHash[] start = [.. peer.Announced.Where(tip => !IsHere(tip) && !_beside.Contains(tip)).Take(StartMax)];
+            if (!context.CanRequestFrom(peer) || !filter(peer)) continue;
+            ContentHash[] start = [.. peer.Announced.Where(tip => !IsKnown(tip) && !_skipped.Contains(tip)).Take(StartMax)];
             if (start.Length == 0) continue;
-            _walk = new(peer, context.NewRequestId(), start, context.Now);
+            _request = new(peer, context.NewRequestId(), start, context.Now);
             var limits = context.Replica.Frontier.Take(WireLimits.HashesMax).ToArray();
-            context.Send(peer, new SyncMessage.HeaderRequest(_walk.RequestId, context.Replica.Id, start, limits, EntriesMax, false) { Packed = true });
-            context.WakeAt(PartContext.Fetch, context.Now + context.Settings.RequestTimeout);
+            context.Send(peer, new SyncMessage.HeaderRequest(_request.RequestId, context.Replica.Id, start, limits, EntriesMax, false) { Packed = true });
+            context.ScheduleTimer(PartContext.Fetch, context.Now + context.Settings.RequestTimeout);
             return true;
         }
         return false;
     }
 
-    private bool IsBelieved(PartPeer peer) => peer.Claim is { } claim && context.Replica.Believes(claim);
+    private bool IsTrusted(PartPeer peer) => peer.Claim is { } claim && context.Replica.Trusts(claim);
 
-    private bool IsHere(ContentHash entry) => context.Replica.Contains(entry) || _offered.ContainsKey(entry);
+    private bool IsKnown(ContentHash entry) => context.Replica.Contains(entry) || _offered.ContainsKey(entry);
 
     // Passes the entries whose predecessors are present to the replica. If isAll is true, missing predecessors will not arrive later.
     private void Offer(PeerId from, IEnumerable<Entry> entries, bool isAll)
@@ -146,61 +146,61 @@ internal sealed class BaseFollower(PartContext context)
         var run = new List<Entry>();
         foreach (var entry in entries)
         {
-            if (IsHere(entry.Hash) || _beside.Contains(entry.Hash)) continue;
+            if (IsKnown(entry.Hash) || _skipped.Contains(entry.Hash)) continue;
             var prev = entry.Header.PrevEntryHashes;
-            if (prev.Count > 0 && prev.All(IsHere) && _offered.Count < OfferedMax)
+            if (prev.Count > 0 && prev.All(IsKnown) && _offered.Count < OfferedMax)
             {
-                foreach (var below in prev.Hashes) if (_offered.TryGetValue(below, out var offered)) (offered.Above ??= []).Add(entry.Hash);
+                foreach (var predecessor in prev.Hashes) if (_offered.TryGetValue(predecessor, out var offered)) (offered.Successors ??= []).Add(entry.Hash);
                 _offered.Add(entry.Hash, new(from));
                 run.Add(entry);
             }
-            else if (isAll || prev.Any(_beside.Contains))
+            else if (isAll || prev.Any(_skipped.Contains))
             {
-                _beside.Add(entry.Hash);
+                _skipped.Add(entry.Hash);
                 context.IsBehind = true;
             }
         }
-        if (run.Count > 0) context.Do(new SyncEffect.Offer(from, run));
+        if (run.Count > 0) context.Emit(new SyncEffect.Offer(from, run));
     }
 
     // Drops an offered entry and its offered descendants, for which the replica reports no result. Returns the entry's sender.
     private PeerId? Drop(ContentHash entry)
     {
         if (!_offered.TryGetValue(entry, out var dropped)) return null;
-        for (var walk = new Stack<ContentHash>([entry]); walk.TryPop(out var next);)
+        for (var stack = new Stack<ContentHash>([entry]); stack.TryPop(out var next);)
         {
-            if (!_offered.Remove(next, out var gone)) continue;
-            _beside.Add(next);
-            foreach (var above in gone.Above ?? []) walk.Push(above);
+            if (!_offered.Remove(next, out var removed)) continue;
+            _skipped.Add(next);
+            foreach (var successor in removed.Successors ?? []) stack.Push(successor);
         }
         return dropped.From;
     }
 
-    private void Hold(PeerId from, Entry entry, int bytes)
+    private void Buffer(PeerId from, Entry entry, int bytes)
     {
-        _held.Enqueue((from, entry, bytes));
-        _heldBytes += bytes + EntryBytes;
-        while (_heldBytes > HeldBytesMax) _heldBytes -= _held.Dequeue().Bytes + EntryBytes;   // An evicted entry is requested again later.
+        _buffered.Enqueue((from, entry, bytes));
+        _bufferedBytes += bytes + EntryBytes;
+        while (_bufferedBytes > BufferedBytesMax) _bufferedBytes -= _buffered.Dequeue().Bytes + EntryBytes;   // An evicted entry is requested again later.
     }
 
     // An entry that the replica has not validated yet, with its sender and its offered successors.
-    private sealed record Offered(PeerId From)
+    private sealed record OfferedEntry(PeerId From)
     {
-        public List<ContentHash>? Above { get; set; }
+        public List<ContentHash>? Successors { get; set; }
     }
 
     // A pending request to a peer for the entries that lead to some heads.
-    private sealed record Walk(PartPeer Peer, string RequestId, ContentHash[] Start, TimeSpan SentAt)
+    private sealed record EntriesRequest(PartPeer Peer, string RequestId, ContentHash[] Start, TimeSpan SentAt)
     {
-        public TimeSpan LastHeard { get; set; } = SentAt;
+        public TimeSpan LastReceivedAt { get; set; } = SentAt;
 
         public int Received { get; set; }
     }
 
-    private const int BesideMax = 4_096;
+    private const int SkippedMax = 4_096;
     private const int EntriesMax = 2_048;   // With more missing entries, downloading a new base is cheaper.
     private const int EntryBytes = 150;
-    private const int HeldBytesMax = 1 << 20;
+    private const int BufferedBytesMax = 1 << 20;
     private const int OfferedMax = 8_192;
     private const int StartMax = 256;
 }

@@ -25,19 +25,19 @@ internal interface IPartReplica
     IReadOnlyList<Entry> Followed { get; }
 
     /// <summary>The locally written entries that no downloaded snapshot is known to include yet, in the order written.</summary>
-    IReadOnlyList<Entry> OwnUncovered { get; }
+    IReadOnlyList<Entry> UnconfirmedWrites { get; }
 
     /// <summary>The ranges that the partial copy should hold.</summary>
     IReadOnlyList<WantedRange> Wanted { get; }
 
     /// <summary>The ranges that were downloaded from the base snapshot.</summary>
-    IReadOnlyList<HeldRange> Held { get; }
+    IReadOnlyList<SnapshotRange> Held { get; }
 
     /// <summary>Whether a wanted range has not been downloaded from the base snapshot.</summary>
-    bool IsLacking { get; }
+    bool HasMissingRanges { get; }
 
     /// <summary>Returns true if the owner of the partial copy trusts this signed snapshot.</summary>
-    bool Believes(StateClaim claim);
+    bool Trusts(StateClaim claim);
 }
 
 /// <summary>A range of a collection that a partial copy should hold.</summary>
@@ -47,7 +47,7 @@ internal interface IPartReplica
 internal sealed record WantedRange(string Collection, bool IsKeyed, StateRange Range)
 {
     /// <summary>Returns true if a downloaded range has the same collection and bounds as this range.</summary>
-    public bool IsMetBy(HeldRange held) => held.Collection == Collection && (Range, held.Range) switch
+    public bool IsMetBy(SnapshotRange held) => held.Collection == Collection && (Range, held.Range) switch
     {
         (StateRange.Keys(var from, var upTo), StateRange.Keys(var heldFrom, var heldUpTo)) =>
             from.Span.SequenceEqual(heldFrom.Span) && upTo.Span.SequenceEqual(heldUpTo.Span),

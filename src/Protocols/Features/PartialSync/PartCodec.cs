@@ -26,45 +26,45 @@ internal static class PartCodec
         switch (message)
         {
             case PartMessage.Answer(var number, var proofs):
-                Open(Answer, number, to);
+                WriteHeader(Answer, number, to);
                 Varint.Write(proofs.Length, to);
                 to.Add(Deflate.Compress(proofs.Span));
                 break;
             case PartMessage.Ask(var number, var state, var collection, var range):
-                Open(Ask, number, to);
+                WriteHeader(Ask, number, to);
                 to.AddHash(state);
-                to.AddCounted(Encoding.UTF8.GetBytes(collection));
+                to.AddLengthPrefixed(Encoding.UTF8.GetBytes(collection));
                 range.WriteTo(to);
                 break;
             case PartMessage.AskChanges(var number, var state, var collection, var range, var since):
-                Open(AskChanges, number, to);
+                WriteHeader(AskChanges, number, to);
                 to.AddHash(state);
-                to.AddCounted(Encoding.UTF8.GetBytes(collection));
+                to.AddLengthPrefixed(Encoding.UTF8.GetBytes(collection));
                 range.WriteTo(to);
-                Names(since, to);
+                WriteHashes(since, to);
                 break;
-            case PartMessage.Claim(var said):
+            case PartMessage.Claim(var claim):
                 to.Add(Claim);
-                CanonicalJson.Write(said.ToLiteral(), to);
+                CanonicalJson.Write(claim.ToLiteral(), to);
                 break;
             case PartMessage.Covered(var number, var entries):
-                Open(Covered, number, to);
+                WriteHeader(Covered, number, to);
                 BinaryPrimitives.WriteUInt64LittleEndian(to.Room(sizeof(ulong)), entries);
                 to.Advance(sizeof(ulong));
                 break;
             case PartMessage.Covers(var number, var state, var entries):
-                Open(Covers, number, to);
+                WriteHeader(Covers, number, to);
                 to.AddHash(state);
-                Names(entries, to);
+                WriteHashes(entries, to);
                 break;
             case PartMessage.Decline(var number, var why):
-                Open(Decline, number, to);
+                WriteHeader(Decline, number, to);
                 to.Add((byte)why);
                 break;
             case PartMessage.Follow: to.Add(Follow); break;
             case PartMessage.Stands(var tips):
                 to.Add(Stands);
-                Names(tips, to);
+                WriteHashes(tips, to);
                 break;
             default: throw new UnreachableException(message.GetType().Name);
         }
@@ -73,7 +73,7 @@ internal static class PartCodec
     public static bool TryRead(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out PartMessage? message, out Reject why)
     {
         message = null;
-        why = Broken;
+        why = Malformed;
         if (bytes.Length < 2 || bytes.Span[0] != FirstByte) return false;
         byte kind = bytes.Span[1];
         if (kind == Claim) return TryReadClaim(bytes[2..], out message, out why);
@@ -89,7 +89,7 @@ internal static class PartCodec
             Covers => ReadCovers(number, ref rest),
             Decline => ReadDecline(number, ref rest),
             Follow => new PartMessage.Follow(),
-            Stands => TryNames(ref rest, PartMessage.TipsMax, out var tips) ? new PartMessage.Stands(Position.Of(tips)) : null,
+            Stands => TryReadHashes(ref rest, PartMessage.TipsMax, out var tips) ? new PartMessage.Stands(Position.Of(tips)) : null,
             _ => null,
         };
         if (rest.Length > 0) message = null;   // Trailing bytes make the message invalid.
@@ -109,12 +109,12 @@ internal static class PartCodec
     private static bool TryReadAnswer(int number, ReadOnlyMemory<byte> rest, [NotNullWhen(true)] out PartMessage? message, out Reject why)
     {
         message = null;
-        why = Broken;
+        why = Malformed;
         var span = rest.Span;
         if (!Varint.TryTake(ref span, out int length)) return false;
         if (length > PartMessage.ProofBytesMax)
             return Reject.Refuse(RejectCode.OverLimit, $"proofs of {length} bytes, at most {PartMessage.ProofBytesMax} allowed", out why);
-        if (!Deflate.TryExpand(rest[^span.Length..], length, out byte[] proofs)) return false;
+        if (!Deflate.TryDecompress(rest[^span.Length..], length, out byte[] proofs)) return false;
         (message, why) = (new PartMessage.Answer(number, proofs), default);
         return true;
     }
@@ -122,19 +122,19 @@ internal static class PartCodec
     private static PartMessage.AskChanges? ReadAskChanges(int number, ref ReadOnlySpan<byte> rest)
     {
         if (ReadAsk(number, ref rest) is not var (_, root, collection, range)) return null;
-        if (!TryNames(ref rest, Limits.PrevEntryHashesReadMax, out var since)) return null;
+        if (!TryReadHashes(ref rest, Limits.PrevEntryHashesReadMax, out var since)) return null;
         return new(number, root, collection, range, Position.Of(since));
     }
 
     private static PartMessage.Covers? ReadCovers(int number, ref ReadOnlySpan<byte> rest)
     {
-        if (!TryName(ref rest, out var state) || !TryNames(ref rest, PartMessage.EntriesMax, out var entries)) return null;
+        if (!TryReadHash(ref rest, out var state) || !TryReadHashes(ref rest, PartMessage.EntriesMax, out var entries)) return null;
         return entries.Length > 0 ? new(number, state, entries) : null;
     }
 
     private static PartMessage.Ask? ReadAsk(int number, ref ReadOnlySpan<byte> rest)
     {
-        if (!TryName(ref rest, out var state) || !TryBytes(ref rest, PartMessage.NameBytesMax, out byte[] name)) return null;
+        if (!TryReadHash(ref rest, out var state) || !TryReadBytes(ref rest, PartMessage.NameBytesMax, out byte[] name)) return null;
         if (!Utf8.IsValid(name)) return null;
         ReadOnlyMemory<byte> ranges = rest.ToArray();   // Copy the bytes, because the range outlives the message's buffer.
         if (!StateRange.TryTake(ref ranges, out var range) || range is StateRange.Keys(var from, var upTo) && from.Span.SequenceCompareTo(upTo.Span) > 0)
@@ -159,19 +159,19 @@ internal static class PartCodec
         return new(number, why);
     }
 
-    private static void Open(byte kind, int number, JsonBuffer to)
+    private static void WriteHeader(byte kind, int number, JsonBuffer to)
     {
         to.Add(kind);
         Varint.Write(number, to);
     }
 
-    private static void Names(IReadOnlyList<ContentHash> names, JsonBuffer to)
+    private static void WriteHashes(IReadOnlyList<ContentHash> hashes, JsonBuffer to)
     {
-        Varint.Write(names.Count, to);
-        foreach (var name in names) to.AddHash(name);
+        Varint.Write(hashes.Count, to);
+        foreach (var hash in hashes) to.AddHash(hash);
     }
 
-    private static bool TryBytes(ref ReadOnlySpan<byte> rest, int lengthMax, out byte[] bytes)
+    private static bool TryReadBytes(ref ReadOnlySpan<byte> rest, int lengthMax, out byte[] bytes)
     {
         bytes = [];
         if (!Varint.TryTake(ref rest, out int length) || length > Math.Min(lengthMax, rest.Length)) return false;
@@ -180,21 +180,21 @@ internal static class PartCodec
         return true;
     }
 
-    private static bool TryName(ref ReadOnlySpan<byte> rest, out ContentHash name)
+    private static bool TryReadHash(ref ReadOnlySpan<byte> rest, out ContentHash hash)
     {
-        name = default;
+        hash = default;
         if (rest.Length < ContentHash.SizeBytes) return false;
-        name = ContentHash.FromDigest(rest[..ContentHash.SizeBytes]);
+        hash = ContentHash.FromDigest(rest[..ContentHash.SizeBytes]);
         rest = rest[ContentHash.SizeBytes..];
         return true;
     }
 
-    private static bool TryNames(ref ReadOnlySpan<byte> rest, int countMax, out ContentHash[] names)
+    private static bool TryReadHashes(ref ReadOnlySpan<byte> rest, int countMax, out ContentHash[] hashes)
     {
-        names = [];
+        hashes = [];
         if (!Varint.TryTake(ref rest, out int count) || count > Math.Min(countMax, rest.Length / ContentHash.SizeBytes)) return false;
-        names = new ContentHash[count];
-        for (int i = 0; i < count; i++) TryName(ref rest, out names[i]);
+        hashes = new ContentHash[count];
+        for (int i = 0; i < count; i++) TryReadHash(ref rest, out hashes[i]);
         return true;
     }
 
@@ -203,5 +203,5 @@ internal static class PartCodec
 
     private const byte Follow = 1, Claim = 2, Ask = 3, Answer = 4, Decline = 5, Covers = 6, Covered = 7, Stands = 8, AskChanges = 9;
 
-    private static readonly Reject Broken = new(RejectCode.Malformed, "a malformed partial sync message");
+    private static readonly Reject Malformed = new(RejectCode.Malformed, "a malformed partial sync message");
 }

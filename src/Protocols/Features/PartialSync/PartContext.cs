@@ -17,20 +17,20 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
 
     public void Send(PartPeer to, PartMessage message)
     {
-        message.Write(Buffer());
+        message.Write(ResetBuffer());
         SendBuffer(to);
     }
 
     public void Send(PartPeer to, SyncMessage message)
     {
-        message.Write(Buffer());
+        message.Write(ResetBuffer());
         SendBuffer(to);
     }
 
     /// <summary>Sends entries together with this copy's frontier.</summary>
-    public void SendNews(PartPeer to, IReadOnlyList<EntryText> entries)
+    public void SendEntries(PartPeer to, IReadOnlyList<EntryText> entries)
     {
-        EntriesWriter.News(Replica.Frontier, entries, Buffer());
+        EntriesWriter.WriteAnnouncement(Replica.Frontier, entries, ResetBuffer());
         SendBuffer(to);
     }
 
@@ -38,13 +38,13 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
     {
         byte[] bytes = Written;
         to.InFlight += bytes.Length;
-        Do(new SyncEffect.Send(to.Id, bytes));
+        Emit(new SyncEffect.Send(to.Id, bytes));
     }
 
     public void Charge(PartPeer peer, Reject why, int charge)
     {
-        peer.Charged += charge;
-        Do(new SyncEffect.Misbehaved(peer.Id, why, charge));
+        peer.PenaltyPoints += charge;
+        Emit(new SyncEffect.Misbehaved(peer.Id, why, charge));
     }
 
     /// <summary>Gives the peer penalty points, and suspends requests to it with exponential back-off.</summary>
@@ -52,15 +52,15 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
     {
         Charge(peer, why, charge);
         peer.NotBefore = Now + Backoff.After(peer.Failures++, Settings.BackOffMin, Settings.BackOffMax);
-        WakeAt(Fetch, peer.NotBefore);
+        ScheduleTimer(Fetch, peer.NotBefore);
     }
 
     /// <summary>Returns true if the peer may be sent a request: it is below the penalty limit and not in back-off.</summary>
-    public bool IsAskable(PartPeer peer) => !IsShunned(peer) && peer.NotBefore <= Now;
+    public bool CanRequestFrom(PartPeer peer) => !IsBanned(peer) && peer.NotBefore <= Now;
 
-    public bool IsShunned(PartPeer peer) => peer.Charged >= Settings.ChargeMax;
+    public bool IsBanned(PartPeer peer) => peer.PenaltyPoints >= Settings.ChargeMax;
 
     public static readonly SyncTimer Fetch = new(SyncTimerKind.Fetch);
     public static readonly SyncTimer KeepAlive = new(SyncTimerKind.KeepAlive);
-    public static readonly Reject Silence = new(RejectCode.TimedOut, "a request went unanswered");
+    public static readonly Reject RequestTimedOut = new(RejectCode.TimedOut, "a request went unanswered");
 }

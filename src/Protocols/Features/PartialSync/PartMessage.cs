@@ -25,7 +25,7 @@ internal abstract record PartMessage
     public sealed record AskChanges(int Number, ContentHash State, string Collection, StateRange Range, Position Since) : PartMessage;
 
     /// <summary>Announces a snapshot of the object, signed by the sender.</summary>
-    public sealed record Claim(StateClaim Said) : PartMessage;
+    public sealed record Claim(StateClaim Snapshot) : PartMessage;
 
     /// <summary>
     /// The response to <see cref="Covers"/>. Each queried entry has one bit, lowest bit first, which is set if the snapshot includes the entry.
@@ -47,10 +47,10 @@ internal abstract record PartMessage
     public sealed record Stands(Position Tips) : PartMessage;
 
     /// <summary>Returns true if the bytes start like a partial sync message.</summary>
-    public static bool IsOne(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] == PartCodec.FirstByte;
+    public static bool IsPartMessage(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] == PartCodec.FirstByte;
 
     /// <summary>Returns true if the bytes are a response or a signed snapshot, which only the holder of a partial copy should receive.</summary>
-    public static bool IsForPart(ReadOnlySpan<byte> message) => IsOne(message) && message.Length > 1 && PartCodec.IsForPart(message[1]);
+    public static bool IsForPart(ReadOnlySpan<byte> message) => IsPartMessage(message) && message.Length > 1 && PartCodec.IsForPart(message[1]);
 
     /// <summary>Parses a received message. Returns false and the reason if the message is invalid. Never throws.</summary>
     /// <remarks>

@@ -18,7 +18,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     public TimeSpan JoinedAt { get; init; }
 
     /// <summary>The time at which this node last sent the peer its heads and subscribed to the peer's snapshots.</summary>
-    public TimeSpan GreetedAt { get; set; }
+    public TimeSpan SubscribedAt { get; set; }
 
     /// <summary>Whether the peer has only a partial copy too. Such a peer may send new entries, but serves no requests.</summary>
     public bool IsPart { get; set; }
@@ -35,12 +35,12 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     /// <summary>The latest frontier that the peer announced.</summary>
     public Position Announced { get; set; } = Position.Empty;
 
-    public int Charged { get; set; }
+    public int PenaltyPoints { get; set; }
 
     public int Failures { get; set; }
 
     /// <summary>The budget for wasted work that this peer causes.</summary>
-    public VainWork Vain { get; init; } = new();
+    public WastedWorkBudget WastedWork { get; init; } = new();
 
     /// <summary>The end of the back-off. The peer receives no request before this time.</summary>
     public TimeSpan NotBefore { get; set; }
@@ -49,17 +49,17 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     public int InFlight { get; set; }
 
     /// <summary>The frontier that was last sent to the peer, or null if none was sent.</summary>
-    public Position? Stood { get; set; }
+    public Position? SentFrontier { get; set; }
 
     /// <summary>The entries that have already been sent to the peer.</summary>
-    public HashSet<ContentHash> Given { get; } = [];
+    public HashSet<ContentHash> SentEntries { get; } = [];
 
     /// <summary>The time at which to resend unconfirmed entries and, if the peer has sent no usable snapshot, to subscribe again.</summary>
-    public TimeSpan AgainAt { get; set; }
+    public TimeSpan RetryAt { get; set; }
 
-    public TimeSpan AgainAfter { get; set; }
+    public TimeSpan RetryDelay { get; set; }
 
-    public void Claims(StateClaim claim)
+    public void SetClaim(StateClaim claim)
     {
         (Claim, ClaimRoot) = (claim, claim.Head.Root);
         States.Remove(ClaimRoot);

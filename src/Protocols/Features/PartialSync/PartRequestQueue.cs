@@ -7,32 +7,32 @@ namespace Hhs.Protocols.Parts;
 /// <summary>
 /// Queue for the requests of peers with a partial copy. It passes one request per peer to the object at a time, and pauses under back-pressure.
 /// </summary>
-internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Server server)
+internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncResponder server)
 {
     /// <summary>Handles a received partial sync message. Returns the error and its penalty points, or null if the message is accepted.</summary>
-    public (Reject Why, int Charge)? Arrived(SyncPeer peer, ReadOnlyMemory<byte> bytes)
+    public (Reject Why, int Charge)? Receive(SyncPeer peer, ReadOnlyMemory<byte> bytes)
     {
         // Reject responses and snapshots before parsing them. This side never requested any, and verifying a signature would be wasted work.
-        if (PartMessage.IsForPart(bytes.Span)) return (NotAsked, Penalties.Unexpected);
+        if (PartMessage.IsForPart(bytes.Span)) return (UnrequestedResponse, Penalties.Unexpected);
         if (!PartMessage.TryRead(bytes, out var message, out var why)) return (why, Penalties.Malformed);
         switch (message)
         {
             case PartMessage.Follow: Follow(peer); break;
             case PartMessage.Stands { Tips.Count: 0 }:
-                peer.IsPart = peer.Questions.IsFollowing = false;
-                peer.Questions.Clear();
-                context.Do(new SyncEffect.PartAsked(peer.Id, message));
+                peer.HasPartialCopy = peer.PartRequests.IsFollowing = false;
+                peer.PartRequests.Clear();
+                context.Emit(new SyncEffect.PartRequested(peer.Id, message));
                 // The peer now has a full copy. Announce the frontier again, because the peer may have ignored earlier announcements.
-                gossip.Tell(peer);
+                gossip.AnnounceTo(peer);
                 break;
             case PartMessage.Stands(var tips):
-                peer.IsPart = true;
-                Heard(peer, tips);
+                peer.HasPartialCopy = true;
+                OnHeads(peer, tips);
                 break;
             default:
-                if (peer.Questions.Count >= QuestionsMax)
-                    return (new(RejectCode.OverLimit, $"more than {QuestionsMax} partial sync requests at a time"), Penalties.OverLimit);
-                peer.Questions.Waiting.Enqueue(message);
+                if (peer.PartRequests.Count >= RequestsMax)
+                    return (new(RejectCode.OverLimit, $"more than {RequestsMax} partial sync requests at a time"), Penalties.OverLimit);
+                peer.PartRequests.Waiting.Enqueue(message);
                 Pump(peer);
                 break;
         }
@@ -42,62 +42,62 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Serve
     /// <summary>Subscribes the peer to new snapshots.</summary>
     public void Follow(SyncPeer peer)
     {
-        peer.Questions.IsFollowing = true;
-        context.Do(new SyncEffect.PartAsked(peer.Id, new PartMessage.Follow()));
+        peer.PartRequests.IsFollowing = true;
+        context.Emit(new SyncEffect.PartRequested(peer.Id, new PartMessage.Follow()));
     }
 
     /// <summary>Records the heads of a peer's partial copy, so that the peer can be sent the entries that descend from them.</summary>
     /// <remarks>Unknown heads are not requested, because the peer sends its own writes unasked, and got its other entries from other nodes.</remarks>
-    public void Heard(SyncPeer peer, Position tips)
+    public void OnHeads(SyncPeer peer, Position tips)
     {
-        foreach (var tip in tips.Hashes) peer.Common.Add(tip);
-        if (Position.Of([.. tips.Where(context.Replica.Contains)]) is { Count: > 0 } known) gossip.Heard(peer, known, isNews: false);
+        foreach (var tip in tips.Hashes) peer.ExchangedHeads.Add(tip);
+        if (Position.Of([.. tips.Where(context.Replica.Contains)]) is { Count: > 0 } known) gossip.OnFrontier(peer, known, hasUnknown: false);
     }
 
     /// <summary>Sends the object's response or new snapshot to the peer.</summary>
-    public void Told(SyncPeer peer, PartMessage message, TimeSpan took)
+    public void SendResult(SyncPeer peer, PartMessage message, TimeSpan elapsed)
     {
         if (message is PartMessage.Claim)
         {
-            peer.Questions.ClaimOwed = message;   // Only the latest snapshot needs to be sent.
+            peer.PartRequests.PendingClaim = message;   // Only the latest snapshot needs to be sent.
             Pump(peer);
             return;
         }
-        if (peer.Questions.Asked > 0) peer.Questions.Asked--;   // The count may be zero if the request was made before the peer lost its slot.
+        if (peer.PartRequests.Running > 0) peer.PartRequests.Running--;   // The count may be zero if the request was made before the peer lost its slot.
         // A request of a hundred bytes can make the object scan a year of writes, so count the time taken as wasted work.
         // Subtract the time for the response's size, because the peer pays for that by reading the response.
-        int sent = context.IsShunned(peer) ? 0 : Send(peer, message);
-        if (took > VainWork.Reading(sent)) peer.Vain.Spend(took - VainWork.Reading(sent), context.Now);
+        int sent = context.IsBlocked(peer) ? 0 : Send(peer, message);
+        if (elapsed > WastedWorkBudget.ParseCost(sent)) peer.WastedWork.Spend(elapsed - WastedWorkBudget.ParseCost(sent), context.Now);
         Pump(peer);
     }
 
     /// <summary>Sends the pending snapshot and starts the peer's next request, if the peer's send buffer has capacity.</summary>
     public void Pump(SyncPeer peer)
     {
-        var questions = peer.Questions;
-        if (context.IsShunned(peer) || server.IsFull(peer)) return;
-        if (questions.ClaimOwed is { } claim)
+        var requests = peer.PartRequests;
+        if (context.IsBlocked(peer) || server.IsFull(peer)) return;
+        if (requests.PendingClaim is { } claim)
         {
-            questions.ClaimOwed = null;
+            requests.PendingClaim = null;
             Send(peer, claim);
         }
         // Run one request at a time, because the size of a response is unknown until it is ready.
-        if (questions.Asked > 0 || questions.Waiting.Count == 0) return;
-        if (peer.Vain.IsOverdrawn(context.Now))
+        if (requests.Running > 0 || requests.Waiting.Count == 0) return;
+        if (peer.WastedWork.IsOverdrawn(context.Now))
         {
-            context.WakeAt(new(SyncTimerKind.Pace, peer.Id), peer.Vain.PaidAt);
+            context.ScheduleTimer(new(SyncTimerKind.Pace, peer.Id), peer.WastedWork.AvailableAt);
             return;
         }
-        questions.Asked++;
-        context.Do(new SyncEffect.PartAsked(peer.Id, questions.Waiting.Dequeue()));
+        requests.Running++;
+        context.Emit(new SyncEffect.PartRequested(peer.Id, requests.Waiting.Dequeue()));
     }
 
     private int Send(SyncPeer peer, PartMessage message)
     {
-        message.Write(context.Buffer());
+        message.Write(context.ResetBuffer());
         return context.SendBuffer(peer);
     }
 
-    private const int QuestionsMax = 8;
-    private static readonly Reject NotAsked = new(RejectCode.UnexpectedMessage, "a partial sync response that was not requested");
+    private const int RequestsMax = 8;
+    private static readonly Reject UnrequestedResponse = new(RejectCode.UnexpectedMessage, "a partial sync response that was not requested");
 }

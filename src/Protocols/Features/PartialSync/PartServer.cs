@@ -22,64 +22,65 @@ internal sealed class PartServer(SecretKey key)
     private ObjectState? _newest;
     private readonly JsonBuffer _buffer = new();
     private PartMessage.Claim? _claim;
-    private TimeSpan? _grewFirst;   // The time of the first change since the latest snapshot, or null if there was none.
-    private TimeSpan _grewLast;
-    private TimeSpan _restsUntil, _took;
-    private StateMaker? _making;
+    private TimeSpan? _firstChangeAt;   // The time of the first change since the latest snapshot, or null if there was none.
+    private TimeSpan _lastChangeAt;
+    private TimeSpan _cooldownUntil, _elapsed;
+    private SnapshotBuilder? _builder;
 
     /// <summary>The number of peers that have subscribed to new snapshots.</summary>
     public int Followers => _followers.Count;
 
-    /// <summary>The time at which to call <see cref="TimePassed"/>, or null if no call is needed.</summary>
+    /// <summary>The time at which to call <see cref="BuildIfDue"/>, or null if no call is needed.</summary>
     public TimeSpan? NextAt
     {
         get
         {
             if (_followers.Count == 0) return null;
-            if (_making is not null) return TimeSpan.Zero;
-            if (_grewFirst is not { } first) return null;
-            var due = _grewLast + QuietFor < first + LatestAfter ? _grewLast + QuietFor : first + LatestAfter;
-            return due > _restsUntil ? due : _restsUntil;
+            if (_builder is not null) return TimeSpan.Zero;
+            if (_firstChangeAt is not { } first) return null;
+            var due = _lastChangeAt + DebounceDelay < first + MaxDelay ? _lastChangeAt + DebounceDelay : first + MaxDelay;
+            return due > _cooldownUntil ? due : _cooldownUntil;
         }
     }
 
     /// <summary>Handles a peer's request, and returns the messages to send with their recipients.</summary>
-    /// <param name="of">The object.</param>
+    /// <param name="obj">The object.</param>
     /// <param name="durable">The durably stored version of the object. Only this version may be served.</param>
     /// <param name="peer">The requesting peer.</param>
     /// <param name="message">The request.</param>
     /// <param name="now">The current time, on the same clock as in the other calls.</param>
-    public IReadOnlyList<(PeerId To, PartMessage Message)> Asked(ReplicatedObject of, DagVersion durable, PeerId peer, PartMessage message, TimeSpan now)
+    public IReadOnlyList<(PeerId To, PartMessage Message)> HandleRequest(ReplicatedObject obj, DagVersion durable,
+        PeerId peer, PartMessage message, TimeSpan now)
     {
         switch (message)
         {
-            case PartMessage.Ask ask: return [(peer, Answer(of, ask))];
-            case PartMessage.AskChanges ask: return [(peer, Answer(of, ask))];
-            case PartMessage.Covers covers: return [(peer, Answer(of.Scope.Log, covers))];
+            case PartMessage.Ask ask: return [(peer, Answer(obj, ask))];
+            case PartMessage.AskChanges ask: return [(peer, Answer(obj, ask))];
+            case PartMessage.Covers covers: return [(peer, Answer(obj.Scope.Log, covers))];
             case PartMessage.Follow:
                 // If other peers are subscribed, a snapshot with any missing changes is already scheduled for all subscribers.
-                bool isCurrent = _followers.Count > 0 || IsClaimed(of, durable);
+                bool isCurrent = _followers.Count > 0 || IsClaimed(obj, durable);
                 _followers.Add(peer);
                 if (isCurrent) return _claim is null ? [] : [(peer, _claim)];
                 // Make a snapshot due at once. The cooldown still applies, so a peer that keeps reconnecting cannot force a new snapshot each time.
-                if (_making is null) _grewFirst = now - LatestAfter;
+                if (_builder is null) _firstChangeAt = now - MaxDelay;
                 return [];
             case PartMessage.Stands { Tips.Count: 0 }:
-                Left(peer);
+                Unsubscribe(peer);
                 return [];
             default: return [];
         }
     }
 
     /// <summary>Records that the object has new entries, which makes a new snapshot due.</summary>
-    public void Grew(TimeSpan now)
+    public void OnChanged(TimeSpan now)
     {
-        _grewFirst ??= now;
-        _grewLast = now;
+        _firstChangeAt ??= now;
+        _lastChangeAt = now;
     }
 
     /// <summary>Unsubscribes a peer.</summary>
-    public void Left(PeerId peer)
+    public void Unsubscribe(PeerId peer)
     {
         _followers.Remove(peer);   // Keep any unfinished snapshot, so that the next subscriber does not restart the work.
     }
@@ -87,20 +88,20 @@ internal sealed class PartServer(SecretKey key)
     /// <summary>
     /// Starts or continues building a snapshot if one is due. Returns the messages that announce a finished snapshot, with their recipients.
     /// </summary>
-    public IReadOnlyList<(PeerId To, PartMessage Message)> TimePassed(ReplicatedObject of, DagVersion durable, TimeSpan now)
+    public IReadOnlyList<(PeerId To, PartMessage Message)> BuildIfDue(ReplicatedObject obj, DagVersion durable, TimeSpan now)
     {
         if (NextAt is not { } at || now < at) return [];
-        return Renew(of, durable, now) ? ToAll(_claim) : [];
+        return TryBuildClaim(obj, durable, now) ? ToAll(_claim) : [];
     }
 
     /// <summary>Records how long the last call took.</summary>
     /// <remarks>The next snapshot waits ten times as long as the previous one took, so that subscribers use at most a tenth of the object's time.</remarks>
-    public void Took(TimeSpan time, TimeSpan now)
+    public void RecordDuration(TimeSpan time, TimeSpan now)
     {
-        _took += time;
-        if (_making is not null) return;
-        if (now + (_took * 10) is var until && until > _restsUntil) _restsUntil = until;
-        _took = TimeSpan.Zero;
+        _elapsed += time;
+        if (_builder is not null) return;
+        if (now + (_elapsed * 10) is var until && until > _cooldownUntil) _cooldownUntil = until;
+        _elapsed = TimeSpan.Zero;
     }
 
     private IReadOnlyList<(PeerId To, PartMessage Message)> ToAll(PartMessage.Claim claim) =>
@@ -108,27 +109,27 @@ internal sealed class PartServer(SecretKey key)
 
     // Does one step of building a snapshot. Returns true if a new signed snapshot is ready.
     [MemberNotNullWhen(true, nameof(_claim))]
-    private bool Renew(ReplicatedObject of, DagVersion durable, TimeSpan now)
+    private bool TryBuildClaim(ReplicatedObject obj, DagVersion durable, TimeSpan now)
     {
-        if (_making is null)
+        if (_builder is null)
         {
-            _grewFirst = null;
+            _firstChangeAt = null;
             // A node that does not know the object's type must sign no snapshot, because the snapshot would show the object as empty.
-            if (!of.TellsState || durable.Tips.Length == 0 || IsClaimed(of, durable)) return false;
-            _making = new(of, durable, _newest);
+            if (!obj.SupportsSnapshots || durable.Tips.Length == 0 || IsClaimed(obj, durable)) return false;
+            _builder = new(obj, durable, _newest);
         }
         try
         {
-            if (!_making.GoOn(ItemsAtATime)) return false;
+            if (!_builder.Advance(BatchItems)) return false;
         }
         catch (MissingDependencyException)
         {
-            _making = null;
-            Grew(now + LatestAfter);   // An object that this one depends on has not arrived, so retry later.
+            _builder = null;
+            OnChanged(now + MaxDelay);   // An object that this one depends on has not arrived, so retry later.
             return false;
         }
-        var state = _making.State!;
-        _making = null;
+        var state = _builder.State!;
+        _builder = null;
         _newest = state;
         // Released versions cannot read a snapshot with this many heads.
         if (state.Head.Tips.Count > Limits.PrevEntryHashesMax) return false;
@@ -138,15 +139,15 @@ internal sealed class PartServer(SecretKey key)
         return true;
     }
 
-    private bool IsClaimed(ReplicatedObject of, DagVersion durable) => _claim?.Said.Head.Tips.Equals(of.Scope.Log.PositionOf(durable)) == true;
+    private bool IsClaimed(ReplicatedObject obj, DagVersion durable) => _claim?.Snapshot.Head.Tips.Equals(obj.Scope.Log.PositionOf(durable)) == true;
 
-    private PartMessage Answer(ReplicatedObject of, PartMessage.Ask ask)
+    private PartMessage Answer(ReplicatedObject obj, PartMessage.Ask ask)
     {
         if (Find(ask.State) is not { } state) return new PartMessage.Decline(ask.Number, DeclineReason.NotKept);
         _buffer.Clear();
         try
         {
-            StateAnswer.Write(of, state, ask.Collection, ask.Range, AnswerBytes, _buffer);
+            StateAnswer.Write(obj, state, ask.Collection, ask.Range, AnswerBytes, _buffer);
         }
         catch (MissingDependencyException)
         {
@@ -156,16 +157,16 @@ internal sealed class PartServer(SecretKey key)
         return new PartMessage.Answer(ask.Number, _buffer.Written.ToArray());
     }
 
-    private PartMessage Answer(ReplicatedObject of, PartMessage.AskChanges ask)
+    private PartMessage Answer(ReplicatedObject obj, PartMessage.AskChanges ask)
     {
-        var log = of.Scope.Log;
+        var log = obj.Scope.Log;
         if (Find(ask.State) is not { } state || !log.TryVersion(ask.Since, out var since) || !log.Includes(state.Version, since))
             return new PartMessage.Decline(ask.Number, DeclineReason.NotKept);
         _buffer.Clear();
         try
         {
-            bool isLittle = StateChanges.TryWrite(of, state, ask.Collection, ask.Range, since, AnswerBytes, _buffer);
-            return isLittle ? new PartMessage.Answer(ask.Number, _buffer.Written.ToArray()) : new PartMessage.Decline(ask.Number, DeclineReason.TooLong);
+            bool fits = StateChanges.TryWrite(obj, state, ask.Collection, ask.Range, since, AnswerBytes, _buffer);
+            return fits ? new PartMessage.Answer(ask.Number, _buffer.Written.ToArray()) : new PartMessage.Decline(ask.Number, DeclineReason.TooLong);
         }
         catch (MissingDependencyException)
         {
@@ -186,7 +187,7 @@ internal sealed class PartServer(SecretKey key)
 
     private ObjectState? Find(ContentHash root)
     {
-        int at = _states.FindIndex(kept => kept.Root == root);
+        int at = _states.FindIndex(cached => cached.Root == root);
         if (at < 0) return null;
         var found = _states[at];
         _states.RemoveAt(at);
@@ -195,9 +196,9 @@ internal sealed class PartServer(SecretKey key)
     }
 
     private const int AnswerBytes = 128 << 10;   // The requester fetches the rest of a larger range with further requests.
-    private const int ItemsAtATime = 8_192;   // The object handles no other message while it processes one batch.
+    private const int BatchItems = 8_192;   // The object handles no other message while it processes one batch.
     private const int StatesMax = 4;   // Snapshots that are being downloaded are used often, so they stay in the cache.
 
-    private static readonly TimeSpan QuietFor = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LatestAfter = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DebounceDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(2);
 }

@@ -12,7 +12,7 @@ internal sealed class RangeDownload
     private readonly ReadOnlyMemory<byte> _upToKey;
     private ReadOnlyMemory<byte> _fromKey;   // For a range of keys, the next key to request.
     private long _from, _end;   // For other ranges, the next position to request and the end position.
-    private int _before = -1, _size;
+    private int _startPosition = -1, _size;
 
     public RangeDownload(WantedRange wanted)
     {
@@ -22,7 +22,7 @@ internal sealed class RangeDownload
     }
 
     /// <summary>Whether the range is complete.</summary>
-    public bool IsWhole { get; private set; }
+    public bool IsComplete { get; private set; }
 
     /// <summary>The total size of the keys and values received so far, in bytes.</summary>
     public long Bytes { get; private set; }
@@ -31,71 +31,71 @@ internal sealed class RangeDownload
     public StateRange Next => _wanted.Range switch
     {
         StateRange.Keys => new StateRange.Keys(_fromKey, _upToKey),
-        StateRange.Last last when _before < 0 => last,   // The size of the collection is not known yet.
+        StateRange.Last last when _startPosition < 0 => last,   // The size of the collection is not known yet.
         _ => new StateRange.Places((int)_from, (int)Math.Min(_end - _from, int.MaxValue)),
     };
 
     /// <summary>The downloaded range. Throws if the range is incomplete.</summary>
-    public HeldRange Result => IsWhole
-        ? new(_wanted.Collection, _wanted.Range, _items, _before, _size) : throw new InvalidOperationException("the range is not complete");
+    public SnapshotRange Result => IsComplete
+        ? new(_wanted.Collection, _wanted.Range, _items, _startPosition, _size) : throw new InvalidOperationException("the range is not complete");
 
     /// <summary>Adds the response to a request for <see cref="Next"/>. Returns false if the response starts too late or makes no progress.</summary>
-    public bool TryTake(ProvenRange shown, out Reject why)
+    public bool TryTake(ProvenRange proven, out Reject why)
     {
-        int had = _items.Count;
-        if (_before < 0) _size = shown.Size;
-        if (_wanted.Range is StateRange.Last(var count) && _before < 0) (_from, _end) = (Math.Max(0, shown.Size - count), shown.Size);
-        bool fits = _wanted.Range is StateRange.Keys ? TryTakeKeys(shown) : TryTakePlaces(shown);
+        int countBefore = _items.Count;
+        if (_startPosition < 0) _size = proven.Size;
+        if (_wanted.Range is StateRange.Last(var count) && _startPosition < 0) (_from, _end) = (Math.Max(0, proven.Size - count), proven.Size);
+        bool fits = _wanted.Range is StateRange.Keys ? TryTakeKeys(proven) : TryTakePlaces(proven);
         why = new(RejectCode.UnexpectedMessage, "a response does not contain the requested range");
-        if (!fits || (!IsWhole && _items.Count == had))
+        if (!fits || (!IsComplete && _items.Count == countBefore))
         {
-            if (had == 0) _before = -1;   // Let another peer's response determine the start position.
+            if (countBefore == 0) _startPosition = -1;   // Let another peer's response determine the start position.
             return false;
         }
         why = default;
         return true;
     }
 
-    private bool TryTakeKeys(ProvenRange shown)
+    private bool TryTakeKeys(ProvenRange proven)
     {
-        if (shown.KeyBefore is { } before && StateTree.Compare(before, _fromKey) >= 0) return false;
-        int place = shown.Before;
-        foreach (var item in shown.Items)
+        if (proven.KeyBefore is { } before && StateTree.Compare(before, _fromKey) >= 0) return false;
+        int position = proven.Before;
+        foreach (var item in proven.Items)
         {
             if (StateTree.Compare(item.Key, _fromKey) < 0)
             {
-                place += item.Size;
+                position += item.Size;
                 continue;
             }
-            if (_before < 0) _before = place;
-            IsWhole = StateTree.Compare(item.Key, _upToKey) > 0;
-            if (IsWhole || item.Value is not { } value) return true;
+            if (_startPosition < 0) _startPosition = position;
+            IsComplete = StateTree.Compare(item.Key, _upToKey) > 0;
+            if (IsComplete || item.Value is not { } value) return true;
             Add(item, value);
-            IsWhole = !TryNext(item.Key.Span, out _fromKey);
+            IsComplete = !TryGetNextKey(item.Key.Span, out _fromKey);
         }
-        if (_before < 0) _before = place;
-        IsWhole |= shown.IsAtEnd || StateTree.Compare(_fromKey, _upToKey) > 0;
+        if (_startPosition < 0) _startPosition = position;
+        IsComplete |= proven.IsAtEnd || StateTree.Compare(_fromKey, _upToKey) > 0;
         return true;
     }
 
-    private bool TryTakePlaces(ProvenRange shown)
+    private bool TryTakePlaces(ProvenRange proven)
     {
-        long end = Math.Min(_end, shown.Size), place = shown.Before;
-        if (_from < end && place > _from) return false;
-        if (_before < 0) _before = (int)Math.Min(_from, shown.Size);
-        foreach (var item in shown.Items)
+        long end = Math.Min(_end, proven.Size), position = proven.Before;
+        if (_from < end && position > _from) return false;
+        if (_startPosition < 0) _startPosition = (int)Math.Min(_from, proven.Size);
+        foreach (var item in proven.Items)
         {
-            long after = place + item.Size;
-            if (after > _from && place < end)
+            long after = position + item.Size;
+            if (after > _from && position < end)
             {
                 if (item.Value is not { } value) break;
-                if (_items.Count == 0) _before = (int)place;   // A run of text may begin before the range.
+                if (_items.Count == 0) _startPosition = (int)position;   // A run of text may begin before the range.
                 Add(item, value);
                 _from = after;
             }
-            place = after;
+            position = after;
         }
-        IsWhole = _from >= end;
+        IsComplete = _from >= end;
         return true;
     }
 
@@ -106,7 +106,7 @@ internal sealed class RangeDownload
     }
 
     // Computes the smallest key that is greater than the given key. Returns false if there is none.
-    private static bool TryNext(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> next)
+    private static bool TryGetNextKey(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> next)
     {
         next = default;
         if (key.Length < StateLimits.KeyBytesMax)

@@ -26,5 +26,5 @@ internal abstract record PresenceEffect
     public sealed record Send(object Link, IReadOnlyList<PresenceFrame> Frames) : PresenceEffect;
 
     /// <summary>Pass the list of present sessions to a watcher.</summary>
-    public sealed record Show(IPresenceWatcher Watcher, IReadOnlyList<Present> People) : PresenceEffect;
+    public sealed record Show(IPresenceWatcher Watcher, IReadOnlyList<PresentSession> People) : PresenceEffect;
 }

@@ -6,15 +6,15 @@ namespace Hhs.Protocols.Presence;
 /// <param name="name">The object by which the driver identifies the connection.</param>
 internal sealed class PresenceLink(object name)
 {
-    private readonly Pace _heard = new(PresenceLimits.HearEach * PresenceLimits.HeardMax);
-    private readonly Pace _sent = new(PresenceLimits.SendEach * PresenceLimits.SentMax);
-    private readonly Queue<Seat> _behind = new();
-    private TimeSpan _turnAt, _chargeAt;
+    private readonly TokenBucket _receiveBudget = new(PresenceLimits.ReceiveCostPerState * PresenceLimits.ReceiveBurstMax);
+    private readonly TokenBucket _sendBudget = new(PresenceLimits.SendCostPerState * PresenceLimits.SendBurstMax);
+    private readonly Queue<RoomMembership> _pending = new();
+    private TimeSpan _nextBatchAt, _chargeAt;
 
     public object Name => name;
 
     /// <summary>The number of rooms (objects) that this link has joined.</summary>
-    public int Seats { get; set; }
+    public int RoomCount { get; set; }
 
     /// <summary>The stored states that this link delivered, oldest first.</summary>
     public LinkedList<KnownState> Share { get; } = new();
@@ -27,15 +27,15 @@ internal sealed class PresenceLink(object name)
     /// <summary>Whether the link is queued for its next batch.</summary>
     public bool IsWaiting { get; set; }
 
-    public bool IsBehind => _behind.Count > 0;
+    public bool HasPendingChanges => _pending.Count > 0;
 
-    public TimeSpan TurnAt => _turnAt > _sent.NextAt ? _turnAt : _sent.NextAt;
+    public TimeSpan NextBatchAt => _nextBatchAt > _sendBudget.NextAt ? _nextBatchAt : _sendBudget.NextAt;
 
     /// <summary>Counts received states against the rate limit. Returns false if the link has exceeded the limit.</summary>
-    public bool TryHear(int states, TimeSpan now)
+    public bool TryCountReceived(int states, TimeSpan now)
     {
-        if (_heard.IsOverdrawn(now)) return false;
-        _heard.Spend(PresenceLimits.HearEach * states, now);
+        if (_receiveBudget.IsOverdrawn(now)) return false;
+        _receiveBudget.Spend(PresenceLimits.ReceiveCostPerState * states, now);
         return true;
     }
 
@@ -50,61 +50,61 @@ internal sealed class PresenceLink(object name)
     }
 
     /// <summary>Records that a room may have changes to send to this link.</summary>
-    public void FallBehind(Seat seat)
+    public void MarkPending(RoomMembership membership)
     {
-        if (seat.IsBehind) return;
-        seat.IsBehind = true;
-        _behind.Enqueue(seat);
+        if (membership.HasPendingChanges) return;
+        membership.HasPendingChanges = true;
+        _pending.Enqueue(membership);
     }
 
     /// <summary>
     /// Returns the next batch of frames. A room with more changes moves to the end of the queue, so that a busy object does not delay the others.
     /// </summary>
-    public List<PresenceFrame> TakeTurn(TimeSpan now)
+    public List<PresenceFrame> TakeBatch(TimeSpan now)
     {
         List<PresenceFrame> frames = [];
-        var (bytesLeft, statesLeft) = (PresenceLimits.FrameBytesMax, TurnStatesMax);
-        while (_behind.TryDequeue(out var seat))
+        var (bytesLeft, statesLeft) = (PresenceLimits.FrameBytesMax, BatchStatesMax);
+        while (_pending.TryDequeue(out var membership))
         {
-            seat.IsBehind = false;
-            if (seat.HasLeft) continue;
-            var states = seat.Room.TakeNews(seat, bytesLeft - PresenceFrame.HeadBytes, statesLeft, now, out bool hasMore);
+            membership.HasPendingChanges = false;
+            if (membership.HasLeft) continue;
+            var states = membership.Room.TakeChanges(membership, bytesLeft - PresenceFrame.HeadBytes, statesLeft, now, out bool hasMore);
             if (states.Count > 0)
             {
-                frames.Add(new(seat.Room.Id, states));
+                frames.Add(new(membership.Room.Id, states));
                 bytesLeft -= PresenceFrame.HeadBytes + states.Sum(state => state.Length);
                 statesLeft -= states.Count;
             }
             if (!hasMore) continue;
-            FallBehind(seat);
+            MarkPending(membership);
             break;
         }
         if (frames.Count == 0) return frames;
-        _sent.Spend(PresenceLimits.SendEach * (TurnStatesMax - statesLeft), now);
+        _sendBudget.Spend(PresenceLimits.SendCostPerState * (BatchStatesMax - statesLeft), now);
         // Round the time up, so that links that are due at about the same time share one timer.
-        _turnAt = TimeSpan.FromTicks(((now + PresenceLimits.TurnPause).Ticks + GrainTicks - 1) / GrainTicks * GrainTicks);
+        _nextBatchAt = TimeSpan.FromTicks(((now + PresenceLimits.BatchInterval).Ticks + GrainTicks - 1) / GrainTicks * GrainTicks);
         IsSending = true;
         return frames;
     }
 
-    private const int TurnStatesMax = 256;
+    private const int BatchStatesMax = 256;
     private const long GrainTicks = 10 * TimeSpan.TicksPerMillisecond;
 }
 
 /// <summary>The membership of one link in one room.</summary>
-internal sealed class Seat(Room room, PresenceLink link)
+internal sealed class RoomMembership(PresenceRoom room, PresenceLink link)
 {
-    public Room Room => room;
+    public PresenceRoom Room => room;
 
     public PresenceLink Link => link;
 
     /// <summary>The sequence number of the room's last change that was sent to the link. A slow link needs only this cursor, and no queue.</summary>
-    public long Sent { get; set; }
+    public long SentChange { get; set; }
 
     /// <summary>The number of the room's stored states that this link delivered.</summary>
-    public int Brought { get; set; }
+    public int StateCount { get; set; }
 
-    public bool IsBehind { get; set; }
+    public bool HasPendingChanges { get; set; }
 
     public bool HasLeft { get; set; }
 }

@@ -27,13 +27,13 @@ namespace Hhs.Protocols.Presence;
 /// <param name="timeAtZero">The date and time that corresponds to an input time of zero.</param>
 internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeAtZero)
 {
-    private readonly Dictionary<ContentHash, Room> _rooms = [];
+    private readonly Dictionary<ContentHash, PresenceRoom> _rooms = [];
     private readonly Dictionary<object, PresenceLink> _links = [];
     private readonly List<Speaker> _speakers = [];
     private readonly PresenceLink _departed = new("departed");
     private readonly PriorityQueue<PresenceLink, TimeSpan> _waiting = new();
     private readonly Queue<PresenceEffect> _effects = new();
-    private TimeSpan _now, _speakAt = Never, _sweepAt = Never, _armedFor = Never;
+    private TimeSpan _now, _publishAt = Never, _sweepAt = Never, _armedFor = Never;
 
     /// <summary>The total size of the stored states in bytes, without those of local speakers.</summary>
     public int Bytes { get; private set; }
@@ -42,14 +42,14 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     public bool TryTake([MaybeNullWhen(false)] out PresenceEffect effect) => _effects.TryDequeue(out effect);
 
     /// <summary>Handles a request from a local page or handle.</summary>
-    public void Asked(PresenceRequest request, TimeSpan now)
+    public void HandleRequest(PresenceRequest request, TimeSpan now)
     {
         _now = now;
         Finish(request switch
         {
             PresenceRequest.Leave(var id, var speaker) => Leave(id, speaker),
-            PresenceRequest.Rekey(var id, var keys) => _rooms.GetValueOrDefault(id) is { IsUsedHere: true } room ? Rekey(room, keys) : null,
-            PresenceRequest.Say(var id, var speaker, var value, var keys) => Say(Rekey(Open(id), keys), speaker, value),
+            PresenceRequest.Rekey(var id, var keys) => _rooms.GetValueOrDefault(id) is { HasLocalUsers: true } room ? Rekey(room, keys) : null,
+            PresenceRequest.Publish(var id, var speaker, var value, var keys) => SetValue(Rekey(Open(id), keys), speaker, value),
             PresenceRequest.Unwatch(var id, var watcher) => Unwatch(id, watcher),
             PresenceRequest.Watch(var id, var watcher, var keys) => Watch(Rekey(Open(id), keys), watcher),
             _ => throw new UnreachableException(request.GetType().Name),
@@ -61,7 +61,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     {
         _now = now;
         if (!_rooms.TryGetValue(id, out var room)) return;
-        SeatIn(room, link);
+        GetOrAddMembership(room, link);
         Finish(room);
     }
 
@@ -69,35 +69,35 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     public void Left(object link, ContentHash id, TimeSpan now)
     {
         _now = now;
-        if (!_rooms.TryGetValue(id, out var room) || !room.Seats.Remove(link, out var seat)) return;
+        if (!_rooms.TryGetValue(id, out var room) || !room.Memberships.Remove(link, out var membership)) return;
         foreach (var state in room.States.Values)
         {
-            if (state.From != seat) continue;
+            if (state.Holder != membership) continue;
             Release(state);
             Hold(state, room.Departed);
-            if (!state.IsThere(now)) continue;
-            if (now - state.SaidAt < PresenceLimits.DoubtAge) state.SaidAt = now - PresenceLimits.DoubtAge;
+            if (!state.IsPresent(now)) continue;
+            if (now - state.PublishedAt < PresenceLimits.DoubtAge) state.PublishedAt = now - PresenceLimits.DoubtAge;
             // A page that loses its only link does not forward its doubts. They would make every other session publish again when the page reconnects.
-            if (room.Seats.Count == 0) room.Withhold(state);
-            else room.PassOn(state, null);
+            if (room.Memberships.Count == 0) room.Withhold(state);
+            else room.Forward(state, null);
         }
-        Vacate(seat);
+        RemoveMembership(membership);
         Finish(room);
     }
 
     /// <summary>Handles a frame from a link that syncs the frame's object. Values are copied, so the caller may reuse the frame's buffer.</summary>
-    public void Heard(object link, PresenceFrame frame, TimeSpan now)
+    public void Receive(object link, PresenceFrame frame, TimeSpan now)
     {
         _now = now;
-        if (_links.TryGetValue(link, out var known) && !known.TryHear(frame.States.Count, now))
+        if (_links.TryGetValue(link, out var known) && !known.TryCountReceived(frame.States.Count, now))
         {
             if (known.TryCharge(now)) _effects.Enqueue(new PresenceEffect.Charge(link, new(RejectCode.OverLimit, "too many presence states")));
             return;
         }
         var room = Open(frame.Object);
-        var seat = SeatIn(room, link);
-        if (known is null) seat.Link.TryHear(frame.States.Count, now);
-        foreach (var state in frame.States) Hear(seat, state);
+        var membership = GetOrAddMembership(room, link);
+        if (known is null) membership.Link.TryCountReceived(frame.States.Count, now);
+        foreach (var state in frame.States) ReceiveState(membership, state);
         SweepSoon();
         Finish(room);
     }
@@ -108,14 +108,14 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         _now = now;
         if (!_links.TryGetValue(link, out var drained)) return;
         drained.IsSending = false;
-        LineUp(drained);
+        ScheduleBatch(drained);
         Finish();
     }
 
     public void TimerFired(TimeSpan now)
     {
         (_now, _armedFor) = (now, Never);
-        if (_speakAt <= now) SpeakAllThatIsDue();
+        if (_publishAt <= now) PublishDue();
         if (_sweepAt <= now) Sweep();
         Finish();
     }
@@ -124,7 +124,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
 
     private long Date => (timeAtZero + _now).ToUnixTimeMilliseconds();
 
-    private Room Say(Room room, PresenceSession name, Literal.Map value)
+    private PresenceRoom SetValue(PresenceRoom room, PresenceSession name, Literal.Map value)
     {
         if (!room.Speakers.TryGetValue(name, out var speaker))
         {
@@ -135,48 +135,48 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         }
         if (value.Equals(speaker.Value)) return room;
         speaker.Value = value;
-        SpeakAfter(speaker, speaker.Pause);
+        SchedulePublish(speaker, speaker.MinInterval);
         return room;
     }
 
-    private Room? Leave(ContentHash id, PresenceSession name)
+    private PresenceRoom? Leave(ContentHash id, PresenceSession name)
     {
         if (!_rooms.TryGetValue(id, out var room) || !room.Speakers.TryGetValue(name, out var speaker)) return null;
         speaker.Value = null;
-        SpeakAfter(speaker, PresenceLimits.SayPause);
+        SchedulePublish(speaker, PresenceLimits.PublishInterval);
         return room;
     }
 
-    private Room Watch(Room room, IPresenceWatcher watcher)
+    private PresenceRoom Watch(PresenceRoom room, IPresenceWatcher watcher)
     {
-        Show(room);
+        NotifyWatchers(room);
         room.Watchers.Add(watcher);
-        room.Look(_now);
-        _effects.Enqueue(new PresenceEffect.Show(watcher, room.Shown));
+        room.Refresh(_now);
+        _effects.Enqueue(new PresenceEffect.Show(watcher, room.PresentSessions));
         return room;
     }
 
-    private Room? Unwatch(ContentHash id, IPresenceWatcher watcher)
+    private PresenceRoom? Unwatch(ContentHash id, IPresenceWatcher watcher)
     {
-        if (_rooms.TryGetValue(id, out var room) && room.Watchers.Remove(watcher)) OneUserLess(room);
+        if (_rooms.TryGetValue(id, out var room) && room.Watchers.Remove(watcher)) OnLocalUserLeft(room);
         return null;
     }
 
-    private void OneUserLess(Room room)
+    private void OnLocalUserLeft(PresenceRoom room)
     {
-        if (!room.IsUsedHere) room.Keys = null;
+        if (!room.HasLocalUsers) room.Keys = null;
         SweepSoon();
     }
 
-    private Room Rekey(Room room, PresenceKeys? keys)
+    private PresenceRoom Rekey(PresenceRoom room, PresenceKeys? keys)
     {
         var before = room.Keys;
         // Ignore outdated keys, because replies to different handles can arrive out of order.
         if (keys is null || keys.Number <= before?.Number) return room;
         room.Keys = keys;
         if (keys.HasEpochsOf(before)) return room;
-        foreach (var state in room.States.Values) state.ReadAgain();
-        foreach (var speaker in room.Speakers.Values) SpeakAfter(speaker, LeastPauseIn(room));
+        foreach (var state in room.States.Values) state.InvalidateDecoded();
+        foreach (var speaker in room.Speakers.Values) SchedulePublish(speaker, MinIntervalIn(room));
         return room;
     }
 
@@ -190,51 +190,51 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
 
     // Switches to a new session, because another node has published under the current one.
     // Replying with a later timestamp would not work if that node has used the maximum timestamp.
-    private void GiveUpSession(Speaker speaker)
+    private void ReplaceSession(Speaker speaker)
     {
         speaker.Room.Withhold(speaker.State);
         speaker.Room.States.Remove(speaker.State.Session);
         TakeSession(speaker, PresenceSession.Make(random));
-        SpeakAfter(speaker, speaker.Pause);
+        SchedulePublish(speaker, speaker.MinInterval);
     }
 
-    private void SpeakAfter(Speaker speaker, TimeSpan pause)
+    private void SchedulePublish(Speaker speaker, TimeSpan pause)
     {
-        speaker.DueAt = Earlier(speaker.DueAt, speaker.SpokeAt + pause ?? _now);
-        _speakAt = Earlier(_speakAt, speaker.DueAt);
+        speaker.DueAt = Earlier(speaker.DueAt, speaker.PublishedAt + pause ?? _now);
+        _publishAt = Earlier(_publishAt, speaker.DueAt);
     }
 
-    private void SpeakAllThatIsDue()
+    private void PublishDue()
     {
         Speaker[] due = [.. _speakers.Where(speaker => speaker.DueAt <= _now)];
-        foreach (var speaker in due) Speak(speaker);
-        foreach (var room in due.Select(speaker => speaker.Room).Distinct()) Spread(room);
-        _speakAt = _speakers.Aggregate(Never, (first, speaker) => Earlier(first, speaker.DueAt));
+        foreach (var speaker in due) Publish(speaker);
+        foreach (var room in due.Select(speaker => speaker.Room).Distinct()) Propagate(room);
+        _publishAt = _speakers.Aggregate(Never, (first, speaker) => Earlier(first, speaker.DueAt));
     }
 
-    private void Speak(Speaker speaker)
+    private void Publish(Speaker speaker)
     {
         var (room, state) = (speaker.Room, speaker.State);
         long when = Math.Max(Date, state.When + 1);
-        byte[] value = ValueOf(speaker, when);
+        byte[] value = EncodeValue(speaker, when);
         // If no encryption key is available, publish the empty "gone" value once, and then nothing.
         if (value.Length > 0 || state.Value.Length > 0)
         {
             state.Set(when, value, _now);
-            room.PassOn(state, null);
+            room.Forward(state, null);
         }
-        var forCrowd = PresenceLimits.SayPauseForEach * room.States.Values.Count(each => each.IsThere(_now));
-        (speaker.SpokeAt, speaker.DueAt) = (_now, _now + PresenceLimits.Heartbeat);
-        speaker.Pause = forCrowd > LeastPauseIn(room) ? forCrowd : LeastPauseIn(room);
+        var groupInterval = PresenceLimits.PublishIntervalPerSession * room.States.Values.Count(each => each.IsPresent(_now));
+        (speaker.PublishedAt, speaker.DueAt) = (_now, _now + PresenceLimits.Heartbeat);
+        speaker.MinInterval = groupInterval > MinIntervalIn(room) ? groupInterval : MinIntervalIn(room);
         if (speaker.Value is not null) return;
         state.Speaker = null;
         Hold(state, room.Departed);
         room.Speakers.Remove(speaker.Name);
         _speakers.Remove(speaker);
-        OneUserLess(room);
+        OnLocalUserLeft(room);
     }
 
-    private byte[] ValueOf(Speaker speaker, long when)
+    private byte[] EncodeValue(Speaker speaker, long when)
     {
         if (speaker.Value is null) return [];
         byte[] json = JsonText.Write(speaker.Value);
@@ -242,131 +242,131 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         return keys.Seal(speaker.Room.Id, PresenceFrame.NameOf(speaker.State.Session, when), json, random) ?? [];
     }
 
-    private static TimeSpan LeastPauseIn(Room room) => room.Keys is null ? PresenceLimits.SayPause : PresenceLimits.PrivateSayPause;
+    private static TimeSpan MinIntervalIn(PresenceRoom room) => room.Keys is null ? PresenceLimits.PublishInterval : PresenceLimits.PrivatePublishInterval;
 
     // States received from peers
 
-    private void Hear(Seat seat, PresenceState heard)
+    private void ReceiveState(RoomMembership membership, PresenceState received)
     {
-        var (room, age) = (seat.Room, TimeSpan.FromSeconds(heard.Age));
-        if (age >= PresenceLimits.EndAge) return;
-        room.States.TryGetValue(heard.Session, out var known);
-        if (known is null || heard.When > known.When) Take(seat, heard, known);
-        else if (heard.When == known.When) HearCopy(seat, heard, known, age);
-        else if (known.Speaker is null && known.HasEnded(_now) && IsFresh(age)) RepeatAsGone(known);
+        var (room, age) = (membership.Room, TimeSpan.FromSeconds(received.Age));
+        if (age >= PresenceLimits.ExpiryAge) return;
+        room.States.TryGetValue(received.Session, out var known);
+        if (known is null || received.When > known.When) Accept(membership, received, known);
+        else if (received.When == known.When) ReceiveCopy(membership, received, known, age);
+        else if (known.Speaker is null && known.HasExpired(_now) && IsFresh(age)) RepeatAsGone(known);
     }
 
     // Floods an expired state again as a "gone" doubt. Its timestamp may be forged, and may have expired before the real session received it.
     // Unless that session learns of it, the session's own states would be ignored for as long as the forged timestamp is remembered.
     private void RepeatAsGone(KnownState known)
     {
-        var seat = known.From!;
+        var membership = known.Holder!;
         Release(known);
         known.Set(known.When, [], _now - PresenceLimits.DoubtAge);
-        Hold(known, seat);
-        seat.Room.PassOn(known, null);
+        Hold(known, membership);
+        membership.Room.Forward(known, null);
     }
 
     // Returns true if a state of this age is young enough that a doubt would override it.
     private static bool IsFresh(TimeSpan age) => age + PresenceLimits.Heartbeat <= PresenceLimits.DoubtAge;
 
-    private void HearCopy(Seat seat, PresenceState heard, KnownState known, TimeSpan age)
+    private void ReceiveCopy(RoomMembership membership, PresenceState received, KnownState known, TimeSpan age)
     {
-        var (room, knownAge) = (seat.Room, _now - known.SaidAt);
+        var (room, knownAge) = (membership.Room, _now - known.PublishedAt);
         bool isDoubt = age >= knownAge + PresenceLimits.Heartbeat;
         if (known.Speaker is { } speaker)
         {
-            if (isDoubt) SpeakAfter(speaker, LeastPauseIn(room));
+            if (isDoubt) SchedulePublish(speaker, MinIntervalIn(room));
         }
-        else if (known.InRoom.List is null) Take(seat, heard, known);   // No peer has received this node's doubt, so treat the copy as new.
+        else if (known.ChangeNode.List is null) Accept(membership, received, known);   // No peer has received this node's doubt, so treat the copy as new.
         else if (isDoubt)
         {
-            known.SaidAt = _now - age;
-            room.PassOn(known, seat);
+            known.PublishedAt = _now - age;
+            room.Forward(known, membership);
         }
         // The sender has missed this node's doubt, and the session may have missed it too.
         // Repeat the doubt, because the session would otherwise stay hidden until its next heartbeat.
         else if (knownAge >= PresenceLimits.DoubtAge && IsFresh(age))
         {
-            known.SaidAt = _now - PresenceLimits.DoubtAge;
-            room.PassOn(known, null);
+            known.PublishedAt = _now - PresenceLimits.DoubtAge;
+            room.Forward(known, null);
         }
     }
 
-    private void Take(Seat seat, PresenceState heard, KnownState? known)
+    private void Accept(RoomMembership membership, PresenceState received, KnownState? known)
     {
-        var room = seat.Room;
+        var room = membership.Room;
         if (known?.Speaker is { } speaker)
         {
-            GiveUpSession(speaker);
+            ReplaceSession(speaker);
             known = null;
         }
-        if (known is null && room.States.Count >= PresenceLimits.SessionsMax && !TryMakeRoomFor(seat)) return;
-        if (!TryFreeBytesFor(seat.Link, heard.Value.Length + PresenceLimits.StateCost, known)) return;
-        if (known is null) room.States.Add(heard.Session, known = new(heard.Session));
+        if (known is null && room.States.Count >= PresenceLimits.SessionsMax && !TryEvictFor(membership)) return;
+        if (!TryFreeBytesFor(membership.Link, received.Value.Length + PresenceLimits.StateCost, known)) return;
+        if (known is null) room.States.Add(received.Session, known = new(received.Session));
         Release(known);
-        known.Set(heard.When, heard.Value.ToArray(), _now - TimeSpan.FromSeconds(heard.Age));
-        Hold(known, seat);
-        room.PassOn(known, seat);
+        known.Set(received.When, received.Value.ToArray(), _now - TimeSpan.FromSeconds(received.Age));
+        Hold(known, membership);
+        room.Forward(known, membership);
     }
 
     // Memory limits
 
     // Evicts one state from a full room. A live state is evicted only for a link that has delivered fewer states.
     // Otherwise a cycle of full nodes would forward the same states forever.
-    private bool TryMakeRoomFor(Seat seat)
+    private bool TryEvictFor(RoomMembership membership)
     {
         KnownState? victim = null;
-        foreach (var state in seat.Room.States.Values)
+        foreach (var state in membership.Room.States.Values)
         {
-            if (state.From is not { } from) continue;
-            if (!state.IsThere(_now) && (state.HasEnded(_now) || from != seat))
+            if (state.Holder is not { } from) continue;
+            if (!state.IsPresent(_now) && (state.HasExpired(_now) || from != membership))
             {
                 victim = state;
                 break;
             }
-            if (from.Brought > (victim?.From!.Brought ?? seat.Brought + 1)) victim = state;
+            if (from.StateCount > (victim?.Holder!.StateCount ?? membership.StateCount + 1)) victim = state;
         }
-        if (victim is not null) Forget(victim);
+        if (victim is not null) Remove(victim);
         return victim is not null;
     }
 
     private bool TryFreeBytesFor(PresenceLink link, int cost, KnownState? replaced)
     {
-        int more = cost - (replaced?.From is null ? 0 : replaced.Cost);
-        while (Bytes + more > PresenceLimits.BytesMax)
+        int extraBytes = cost - (replaced?.Holder is null ? 0 : replaced.Cost);
+        while (Bytes + extraBytes > PresenceLimits.BytesMax)
         {
-            var most = _links.Values.Append(_departed).MaxBy(each => each.ShareBytes)!;
-            if (most.ShareBytes <= link.ShareBytes + cost || most.Share.FirstOrDefault(state => state != replaced) is not { } oldest) return false;
-            var room = oldest.From!.Room;
-            Forget(oldest);
-            Show(room);
+            var largest = _links.Values.Append(_departed).MaxBy(each => each.ShareBytes)!;
+            if (largest.ShareBytes <= link.ShareBytes + cost || largest.Share.FirstOrDefault(state => state != replaced) is not { } oldest) return false;
+            var room = oldest.Holder!.Room;
+            Remove(oldest);
+            NotifyWatchers(room);
         }
         return true;
     }
 
-    private void Hold(KnownState state, Seat seat)
+    private void Hold(KnownState state, RoomMembership membership)
     {
-        state.From = seat;
-        seat.Brought++;
-        seat.Link.Share.AddLast(state.InShare);
-        seat.Link.ShareBytes += state.Cost;
+        state.Holder = membership;
+        membership.StateCount++;
+        membership.Link.Share.AddLast(state.ShareNode);
+        membership.Link.ShareBytes += state.Cost;
         Bytes += state.Cost;
     }
 
     private void Release(KnownState state)
     {
-        if (state.From is not { } seat) return;
-        state.From = null;
-        seat.Brought--;
-        seat.Link.Share.Remove(state.InShare);
-        seat.Link.ShareBytes -= state.Cost;
+        if (state.Holder is not { } membership) return;
+        state.Holder = null;
+        membership.StateCount--;
+        membership.Link.Share.Remove(state.ShareNode);
+        membership.Link.ShareBytes -= state.Cost;
         Bytes -= state.Cost;
     }
 
-    private void Forget(KnownState state)
+    private void Remove(KnownState state)
     {
-        var room = state.From!.Room;
+        var room = state.Holder!.Room;
         Release(state);
         room.Withhold(state);
         room.States.Remove(state.Session);
@@ -374,35 +374,35 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
 
     // Rooms and their links
 
-    private Room Open(ContentHash id)
+    private PresenceRoom Open(ContentHash id)
     {
         if (_rooms.TryGetValue(id, out var room)) return room;
         _effects.Enqueue(new PresenceEffect.Opened(id));
         return _rooms[id] = new(id, _departed, _now);
     }
 
-    private Seat SeatIn(Room room, object name)
+    private RoomMembership GetOrAddMembership(PresenceRoom room, object name)
     {
-        if (room.Seats.TryGetValue(name, out var seat)) return seat;
+        if (room.Memberships.TryGetValue(name, out var membership)) return membership;
         if (!_links.TryGetValue(name, out var link)) link = _links[name] = new(name);
-        seat = room.Seats[name] = new(room, link);
-        link.Seats++;
-        link.FallBehind(seat);
-        LineUp(link);
+        membership = room.Memberships[name] = new(room, link);
+        link.RoomCount++;
+        link.MarkPending(membership);
+        ScheduleBatch(link);
         // Publish the local states again, because the peer may remember them as expired.
-        foreach (var speaker in room.Speakers.Values) SpeakAfter(speaker, speaker.Pause);
-        return seat;
+        foreach (var speaker in room.Speakers.Values) SchedulePublish(speaker, speaker.MinInterval);
+        return membership;
     }
 
-    private void Vacate(Seat seat)
+    private void RemoveMembership(RoomMembership membership)
     {
-        seat.HasLeft = true;
-        if (--seat.Link.Seats == 0) _links.Remove(seat.Link.Name);
+        membership.HasLeft = true;
+        if (--membership.Link.RoomCount == 0) _links.Remove(membership.Link.Name);
     }
 
     private void SweepSoon()
     {
-        if (_sweepAt == Never) _sweepAt = _now + SweepPause;
+        if (_sweepAt == Never) _sweepAt = _now + SweepInterval;
     }
 
     private void Sweep()
@@ -410,63 +410,63 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         _sweepAt = Never;
         foreach (var room in _rooms.Values.ToArray())
         {
-            foreach (var state in room.States.Values.Where(IsForgotten).ToArray()) Forget(state);
-            Show(room);
-            if (room.IsUsedHere && room.States.Count == room.Speakers.Count) continue;
+            foreach (var state in room.States.Values.Where(IsForgotten).ToArray()) Remove(state);
+            NotifyWatchers(room);
+            if (room.HasLocalUsers && room.States.Count == room.Speakers.Count) continue;
             // Keep an empty room for a while. Opening a room queries every connection, so a peer must not be able to trigger that repeatedly.
-            if (room.States.Count > 0 || _now - room.OpenedAt < PresenceLimits.Memory) SweepSoon();
+            if (room.States.Count > 0 || _now - room.OpenedAt < PresenceLimits.Retention) SweepSoon();
             else Close(room);
         }
 
-        bool IsForgotten(KnownState state) => state.Speaker is null && _now - state.SaidAt >= PresenceLimits.EndAge + PresenceLimits.Memory;
+        bool IsForgotten(KnownState state) => state.Speaker is null && _now - state.PublishedAt >= PresenceLimits.ExpiryAge + PresenceLimits.Retention;
     }
 
-    private void Close(Room room)
+    private void Close(PresenceRoom room)
     {
-        foreach (var seat in room.Seats.Values) Vacate(seat);
+        foreach (var membership in room.Memberships.Values) RemoveMembership(membership);
         _rooms.Remove(room.Id);
         _effects.Enqueue(new PresenceEffect.Closed(room.Id));
     }
 
     // Effects
 
-    private void Show(Room room)
+    private void NotifyWatchers(PresenceRoom room)
     {
-        if (room.Watchers.Count == 0 || !room.Look(_now)) return;
-        foreach (var watcher in room.Watchers) _effects.Enqueue(new PresenceEffect.Show(watcher, room.Shown));
+        if (room.Watchers.Count == 0 || !room.Refresh(_now)) return;
+        foreach (var watcher in room.Watchers) _effects.Enqueue(new PresenceEffect.Show(watcher, room.PresentSessions));
     }
 
-    private void Spread(Room room)
+    private void Propagate(PresenceRoom room)
     {
-        Show(room);
-        if (!room.HasNews) return;
-        room.HasNews = false;
-        foreach (var seat in room.Seats.Values)
+        NotifyWatchers(room);
+        if (!room.HasChanges) return;
+        room.HasChanges = false;
+        foreach (var membership in room.Memberships.Values)
         {
-            seat.Link.FallBehind(seat);
-            LineUp(seat.Link);
+            membership.Link.MarkPending(membership);
+            ScheduleBatch(membership.Link);
         }
     }
 
-    private void LineUp(PresenceLink link)
+    private void ScheduleBatch(PresenceLink link)
     {
-        if (link.IsSending || link.IsWaiting || !link.IsBehind) return;
+        if (link.IsSending || link.IsWaiting || !link.HasPendingChanges) return;
         link.IsWaiting = true;
-        _waiting.Enqueue(link, link.TurnAt);
+        _waiting.Enqueue(link, link.NextBatchAt);
     }
 
     // Runs at the end of every input: notifies watchers, publishes and sends the states that are due, and sets the timer.
-    private void Finish(Room? changed = null)
+    private void Finish(PresenceRoom? changed = null)
     {
-        if (changed is not null) Spread(changed);
-        if (_speakAt <= _now) SpeakAllThatIsDue();
-        while (_waiting.TryPeek(out var link, out var turnAt) && turnAt <= _now)
+        if (changed is not null) Propagate(changed);
+        if (_publishAt <= _now) PublishDue();
+        while (_waiting.TryPeek(out var link, out var batchAt) && batchAt <= _now)
         {
             _waiting.Dequeue();
             link.IsWaiting = false;
-            if (link.TakeTurn(_now) is { Count: > 0 } frames) _effects.Enqueue(new PresenceEffect.Send(link.Name, frames));
+            if (link.TakeBatch(_now) is { Count: > 0 } frames) _effects.Enqueue(new PresenceEffect.Send(link.Name, frames));
         }
-        var next = Earlier(Earlier(_sweepAt, _speakAt), _waiting.TryPeek(out _, out var first) ? first : Never);
+        var next = Earlier(Earlier(_sweepAt, _publishAt), _waiting.TryPeek(out _, out var first) ? first : Never);
         if (next >= _armedFor) return;
         _armedFor = next;
         // Round up, because timers count whole milliseconds and an early timer would find nothing to do.
@@ -476,5 +476,5 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     private static readonly TimeSpan Never = TimeSpan.MaxValue;
-    private static readonly TimeSpan SweepPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
 }

@@ -20,7 +20,7 @@ internal abstract record PresenceRequest
     /// <param name="Speaker">The local id of the page or handle. It is also the session id, unless another node publishes under that session.</param>
     /// <param name="Value">The complete value, which replaces the previous one.</param>
     /// <param name="Keys">The encryption keys, or null for an unencrypted object.</param>
-    public sealed record Say(ContentHash Object, PresenceSession Speaker, Literal.Map Value, PresenceKeys? Keys) : PresenceRequest;
+    public sealed record Publish(ContentHash Object, PresenceSession Speaker, Literal.Map Value, PresenceKeys? Keys) : PresenceRequest;
 
     /// <summary>Ends a <see cref="Watch"/>.</summary>
     public sealed record Unwatch(ContentHash Object, IPresenceWatcher Watcher) : PresenceRequest;
@@ -35,11 +35,11 @@ internal interface IPresenceWatcher
     /// <summary>
     /// Receives the present sessions, in order of arrival. A session whose value is unchanged is the same instance as in the previous call.
     /// </summary>
-    void Show(IReadOnlyList<Present> people);
+    void Show(IReadOnlyList<PresentSession> people);
 }
 
 /// <summary>A present session, as watchers see it.</summary>
 /// <param name="Session">The session's id.</param>
 /// <param name="Speaker">The local id of the page or handle that owns the session, or null for a remote session.</param>
 /// <param name="Value">The session's presence value.</param>
-internal sealed record Present(PresenceSession Session, PresenceSession? Speaker, Literal.Map Value);
+internal sealed record PresentSession(PresenceSession Session, PresenceSession? Speaker, Literal.Map Value);

@@ -3,9 +3,9 @@ using Hhs.Model.Json;
 namespace Hhs.Protocols.Presence;
 
 /// <summary>A local page or handle that publishes its presence in one object.</summary>
-internal sealed class Speaker(Room room, PresenceSession name)
+internal sealed class Speaker(PresenceRoom room, PresenceSession name)
 {
-    public Room Room => room;
+    public PresenceRoom Room => room;
 
     public PresenceSession Name => name;
 
@@ -18,7 +18,7 @@ internal sealed class Speaker(Room room, PresenceSession name)
     /// <summary>
     /// The speaker as local watchers see it, or null if it has left. A new value appears at once, even if the rate limit delays publishing it.
     /// </summary>
-    public Present? Shown
+    public PresentSession? LocalView
     {
         get
         {
@@ -29,10 +29,10 @@ internal sealed class Speaker(Room room, PresenceSession name)
     }
 
     /// <summary>The time of the last publication, or null before the first.</summary>
-    public TimeSpan? SpokeAt { get; set; }
+    public TimeSpan? PublishedAt { get; set; }
 
     /// <summary>The minimum interval before a change is published. It depends on the number of sessions at the last publication.</summary>
-    public TimeSpan Pause { get; set; }
+    public TimeSpan MinInterval { get; set; }
 
     /// <summary>The time of the next publication.</summary>
     public TimeSpan DueAt { get; set; } = TimeSpan.MaxValue;

@@ -10,8 +10,8 @@ namespace Hhs.Protocols.Relay;
 [EditorBrowsable(Never)] public sealed class FetchQueue(int max, int perKeyMax)
 {
     private readonly Dictionary<KeyId, Queue<ContentHash>> _waiting = [];
-    private readonly Queue<KeyId> _turns = new();
-    private readonly Dictionary<KeyId, int> _underWay = [];
+    private readonly Queue<KeyId> _roundRobin = new();
+    private readonly Dictionary<KeyId, int> _running = [];
     private int _total;
 
     /// <summary>Queues an object that a key id has requested.</summary>
@@ -20,7 +20,7 @@ namespace Hhs.Protocols.Relay;
         if (!_waiting.TryGetValue(key, out var waiting))
         {
             _waiting.Add(key, waiting = new());
-            _turns.Enqueue(key);
+            _roundRobin.Enqueue(key);
         }
         waiting.Enqueue(id);
     }
@@ -30,17 +30,17 @@ namespace Hhs.Protocols.Relay;
     {
         id = null;
         if (_total >= max) return false;
-        for (int i = _turns.Count; i > 0; i--)
+        for (int i = _roundRobin.Count; i > 0; i--)
         {
-            var key = _turns.Dequeue();
+            var key = _roundRobin.Dequeue();
             var waiting = _waiting[key];
-            if (_underWay.GetValueOrDefault(key) < perKeyMax)
+            if (_running.GetValueOrDefault(key) < perKeyMax)
             {
                 id = waiting.Dequeue();
                 _total++;
-                _underWay[key] = _underWay.GetValueOrDefault(key) + 1;
+                _running[key] = _running.GetValueOrDefault(key) + 1;
             }
-            if (waiting.Count > 0) _turns.Enqueue(key);
+            if (waiting.Count > 0) _roundRobin.Enqueue(key);
             else _waiting.Remove(key);
             if (id is not null) return true;
         }
@@ -51,6 +51,6 @@ namespace Hhs.Protocols.Relay;
     public void Done(KeyId key)
     {
         _total--;
-        if (--_underWay[key] == 0) _underWay.Remove(key);
+        if (--_running[key] == 0) _running.Remove(key);
     }
 }

@@ -22,12 +22,12 @@ public sealed record HostedObject(ContentHash Id, KeyId Owner, DateTimeOffset La
     internal int? Pieces { get; init; }
 
     /// <summary>Returns a copy with the given stored size. An attachment is counted without its Base64 overhead, and as at least one piece.</summary>
-    internal HostedObject Taking(long stored) => this with { Bytes = Pieces is null || stored == 0 ? stored : Math.Max(PieceBytes, stored / 4 * 3) };
+    internal HostedObject WithStoredBytes(long stored) => this with { Bytes = Pieces is null || stored == 0 ? stored : Math.Max(PieceBytes, stored / 4 * 3) };
 
     /// <summary>The number of bytes by which an attachment will still grow, not counting its last piece, which may be short.</summary>
-    internal long BytesToCome => Math.Max(0, ((Pieces.GetValueOrDefault() - 1L) * PieceBytes) - Bytes);
+    internal long RemainingBytes => Math.Max(0, ((Pieces.GetValueOrDefault() - 1L) * PieceBytes) - Bytes);
 
-    private const int PieceBytes = Model.Types.Attachments.Pieces.SealedBytes;
+    private const int PieceBytes = Model.Types.Attachments.PieceCodec.EncryptedBytes;
 }
 
 /// <summary>The size limit that made a relay stop syncing a growing object.</summary>

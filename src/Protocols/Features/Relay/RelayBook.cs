@@ -18,28 +18,28 @@ namespace Hhs.Protocols.Relay;
 [EditorBrowsable(Never)] public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings quotas)
 {
     private readonly Dictionary<ContentHash, HostedObject> _hosted = [];
-    private readonly Dictionary<KeyId, Share> _shares = [];
+    private readonly Dictionary<KeyId, QuotaUsage> _usageByKey = [];
     private readonly HashSet<ContentHash> _homes = [];
     private readonly RelayQuotaSettings _quotas = allowed is null ? quotas : quotas.ForKnownKeys();
-    private Share _all;
+    private QuotaUsage _totalUsage;
 
     /// <summary>Returns whether an object is a user's home, the object that a recovery phrase leads to. Called only for expired objects.</summary>
     /// <remarks>A home is unused after the user has lost all devices, which is when recovery needs it. So a home is kept while there is capacity.</remarks>
     internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
 
     /// <summary>Extra time added to the retention period, because a restored time of last use can be this much earlier than the true one.</summary>
-    internal TimeSpan Slack { get; init; }
+    internal TimeSpan RetentionGrace { get; init; }
 
     /// <summary>
     /// The time at which the use of objects was last applied to the attachments that they reference. An attachment is dropped only if it had expired by then.
     /// </summary>
-    internal DateTimeOffset NamesReadAt { get; set; }
+    internal DateTimeOffset ReferencesScannedAt { get; set; }
 
     /// <summary>The objects that are hosted or being fetched.</summary>
     public IReadOnlyCollection<HostedObject> Hosted => _hosted.Values;
 
     /// <summary>The total stored size of all hosted objects, in bytes.</summary>
-    public long Bytes => _all.Bytes;
+    public long Bytes => _totalUsage.Bytes;
 
     /// <summary>Returns the hosted object with this id, or null if it is not hosted.</summary>
     public HostedObject? Find(ContentHash id) => _hosted.GetValueOrDefault(id);
@@ -55,17 +55,17 @@ namespace Hhs.Protocols.Relay;
             return new RelayVerdict.Hosted();
         }
         var dropped = new List<ContentHash>();
-        if (Full(key) is not null)
+        if (ReachedLimit(key) is not null)
         {
             foreach (var due in Due(now))
             {
-                if (Full(key) is null) break;
+                if (ReachedLimit(key) is null) break;
                 Forget(due);
                 dropped.Add(due);
             }
-            dropped.AddRange(ForgetHomes(now, () => Full(key) is not null, owner => owner == key || ShareFull(key) is null));
+            dropped.AddRange(ForgetHomes(now, () => ReachedLimit(key) is not null, owner => owner == key || ReachedKeyLimit(key) is null));
         }
-        if (Full(key) is { } limit) return new RelayVerdict.Refused(new(RejectCode.OverLimit, Describe(limit, key)), dropped) { Limit = limit };
+        if (ReachedLimit(key) is { } limit) return new RelayVerdict.Refused(new(RejectCode.OverLimit, Describe(limit, key)), dropped) { Limit = limit };
         Put(new(id, key, now));
         return new RelayVerdict.Accepted(dropped);
     }
@@ -77,7 +77,7 @@ namespace Hhs.Protocols.Relay;
     /// <summary>Removes an object from the registry, for example because it could not be fetched.</summary>
     public void Forget(ContentHash id)
     {
-        if (_hosted.Remove(id, out var gone)) Count(gone, -1);
+        if (_hosted.Remove(id, out var removed)) UpdateUsage(removed, -1);
         _homes.Remove(id);
     }
 
@@ -101,16 +101,16 @@ namespace Hhs.Protocols.Relay;
     {
         if (!_hosted.TryGetValue(id, out var hosted)) return null;
         bool isNew = hosted.Bytes == 0;
-        hosted = Replace(hosted, hosted.Taking(bytes));
-        bool isNearlyWhole = hosted is { Pieces: not null, BytesToCome: 0 } && !isNew;   // Stopping an almost complete attachment would save nothing.
-        var stop = hosted.Stopped is null && !isNearlyWhole ? Beyond(hosted) : null;
+        hosted = Replace(hosted, hosted.WithStoredBytes(bytes));
+        bool isNearlyComplete = hosted is { Pieces: not null, RemainingBytes: 0 } && !isNew;   // Stopping an almost complete attachment would save nothing.
+        var stop = hosted.Stopped is null && !isNearlyComplete ? ExceededLimit(hosted) : null;
         _hosted[id] = hosted with { Stopped = hosted.Stopped ?? stop };
         Used(id, now);
         return stop;
     }
 
     /// <summary>Marks an object as an attachment with this many pieces, as its create entry states. Call this before <see cref="Grew"/>.</summary>
-    internal void IsAttachment(ContentHash id, int pieces)
+    internal void MarkAsAttachment(ContentHash id, int pieces)
     {
         if (_hosted.TryGetValue(id, out var hosted)) Replace(hosted, hosted with { Pieces = pieces });
     }
@@ -124,14 +124,14 @@ namespace Hhs.Protocols.Relay;
     /// <summary>
     /// Returns the objects to drop because their retention period has expired, oldest first. Objects that a connected peer syncs are excluded.
     /// </summary>
-    public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. Unused(now).Where(o => !IsSpared(o)).Select(o => o.Id)];
+    public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. ExpiredObjects(now).Where(o => !IsProtectedHome(o)).Select(o => o.Id)];
 
     /// <summary>Returns true if any attachment has expired, ignoring recent uses of the objects that reference it.</summary>
     internal bool HasExpiredAttachments(DateTimeOffset now) => _hosted.Values.Any(o => o.Pieces is not null && IsExpired(o, now));
 
     /// <summary>Removes expired homes, oldest first, as far as that frees capacity for an object that has grown. Returns their ids.</summary>
-    internal IReadOnlyList<ContentHash> MakeRoomFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
-        : ForgetHomes(now, () => Beyond(grown) is not null, owner => Beyond(grown) switch
+    internal IReadOnlyList<ContentHash> FreeCapacityFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
+        : ForgetHomes(now, () => ExceededLimit(grown) is not null, owner => ExceededLimit(grown) switch
         {
             RelayStop.AllBytes => true,
             RelayStop.KeyBytes => owner == grown.Owner,
@@ -141,18 +141,18 @@ namespace Hhs.Protocols.Relay;
     /// <summary>Resumes the objects that a per-key or total quota stopped and that now fit. Returns their ids.</summary>
     public IReadOnlyList<ContentHash> Resume()
     {
-        var resumed = _hosted.Values.Where(o => o.Stopped is RelayStop.AllBytes or RelayStop.KeyBytes && Beyond(o) is null).Select(o => o.Id).ToList();
+        var resumed = _hosted.Values.Where(o => o.Stopped is RelayStop.AllBytes or RelayStop.KeyBytes && ExceededLimit(o) is null).Select(o => o.Id).ToList();
         foreach (var id in resumed) Resume(id);
         return resumed;
     }
 
-    private IEnumerable<HostedObject> Unused(DateTimeOffset now) =>
-        _hosted.Values.Where(o => IsExpired(o, now) && (o.Pieces is null || IsExpired(o, NamesReadAt))).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
+    private IEnumerable<HostedObject> ExpiredObjects(DateTimeOffset now) =>
+        _hosted.Values.Where(o => IsExpired(o, now) && (o.Pieces is null || IsExpired(o, ReferencesScannedAt))).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
 
     private bool IsExpired(HostedObject hosted, DateTimeOffset at) =>
-        hosted.Users == 0 && at - hosted.LastUsed - Slack - (hosted.Pieces is null ? TimeSpan.Zero : RemindersApart) >= _quotas.Retain;
+        hosted.Users == 0 && at - hosted.LastUsed - RetentionGrace - (hosted.Pieces is null ? TimeSpan.Zero : AttachmentGrace) >= _quotas.Retain;
 
-    private bool IsSpared(HostedObject hosted)
+    private bool IsProtectedHome(HostedObject hosted)
     {
         if (hosted.Bytes > HomeBytesMax || hosted.Pieces is not null) return false;
         if (!_homes.Contains(hosted.Id) && IsHome(hosted.Id)) _homes.Add(hosted.Id);
@@ -160,75 +160,75 @@ namespace Hhs.Protocols.Relay;
     }
 
     // Removes expired homes while capacity is lacking. The owner filter is needed because other users' homes free nothing in a key's own quota.
-    private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksRoom, Func<KeyId, bool> helps)
+    private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksCapacity, Func<KeyId, bool> freesCapacity)
     {
         var forgotten = new List<ContentHash>();
-        foreach (var home in Unused(now).Where(IsSpared).ToList())
+        foreach (var home in ExpiredObjects(now).Where(IsProtectedHome).ToList())
         {
-            if (!lacksRoom()) break;
-            if (!helps(home.Owner)) continue;
+            if (!lacksCapacity()) break;
+            if (!freesCapacity(home.Owner)) continue;
             Forget(home.Id);
             forgotten.Add(home.Id);
         }
         return forgotten;
     }
 
-    private RelayStop? Beyond(HostedObject hosted) =>
+    private RelayStop? ExceededLimit(HostedObject hosted) =>
         IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes
-        : IsBeyond(hosted, _shares.GetValueOrDefault(hosted.Owner), _quotas.BytesPerKeyMax) ? RelayStop.KeyBytes
-        : IsBeyond(hosted, _all, _quotas.BytesMax) ? RelayStop.AllBytes
+        : Exceeds(hosted, _usageByKey.GetValueOrDefault(hosted.Owner), _quotas.BytesPerKeyMax) ? RelayStop.KeyBytes
+        : Exceeds(hosted, _totalUsage, _quotas.BytesMax) ? RelayStop.AllBytes
         : null;
 
-    private static bool IsBeyond(HostedObject hosted, Share share, long bytesMax) =>
-        share.Bytes + hosted.BytesToCome > bytesMax || (hosted.Pieces is not null && share.AttachmentBytes + hosted.BytesToCome > bytesMax / 5 * 4);
+    private static bool Exceeds(HostedObject hosted, QuotaUsage usage, long bytesMax) =>
+        usage.Bytes + hosted.RemainingBytes > bytesMax || (hosted.Pieces is not null && usage.AttachmentBytes + hosted.RemainingBytes > bytesMax / 5 * 4);
 
-    private RelayLimit? Full(KeyId key)
+    private RelayLimit? ReachedLimit(KeyId key)
     {
-        if (ShareFull(key) is { } limit) return limit;
-        if (_all.Objects >= _quotas.ObjectsMax) return RelayLimit.Objects;
+        if (ReachedKeyLimit(key) is { } limit) return limit;
+        if (_totalUsage.Objects >= _quotas.ObjectsMax) return RelayLimit.Objects;
         return Bytes >= _quotas.BytesMax ? RelayLimit.Bytes : null;
     }
 
-    private RelayLimit? ShareFull(KeyId key)
+    private RelayLimit? ReachedKeyLimit(KeyId key)
     {
-        var (objects, bytes, _) = _shares.GetValueOrDefault(key);
+        var (objects, bytes, _) = _usageByKey.GetValueOrDefault(key);
         if (objects >= _quotas.ObjectsPerKeyMax) return RelayLimit.ObjectsPerKey;
         return bytes >= _quotas.BytesPerKeyMax ? RelayLimit.BytesPerKey : null;
     }
 
     private string Describe(RelayLimit limit, KeyId key) => limit switch
     {
-        RelayLimit.ObjectsPerKey => $"the key has {_shares.GetValueOrDefault(key).Objects} objects hosted already",
-        RelayLimit.BytesPerKey => $"the key has {_shares.GetValueOrDefault(key).Bytes} bytes hosted already",
-        RelayLimit.Objects => $"{_all.Objects} objects are hosted already",
+        RelayLimit.ObjectsPerKey => $"the key has {_usageByKey.GetValueOrDefault(key).Objects} objects hosted already",
+        RelayLimit.BytesPerKey => $"the key has {_usageByKey.GetValueOrDefault(key).Bytes} bytes hosted already",
+        RelayLimit.Objects => $"{_totalUsage.Objects} objects are hosted already",
         _ => $"{Bytes} bytes are hosted already",
     };
 
     private void Put(HostedObject hosted)
     {
         _hosted.Add(hosted.Id, hosted);
-        Count(hosted, 1);
+        UpdateUsage(hosted, 1);
     }
 
-    private HostedObject Replace(HostedObject before, HostedObject now)
+    private HostedObject Replace(HostedObject before, HostedObject updated)
     {
-        Count(before, -1);
-        Count(now, 1);
-        return _hosted[now.Id] = now;
+        UpdateUsage(before, -1);
+        UpdateUsage(updated, 1);
+        return _hosted[updated.Id] = updated;
     }
 
-    private void Count(HostedObject hosted, int sign)
+    private void UpdateUsage(HostedObject hosted, int sign)
     {
-        var share = _shares.GetValueOrDefault(hosted.Owner).With(hosted, sign);
-        if (share == default) _shares.Remove(hosted.Owner);   // Otherwise the table would grow forever, because keys are free to create.
-        else _shares[hosted.Owner] = share;
-        _all = _all.With(hosted, sign);
+        var usage = _usageByKey.GetValueOrDefault(hosted.Owner).With(hosted, sign);
+        if (usage == default) _usageByKey.Remove(hosted.Owner);   // Otherwise the table would grow forever, because keys are free to create.
+        else _usageByKey[hosted.Owner] = usage;
+        _totalUsage = _totalUsage.With(hosted, sign);
     }
 
     /// <summary>Quota usage: the number of objects other than attachments, the total bytes, and the bytes of attachments.</summary>
-    private readonly record struct Share(int Objects, long Bytes, long AttachmentBytes)
+    private readonly record struct QuotaUsage(int Objects, long Bytes, long AttachmentBytes)
     {
-        public Share With(HostedObject hosted, int sign) => hosted.Pieces is null
+        public QuotaUsage With(HostedObject hosted, int sign) => hosted.Pieces is null
             ? new(Objects + sign, Bytes + (sign * hosted.Bytes), AttachmentBytes)
             : new(Objects, Bytes + (sign * hosted.Bytes), AttachmentBytes + (sign * hosted.Bytes));
     }
@@ -237,5 +237,5 @@ namespace Hhs.Protocols.Relay;
 
     // The extra retention for attachments. A device requests each attachment that it needs on only one day in 30, at any hour.
     // So the device's last sync can be this much later than its last request.
-    private static readonly TimeSpan RemindersApart = TimeSpan.FromDays(31);
+    private static readonly TimeSpan AttachmentGrace = TimeSpan.FromDays(31);
 }

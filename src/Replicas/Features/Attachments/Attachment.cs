@@ -30,7 +30,7 @@ public sealed class Attachment : IEquatable<Attachment>
     public long Size { get; }
 
     /// <summary>The media type as the sender gave it, or null if there is none. Use <see cref="SafeType"/> in an HTTP response.</summary>
-    public string? Type => _map.Text("type") is { Length: > 0 and <= TypeUnitsMax } type ? type : null;
+    public string? Type => _map.Text("type") is { Length: > 0 and <= TypeLengthMax } type ? type : null;
 
     /// <summary>A thumbnail of the file, or null if there is none.</summary>
     public Attachment? Preview { get; }
@@ -42,7 +42,7 @@ public sealed class Attachment : IEquatable<Attachment>
     public string SafeType => MediaTypes.Safe(Type);
 
     /// <summary>The file's name without folders, control characters, or other characters that a file system or a terminal would interpret.</summary>
-    public string SafeName => SafeNames.Of(Name);
+    public string SafeName => SafeNames.Sanitize(Name);
 
     /// <summary>Reads an attachment reference from a value. Returns false if the value is not a reference.</summary>
     public static bool TryRead(Literal? value, [NotNullWhen(true)] out Attachment? attachment) => (attachment = Read(value, isPreview: false)) is not null;
@@ -82,12 +82,12 @@ public sealed class Attachment : IEquatable<Attachment>
 
     internal byte[] Key => Convert.FromBase64String(_map.Text("key")!);
 
-    internal int PieceCount => Pieces.CountOf(Size);
+    internal int PieceCount => PieceCodec.CountOf(Size);
 
     /// <summary>Returns how many bytes of the file are stored if the attachment's log has the given number of entries.</summary>
-    internal long BytesIn(long entries) => Math.Clamp((entries - 1) * Pieces.Bytes, 0, Size);
+    internal long BytesStoredIn(long entries) => Math.Clamp((entries - 1) * PieceCodec.Bytes, 0, Size);
 
-    internal static Attachment Of(ContentHash id, ReadOnlySpan<byte> key, string name, long size, string? type, Attachment? preview)
+    internal static Attachment Create(ContentHash id, ReadOnlySpan<byte> key, string name, long size, string? type, Attachment? preview)
     {
         var map = Literal.Map.Of(("attachment", id.ToString()), ("key", Convert.ToBase64String(key)), ("name", name), ("size", size));
         if (type is not null) map = map.With("type", type);
@@ -98,9 +98,9 @@ public sealed class Attachment : IEquatable<Attachment>
     private static Attachment? Read(Literal? value, bool isPreview)
     {
         if (value is not Literal.Map map || !ContentHash.TryParse(map.Text("attachment"), out var id)) return null;
-        if (AttachmentPayloads.BytesIn(map.Text("key")) != Derivation.KeyBytes) return null;
-        if (map.Text("name") is not { Length: > 0 and <= NameUnitsMax } name) return null;
-        if (map["size"] is not Literal.Number { Value: >= 0 and <= Pieces.FileBytesMax and var size } || !double.IsInteger(size)) return null;
+        if (AttachmentPayloads.DecodedLength(map.Text("key")) != KeyDerivation.KeyBytes) return null;
+        if (map.Text("name") is not { Length: > 0 and <= NameLengthMax } name) return null;
+        if (map["size"] is not Literal.Number { Value: >= 0 and <= PieceCodec.FileBytesMax and var size } || !double.IsInteger(size)) return null;
         return new(map, id, name, (long)size, isPreview ? null : Read(map["preview"], isPreview: true));
     }
 
@@ -115,6 +115,6 @@ public sealed class Attachment : IEquatable<Attachment>
         }
     }
 
-    internal const int NameUnitsMax = 255;
-    internal const int TypeUnitsMax = 127;
+    internal const int NameLengthMax = 255;
+    internal const int TypeLengthMax = 127;
 }

@@ -14,10 +14,10 @@ internal static class AttachmentMessages
         public object Answer(ReplicatedObject target, DagVersion at)
         {
             if (target is not AttachmentObject file) return new Reject(RejectCode.BadCiphertext, $"object {target.Id} is not an attachment");
-            int here = at.Tips[^1];
-            if (Number < 0 || Number >= here) return new Held(file.Pieces, here, null);
-            return AttachmentPayloads.TryReadPiece(file.Scope.TextOf(Number + 1), out byte[]? box)
-                ? new Held(file.Pieces, here, box)
+            int storedPieces = at.Tips[^1];
+            if (Number < 0 || Number >= storedPieces) return new Held(file.PieceCount, storedPieces, null);
+            return AttachmentPayloads.TryReadPiece(file.Scope.TextOf(Number + 1), out byte[]? ciphertext)
+                ? new Held(file.PieceCount, storedPieces, ciphertext)
                 : throw new InvalidDataException($"piece {Number} of attachment {file.Id} is unreadable, so the store is damaged");
         }
     }

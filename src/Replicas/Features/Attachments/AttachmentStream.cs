@@ -5,11 +5,11 @@ namespace Hhs.Actors.Attachments;
 /// <summary>Read-only, seekable stream of an attached file. It buffers one piece, and waits for pieces that are still downloading.</summary>
 /// <param name="reader">Reads the pieces.</param>
 /// <param name="attachment">The file.</param>
-/// <param name="wanted">Keeps the download going until it is disposed of.</param>
-internal sealed class AttachmentStream(AttachmentReader reader, Attachment attachment, IDisposable wanted) : Stream
+/// <param name="download">Keeps the download going until it is disposed of.</param>
+internal sealed class AttachmentStream(AttachmentReader reader, Attachment attachment, IDisposable download) : Stream
 {
     private ReadOnlyMemory<byte> _piece;
-    private int _number = -1;
+    private int _pieceNumber = -1;
     private long _position;
     private bool _isClosed;
 
@@ -34,8 +34,8 @@ internal sealed class AttachmentStream(AttachmentReader reader, Attachment attac
     /// <summary>Loads the piece at the current position, which must be before the end of the file.</summary>
     public async ValueTask LoadAsync(CancellationToken cancel)
     {
-        int number = (int)(_position / Pieces.Bytes);
-        if (number != _number) (_piece, _number) = (await reader.ReadAsync(attachment, number, cancel).ConfigureAwait(false), number);
+        int number = (int)(_position / PieceCodec.Bytes);
+        if (number != _pieceNumber) (_piece, _pieceNumber) = (await reader.ReadAsync(attachment, number, cancel).ConfigureAwait(false), number);
     }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -44,7 +44,7 @@ internal sealed class AttachmentStream(AttachmentReader reader, Attachment attac
         cancellationToken.ThrowIfCancellationRequested();
         if (_position >= Length || buffer.IsEmpty) return 0;
         await LoadAsync(cancellationToken).ConfigureAwait(false);
-        var rest = _piece[(int)(_position % Pieces.Bytes)..];
+        var rest = _piece[(int)(_position % PieceCodec.Bytes)..];
         int count = Math.Min(rest.Length, buffer.Length);
         rest[..count].CopyTo(buffer);
         _position += count;
@@ -77,16 +77,16 @@ internal sealed class AttachmentStream(AttachmentReader reader, Attachment attac
     {
     }
 
-    public override void SetLength(long value) => throw new NotSupportedException(NeverChanges);
+    public override void SetLength(long value) => throw new NotSupportedException(ReadOnlyMessage);
 
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException(NeverChanges);
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException(ReadOnlyMessage);
 
     protected override void Dispose(bool disposing)
     {
-        if (disposing && !_isClosed) wanted.Dispose();
+        if (disposing && !_isClosed) download.Dispose();
         (_isClosed, _piece) = (true, default);
         base.Dispose(disposing);
     }
 
-    private const string NeverChanges = "an attachment never changes: add a new one";
+    private const string ReadOnlyMessage = "an attachment never changes: add a new one";
 }

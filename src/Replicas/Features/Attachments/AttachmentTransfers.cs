@@ -20,54 +20,56 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
 {
     public abstract event Action<KeyId>? PeerJoined;
 
-    public async Task<IReadOnlyList<KeyId>> TakingPartAsync(ContentHash id, CancellationToken cancel) =>
+    public async Task<IReadOnlyList<KeyId>> SyncingPeersAsync(ContentHash id, CancellationToken cancel) =>
         NearestFirst(await PeersAsync(id, cancel).ConfigureAwait(false));
 
-    public async Task<IReadOnlyList<KeyId>> KeptAsync(CancellationToken cancel) => NearestFirst(await PeersAsync(null, cancel).ConfigureAwait(false));
+    public async Task<IReadOnlyList<KeyId>> PersistentPeersAsync(CancellationToken cancel) =>
+        NearestFirst(await PeersAsync(null, cancel).ConfigureAwait(false));
 
     public abstract Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel);
 
     public async Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel)
     {
-        var held = await HeldAsync(attachment, null, cancel).ConfigureAwait(false);
-        if (held is not null && !held.Fits(piecesMax)) return new(TransferOutcome.No);
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        Task<object>? seek = null;
+        var stored = await StoredStateAsync(attachment, null, cancel).ConfigureAwait(false);
+        if (stored is not null && !stored.Fits(piecesMax)) return new(TransferOutcome.No);
+        using var finished = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        Task<object>? opening = null;
         try
         {
-            for (var looks = new Looks(time); ; await looks.PauseAsync(cancel).ConfigureAwait(false))
+            for (var poll = new PollTimer(time); ; await poll.PauseAsync(cancel).ConfigureAwait(false))
             {
-                if (seek is { IsCompleted: true } && IsNoAttachment(await seek.ConfigureAwait(false))) return new(TransferOutcome.No);
-                if (held is null && seek is not { IsCompleted: false }) seek = SeekAsync(attachment, piecesMax, over.Token);
+                if (opening is { IsCompleted: true } && IsNotAnAttachment(await opening.ConfigureAwait(false))) return new(TransferOutcome.No);
+                if (stored is null && opening is not { IsCompleted: false }) opening = OpenQuietlyAsync(attachment, piecesMax, finished.Token);
                 var visit = await VisitAsync(attachment, from, VisitKind.Transfer, cancel).ConfigureAwait(false);
                 // Read the object after the visit, because a peer may disconnect right after sending the last piece.
-                held = await HeldAsync(attachment, held, cancel).ConfigureAwait(false);
-                if (held is not null && !held.Fits(piecesMax)) return new(TransferOutcome.No);
-                var end = EndOf(visit) ?? (looks.IsSilent(held?.Entries ?? 0) ? TransferOutcome.Silent : null);
-                if (held is { IsWhole: true } && (end is not null || visit!.Told is not null)) return new(TransferOutcome.Whole, held.IsAllAt(visit));
+                stored = await StoredStateAsync(attachment, stored, cancel).ConfigureAwait(false);
+                if (stored is not null && !stored.Fits(piecesMax)) return new(TransferOutcome.No);
+                var end = OutcomeOf(visit) ?? (poll.HasTimedOut(stored?.Entries ?? 0) ? TransferOutcome.Silent : null);
+                if (stored is { IsComplete: true } && (end is not null || visit!.Told is not null))
+                    return new(TransferOutcome.Whole, stored.IsCompleteAtPeer(visit));
                 if (end is { } outcome) return new(outcome);
             }
         }
         finally
         {
             EndVisit(attachment, from, VisitKind.Transfer);
-            over.Cancel();
+            finished.Cancel();
         }
     }
 
     public async Task<Transfer> OfferAsync(ContentHash attachment, KeyId to, CancellationToken cancel)
     {
-        if (await HeldAsync(attachment, null, cancel).ConfigureAwait(false) is not { IsWhole: true } held) return new(TransferOutcome.No);
+        if (await StoredStateAsync(attachment, null, cancel).ConfigureAwait(false) is not { IsComplete: true } stored) return new(TransferOutcome.No);
         // Only this many sent bytes count as progress, so a peer cannot avoid the timeout by requesting the same pieces repeatedly.
-        long enough = 3L * held.Entries * Pieces.SealedBytes;
+        long progressBytesMax = 3L * stored.Entries * PieceCodec.EncryptedBytes;
         try
         {
-            for (var looks = new Looks(time); ; await looks.PauseAsync(cancel).ConfigureAwait(false))
+            for (var poll = new PollTimer(time); ; await poll.PauseAsync(cancel).ConfigureAwait(false))
             {
                 var visit = await VisitAsync(attachment, to, VisitKind.Transfer, cancel).ConfigureAwait(false);
-                if (visit?.Answer != VisitAnswer.NoRoom && held.IsAllAt(visit)) return new(TransferOutcome.Whole, PeerHasAll: true);
-                if (EndOf(visit) is { } outcome) return new(outcome);
-                if (looks.IsSilent(Math.Min(visit!.SentBytes, enough) / (Pieces.Bytes / 2))) return new(TransferOutcome.Silent);
+                if (visit?.Answer != VisitAnswer.NoRoom && stored.IsCompleteAtPeer(visit)) return new(TransferOutcome.Whole, PeerHasAll: true);
+                if (OutcomeOf(visit) is { } outcome) return new(outcome);
+                if (poll.HasTimedOut(Math.Min(visit!.SentBytes, progressBytesMax) / (PieceCodec.Bytes / 2))) return new(TransferOutcome.Silent);
             }
         }
         finally
@@ -82,11 +84,11 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
     {
         try
         {
-            for (var looks = new Looks(time); ; await looks.PauseAsync(cancel).ConfigureAwait(false))
+            for (var poll = new PollTimer(time); ; await poll.PauseAsync(cancel).ConfigureAwait(false))
             {
                 if (await VisitAsync(attachment, peer, VisitKind.Reminder, cancel).ConfigureAwait(false) is not { } visit) return false;
-                if (visit.Told is not null || EndOf(visit) is not null) return true;
-                if (looks.IsSilent(0)) return visit.Answer == VisitAnswer.Accepted;
+                if (visit.Told is not null || OutcomeOf(visit) is not null) return true;
+                if (poll.HasTimedOut(0)) return visit.Answer == VisitAnswer.Accepted;
             }
         }
         finally
@@ -105,11 +107,11 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
     /// Opens an attachment's object without announcing it to peers, and returns the response, which may be a refusal.
     /// See <see cref="ObjectProtocol.Open.PiecesMax"/>.
     /// </summary>
-    protected abstract Task<object> SeekAsync(ContentHash id, int piecesMax, CancellationToken cancel);
+    protected abstract Task<object> OpenQuietlyAsync(ContentHash id, int piecesMax, CancellationToken cancel);
 
-    private static bool IsNoAttachment(object answer) => answer is ObjectProtocol.Refused(var why) && why == QuietObjects.NoAttachment;
+    private static bool IsNotAnAttachment(object answer) => answer is ObjectProtocol.Refused(var why) && why == AttachmentIndex.NotTheAttachment;
 
-    private static TransferOutcome? EndOf(Visit? visit) => visit?.Answer switch
+    private static TransferOutcome? OutcomeOf(Visit? visit) => visit?.Answer switch
     {
         null => TransferOutcome.Silent,
         VisitAnswer.Rejected => TransferOutcome.No,
@@ -121,7 +123,7 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         [.. peers.OrderBy(peer => peer.IsThroughDoor).ThenBy(peer => peer.RoundTrip).Select(peer => peer.Key).Distinct()];
 
     // Returns the stored state of the object, or null if none of its entries is stored.
-    private async Task<Held?> HeldAsync(ContentHash id, Held? before, CancellationToken cancel)
+    private async Task<StoredState?> StoredStateAsync(ContentHash id, StoredState? before, CancellationToken cancel)
     {
         object answer = await objects.AskAsync<object>(id, ObjectProtocol.GetStatus.Instance, cancel).ConfigureAwait(false);
         if (answer is not ObjectProtocol.Status { Entries: > 0 } status) return null;
@@ -132,19 +134,19 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
     }
 
     /// <summary>Stored state of an object. The piece count is null if the object is not an attachment.</summary>
-    private sealed record Held(int? Pieces, int Entries, Position Frontier)
+    private sealed record StoredState(int? Pieces, int Entries, Position Frontier)
     {
-        public bool IsWhole => Entries > Pieces;
+        public bool IsComplete => Entries > Pieces;
 
         public bool Fits(int piecesMax) => Pieces <= piecesMax;
 
-        public bool IsAllAt(Visit? visit) => IsWhole && Frontier.Equals(visit?.Told);
+        public bool IsCompleteAtPeer(Visit? visit) => IsComplete && Frontier.Equals(visit?.Told);
     }
 
     /// <summary>Polling timer of one transfer. Each pause is an eighth of the time waited so far, but between 5 and 500 ms.</summary>
-    private sealed class Looks(TimeProvider time)
+    private sealed class PollTimer(TimeProvider time)
     {
-        private TimeSpan _paused, _movedAt;
+        private TimeSpan _paused, _lastProgressAt;
         private long _progress;
 
         public Task PauseAsync(CancellationToken cancel)
@@ -155,12 +157,12 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
             return Task.Delay(pause, time, CancellationToken.None).WaitAsync(cancel);
         }
 
-        public bool IsSilent(long progress)
+        public bool HasTimedOut(long progress)
         {
-            if (progress > _progress) (_progress, _movedAt) = (progress, _paused);
-            return _paused - _movedAt >= SilentAfter;
+            if (progress > _progress) (_progress, _lastProgressAt) = (progress, _paused);
+            return _paused - _lastProgressAt >= IdleTimeout;
         }
     }
 
-    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 }

@@ -14,7 +14,7 @@ namespace Hhs.Actors.Attachments;
 internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource random)
 {
     /// <summary>Number of pieces in one commit. Other objects can commit between two such commits.</summary>
-    public int PiecesAtOnce { get; init; } = 16;
+    public int PiecesPerCommit { get; init; } = 16;
 
     /// <summary>Stores a stream, from its current position, as a new attachment. After a failure, the stored pieces are deleted.</summary>
     /// <param name="content">A seekable stream.</param>
@@ -25,33 +25,33 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
     /// <param name="cancel">Cancels the operation.</param>
     public async Task<Attachment> AddAsync(Stream content, string name, string? type, Attachment? preview, IProgress<long>? progress, CancellationToken cancel)
     {
-        (name, type) = Described(name, type);
+        (name, type) = NormalizeNameAndType(name, type);
         var source = new Source(content, name, random);
-        RequireRoom(name, source.Size, isAll: true);
+        CheckSize(name, source.Size, isFinalSize: true);
         var hashes = new byte[source.Count * ContentHash.SizeBytes];
         for (int piece = 0; piece < source.Count; piece++)
         {
-            CanonicalJson.Hash(AttachmentPayloads.Piece(await source.SealAsync(piece, cancel).ConfigureAwait(false)))
+            CanonicalJson.Hash(AttachmentPayloads.Piece(await source.EncryptPieceAsync(piece, cancel).ConfigureAwait(false)))
                 .CopyTo(hashes.AsSpan(piece * ContentHash.SizeBytes));
             progress?.Report(source.BytesUpTo(piece) / 2);
         }
         await source.RequireEndAsync(cancel).ConfigureAwait(false);
         var create = AttachmentPayloads.Create(hashes);
-        var attachment = Attachment.Of(Entry.Make(create, Position.Empty).Hash, source.Key, name, source.Size, type, preview);
+        var attachment = Attachment.Create(Entry.Make(create, Position.Empty).Hash, source.Key, name, source.Size, type, preview);
         // All empty files share one object, so a failure must not delete that object.
-        bool isOwn = source.Count > 0;
+        bool hasOwnObject = source.Count > 0;
         try
         {
-            if (isOwn) await host.Kept.AddingAsync(attachment.Id).ConfigureAwait(false);
+            if (hasOwnObject) await host.Manager.BeginAddAsync(attachment.Id).ConfigureAwait(false);
             // Writes are never cancelled, because a write that is still running could restore an attachment that was just deleted.
             await host.CreateAsync(create, CancellationToken.None).ConfigureAwait(false);
             await StoreAsync(source, attachment.Id, hashes, progress, cancel).ConfigureAwait(false);
-            await host.Kept.AddedAsync(attachment).ConfigureAwait(false);
+            await host.Manager.CompleteAddAsync(attachment).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
             // If the deletion fails too, the next start deletes the attachment. The caller gets the original exception.
-            if (isOwn) await host.Kept.AbandonAsync(attachment.Id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (hasOwnObject) await host.Manager.AbortAddAsync(attachment.Id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (failure is JournalException) throw new HhsException(new(RejectCode.NotStored, failure.Message));
             throw;
         }
@@ -60,41 +60,42 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
 
     /// <summary>Returns the file name and media type in the form that a reference stores.</summary>
     /// <exception cref="ArgumentException">The name is empty, or the type too long.</exception>
-    public static (string Name, string? Type) Described(string name, string? type)
+    public static (string Name, string? Type) NormalizeNameAndType(string name, string? type)
     {
-        name = SafeNames.Shortened(SafeNames.LastPart(name), Attachment.NameUnitsMax, unit => unit.Utf16SequenceLength);
+        name = SafeNames.Truncate(SafeNames.LastPart(name), Attachment.NameLengthMax, unit => unit.Utf16SequenceLength);
         if (name.Length == 0) throw new ArgumentException("an attachment needs a name, such as photo.jpg", nameof(name));
-        if (type?.Length > Attachment.TypeUnitsMax) throw new ArgumentException($"a media type has at most {Attachment.TypeUnitsMax} characters", nameof(type));
-        return (name, string.IsNullOrEmpty(type) ? MediaTypes.Of(name) : type);
+        if (type?.Length > Attachment.TypeLengthMax)
+            throw new ArgumentException($"a media type has at most {Attachment.TypeLengthMax} characters", nameof(type));
+        return (name, string.IsNullOrEmpty(type) ? MediaTypes.FromFileName(name) : type);
     }
 
     /// <summary>Checks a file's size against the limit for attachments.</summary>
     /// <exception cref="HhsException">The file is too large.</exception>
-    public static void RequireRoom(string name, long size, bool isAll)
+    public static void CheckSize(string name, long size, bool isFinalSize)
     {
-        if (size <= Pieces.FileBytesMax) return;
-        string has = $"{SafeNames.Of(name)} has {(isAll ? "" : "at least ")}{size:N0} bytes";
-        throw new HhsException(new(RejectCode.OverLimit, $"{has}, and an attachment at most {Pieces.FileBytesMax:N0} (1 GiB)"));
+        if (size <= PieceCodec.FileBytesMax) return;
+        string has = $"{SafeNames.Sanitize(name)} has {(isFinalSize ? "" : "at least ")}{size:N0} bytes";
+        throw new HhsException(new(RejectCode.OverLimit, $"{has}, and an attachment at most {PieceCodec.FileBytesMax:N0} (1 GiB)"));
     }
 
     private async Task StoreAsync(Source source, ContentHash id, byte[] hashes, IProgress<long>? progress, CancellationToken cancel)
     {
         source.Rewind();
         var last = id;
-        foreach (int[] pieces in Enumerable.Range(0, source.Count).Chunk(PiecesAtOnce))
+        foreach (int[] pieces in Enumerable.Range(0, source.Count).Chunk(PiecesPerCommit))
         {
             var entries = new List<Entry>(pieces.Length);
             foreach (int piece in pieces)
             {
-                var entry = Entry.Make(AttachmentPayloads.Piece(await source.SealAsync(piece, cancel).ConfigureAwait(false)), Position.Of(last));
+                var entry = Entry.Make(AttachmentPayloads.Piece(await source.EncryptPieceAsync(piece, cancel).ConfigureAwait(false)), Position.Of(last));
                 // Check the hash before the piece is stored or sent: encrypting two different contents for the same piece under one key would leak both.
                 var listed = ContentHash.FromDigest(hashes.AsSpan(piece * ContentHash.SizeBytes, ContentHash.SizeBytes));
-                if (entry.Header.PayloadHash != listed) throw source.Changed();
+                if (entry.Header.PayloadHash != listed) throw source.ChangedError();
                 entries.Add(entry);
                 last = entry.Hash;
             }
-            var taken = await host.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries), CancellationToken.None).ConfigureAwait(false);
-            if (taken.Entry != last) throw new HhsException(new(RejectCode.NotStored, $"not all pieces of attachment {id} were stored"));
+            var applied = await host.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries), CancellationToken.None).ConfigureAwait(false);
+            if (applied.Entry != last) throw new HhsException(new(RejectCode.NotStored, $"not all pieces of attachment {id} were stored"));
             progress?.Report((source.Size + source.BytesUpTo(pieces[^1])) / 2);
         }
         await source.RequireEndAsync(cancel).ConfigureAwait(false);
@@ -112,37 +113,37 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         {
             (_content, _name, _start) = (content, name, content.Position);
             Size = Math.Max(0, content.Length - _start);
-            _piece = new byte[Math.Max(1, Pieces.LengthOf(Size, 0))];
+            _piece = new byte[Math.Max(1, PieceCodec.LengthOf(Size, 0))];
             random.Fill(Key);
         }
 
-        public byte[] Key { get; } = new byte[Derivation.KeyBytes];
+        public byte[] Key { get; } = new byte[KeyDerivation.KeyBytes];
 
         public long Size { get; }
 
-        public int Count => Pieces.CountOf(Size);
+        public int Count => PieceCodec.CountOf(Size);
 
-        public long BytesUpTo(int piece) => Math.Min(Size, (piece + 1L) * Pieces.Bytes);
+        public long BytesUpTo(int piece) => Math.Min(Size, (piece + 1L) * PieceCodec.Bytes);
 
         public void Rewind() => _content.Position = _start;
 
-        public async Task<byte[]> SealAsync(int piece, CancellationToken cancel)
+        public async Task<byte[]> EncryptPieceAsync(int piece, CancellationToken cancel)
         {
             cancel.ThrowIfCancellationRequested();
-            int filled = Pieces.FilledOf(Size, piece);
+            int filled = PieceCodec.ContentLengthOf(Size, piece);
             int read = await _content.ReadAtLeastAsync(_piece.AsMemory(0, filled), filled, throwOnEndOfStream: false, cancel).ConfigureAwait(false);
-            if (read < filled) throw Changed();
+            if (read < filled) throw ChangedError();
             _piece.AsSpan(filled).Clear();
-            return Pieces.Seal(Key, piece, _piece.AsSpan(0, Pieces.LengthOf(Size, piece)));
+            return PieceCodec.Encrypt(Key, piece, _piece.AsSpan(0, PieceCodec.LengthOf(Size, piece)));
         }
 
         // Throws if the file has grown. Otherwise a recording that is still being written would be silently truncated.
         public async Task RequireEndAsync(CancellationToken cancel)
         {
-            if (await _content.ReadAsync(_piece.AsMemory(0, 1), cancel).ConfigureAwait(false) > 0) throw Changed();
+            if (await _content.ReadAsync(_piece.AsMemory(0, 1), cancel).ConfigureAwait(false) > 0) throw ChangedError();
         }
 
-        public HhsException Changed() =>
-            new(new(RejectCode.InvalidOperation, $"{SafeNames.Of(_name)} has changed while it was read: add it again when it is complete"));
+        public HhsException ChangedError() =>
+            new(new(RejectCode.InvalidOperation, $"{SafeNames.Sanitize(_name)} has changed while it was read: add it again when it is complete"));
     }
 }

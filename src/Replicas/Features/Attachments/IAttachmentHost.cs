@@ -5,7 +5,7 @@ namespace Hhs.Actors.Attachments;
 /// <summary>Services of a node or peer that are needed to add and read attachments.</summary>
 internal interface IAttachmentHost
 {
-    IAttachmentKeeper Kept { get; }
+    IAttachmentManager Manager { get; }
 
     TimeProvider Time { get; }
 

@@ -15,15 +15,15 @@ internal interface IAttachmentPeers
     event Action<KeyId>? PeerJoined;
 
     /// <summary>Returns the peers that sync an object, nearest first.</summary>
-    Task<IReadOnlyList<KeyId>> TakingPartAsync(ContentHash id, CancellationToken cancel);
+    Task<IReadOnlyList<KeyId>> SyncingPeersAsync(ContentHash id, CancellationToken cancel);
 
     /// <summary>Returns the persistent peers (those that this device stays connected to) that are connected now, nearest first.</summary>
-    Task<IReadOnlyList<KeyId>> KeptAsync(CancellationToken cancel);
+    Task<IReadOnlyList<KeyId>> PersistentPeersAsync(CancellationToken cancel);
 
     /// <summary>
     /// Returns the sessions of the peers that sync an object, in any order. For null, returns those of the peers that this device stays connected to.
     /// </summary>
-    Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel);
+    Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? syncing, CancellationToken cancel);
 
     /// <summary>Downloads the missing pieces of an attachment from one peer.</summary>
     /// <remarks>A reference may be forged, so the first entry is refused if it has another type, or more pieces than <paramref name="piecesMax"/>.</remarks>

@@ -4,7 +4,7 @@ namespace Hhs.Actors.Attachments;
 internal static class MediaTypes
 {
     /// <summary>Returns the media type for a file name's extension, or null if the extension is unknown.</summary>
-    public static string? Of(string name) => name.LastIndexOf('.') is var dot and >= 0 ? OfEnding(name[(dot + 1)..].ToUpperInvariant()) : null;
+    public static string? FromFileName(string name) => name.LastIndexOf('.') is var dot and >= 0 ? FromExtension(name[(dot + 1)..].ToUpperInvariant()) : null;
 
     /// <summary>
     /// Returns the media type without its parameters if a browser only displays or plays it. Otherwise returns <c>application/octet-stream</c>.
@@ -22,7 +22,7 @@ internal static class MediaTypes
         };
     }
 
-    private static string? OfEnding(string ending) => ending switch
+    private static string? FromExtension(string extension) => extension switch
     {
         "JPG" or "JPEG" => "image/jpeg",
         "PNG" => "image/png",

@@ -25,11 +25,11 @@ internal static class AdditionMessages
             if (target is ReplicatedRecord record)
             {
                 var fields = ItemFields.Of(record, record.View(at), Key);
-                if (fields.Itself is null) return ObjectTypes.Refuse(NoSuchItem, out why);
+                if (fields.Itself is null) return CommandHelpers.Refuse(NoSuchItem, out why);
                 // A property that seems to be missing may be stored in another case, which is known only after the items have been read.
                 // An item that is null is stored as a JSON object, but has no properties to add to.
-                bool lacksOne = Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent));
-                if (lacksOne && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return ObjectTypes.Refuse(NoSuchItem, out why);
+                bool lacksProperty = Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent));
+                if (lacksProperty && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return CommandHelpers.Refuse(NoSuchItem, out why);
             }
             return new MapMessages.Put([item]) { OnlyIfDifferent = true }.Build(target, at, author, out why);
         }
@@ -47,23 +47,23 @@ internal static class AdditionMessages
     /// <param name="numbers">The counters of the map at that version.</param>
     /// <param name="fields">The fields of the operation, to which this method appends.</param>
     /// <returns>The reason why the additions cannot be written, or null on success.</returns>
-    public static Reject? Write(StoredItem item, ItemFields now, ItemNumbers numbers, List<(string, Literal)> fields)
+    public static Reject? Write(StoredItem item, ItemFields now, ItemCounterReader numbers, List<(string, Literal)> fields)
     {
         if (!Literal.Boolean.True.Equals(now.Itself)) return NoSuchItem;
-        if (item.Additions.Count > ItemAddition.PerOperationMax) return TooMany;
-        foreach (var same in item.Additions.GroupBy(each => now.SpellingOf(each.Property), StringComparer.Ordinal))
+        if (item.Additions.Count > ItemAddition.PerOperationMax) return TooManyAdditions;
+        foreach (var sameProperty in item.Additions.GroupBy(each => now.SpellingOf(each.Property), StringComparer.Ordinal))
         {
-            var (name, value) = (same.Key, now.ValueOf(same.Key));
+            var (name, value) = (sameProperty.Key, now.ValueOf(sameProperty.Key));
             if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal) || Surrogates.FirstLone(name) >= 0)
                 return Refusal(RejectCode.InvalidOperation, "its name is empty, or has a '/' or a lone surrogate");
             if (item.Key.Length + name.Length > ItemAddition.NameUnitsMax) return Refusal(RejectCode.OverLimit, NameTooLong);
-            if (!same.All(each => ItemNumber.Fits(each.Amount) && ItemNumber.Fits(each.Start))) return Refusal(RejectCode.OverLimit, TooManyDigits);
-            decimal amount = same.Sum(each => each.Amount), number = same.First().Start;
+            if (!sameProperty.All(each => ItemNumber.Fits(each.Amount) && ItemNumber.Fits(each.Start))) return Refusal(RejectCode.OverLimit, TooManyDigits);
+            decimal amount = sameProperty.Sum(each => each.Amount), number = sameProperty.First().Start;
             if (amount == 0 || value.Equals(ItemJson.Null)) continue;
             if (!value.Equals(ItemJson.Absent) && !ItemNumber.TryRead(value, out number))
                 return Refusal(RejectCode.InvalidOperation, $"it holds no number of at most {ItemNumber.LimitsText}");
             if (!ItemNumber.Fits(amount) || !ItemNumber.Fits(number + amount)) return Refusal(RejectCode.OverLimit, TooManyDigits);
-            fields.AddRange(numbers.Adding(StoredItem.Field(item.Key, name), amount, number + amount));
+            fields.AddRange(numbers.FieldsForAddition(StoredItem.Field(item.Key, name), amount, number + amount));
 
             Reject Refusal(RejectCode code, string why) =>
                 new(code, $"nothing can be added to '{Surrogates.Replace(Reject.Excerpt(name))}' of '{Reject.Excerpt(item.Key)}': {why}");
@@ -80,6 +80,6 @@ internal static class AdditionMessages
     /// <summary>The error text for a counter whose key and property name are too long.</summary>
     public static readonly string NameTooLong = $"key and name of a counter have at most {ItemAddition.NameUnitsMax} characters together";
 
-    private static readonly Reject TooMany =
+    private static readonly Reject TooManyAdditions =
         new(RejectCode.OverLimit, $"one operation can add to at most {ItemAddition.PerOperationMax} properties of an item");
 }

@@ -15,7 +15,7 @@ internal static class FormMessages
     public sealed record WithVersions(IObjectQuery Query) : IObjectQuery
     {
         /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => Filled(Query.Answer(target, at), target, at);
+        public object Answer(ReplicatedObject target, DagVersion at) => FillVersions(Query.Answer(target, at), target, at);
     }
 
     /// <summary>Wraps a delta of items, and adds its version to each changed item.</summary>
@@ -24,10 +24,10 @@ internal static class FormMessages
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
-            if (Delta.Between(target, before, after) is not { } told) return null;
+            if (Delta.Between(target, before, after) is not { } change) return null;
             // A partial copy with a new snapshot is compared with its past in a temporary log, whose hashes no peer has.
             // So the versions come from the partial copy itself.
-            return target.Scope.Compared is { } part ? Filled(told, part, part.Scope.Log.FrontierVersion) : Filled(told, target, after);
+            return target.Scope.ComparedCopy is { } part ? FillVersions(change, part, part.Scope.Log.FrontierVersion) : FillVersions(change, target, after);
         }
     }
 
@@ -36,7 +36,8 @@ internal static class FormMessages
     public sealed record Batches(IObjectDelta Delta) : IObjectDelta
     {
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
-            Delta.Between(target, before, after) is { } told ? (told, target.Scope.Compared is null ? ObjectMessages.Changes.Told(target, after) : null) : null;
+            Delta.Between(target, before, after) is { } change
+                ? (change, target.Scope.ComparedCopy is null ? ObjectMessages.Changes.BoundedPosition(target, after) : null) : null;
     }
 
     /// <summary>Returns a list with the item as it was when a form was opened. The list is empty if the version does not belong to that item.</summary>
@@ -44,13 +45,13 @@ internal static class FormMessages
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            var (known, log) = (MapItems.At(target, at), target.Scope.Log);
-            var changed = known.ChangedOf(Key);
-            if (ItemVersions.Of(target, at, Key, changed).Equals(Version)) return ListOf(known.Get(Key));
-            if (target.Scope.Held is not null) return NoHistory;
-            if (!log.TryVersion(Version, out var then) || !log.Includes(at, then)) return NotHereYet;
-            bool isOfItem = ItemVersions.Of(target, then, Key, changed).Equals(log.PositionOf(log.MinimalCover(then)));
-            return ListOf(isOfItem ? known.GetEarlier(Key, then) : null);
+            var (items, log) = (MapItems.At(target, at), target.Scope.Log);
+            var changed = items.ChangedPropertiesOf(Key);
+            if (ItemVersions.Of(target, at, Key, changed).Equals(Version)) return ListOf(items.Get(Key));
+            if (target.Scope.PartialData is not null) return NoHistory;
+            if (!log.TryVersion(Version, out var then) || !log.Includes(at, then)) return VersionNotArrived;
+            bool isItemVersion = ItemVersions.Of(target, then, Key, changed).Equals(log.PositionOf(log.MinimalCover(then)));
+            return ListOf(isItemVersion ? items.GetEarlier(Key, then) : null);
         }
 
         private static IReadOnlyList<StoredItem> ListOf(StoredItem? item) => item is null ? [] : new[] { item };
@@ -68,43 +69,45 @@ internal static class FormMessages
         /// <inheritdoc/>
         public Reject? Plan(ReplicatedObject target, DagVersion now, List<IObjectCommand> operations, List<ContentHash> unseen)
         {
-            if (target is not ReplicatedRecord record) return ObjectTypes.Mismatch<ReplicatedRecord>(target);
-            var changed = MapItems.Latest(record).ChangedOf(Edits.Key);
-            if (record.Scope.Held is not null)
+            if (target is not ReplicatedRecord record) return CommandHelpers.Mismatch<ReplicatedRecord>(target);
+            var changed = MapItems.Latest(record).ChangedPropertiesOf(Edits.Key);
+            if (record.Scope.PartialData is not null)
             {
-                if (!ItemVersions.Of(record, now, Edits.Key, MapItems.At(record, now).ChangedOf(Edits.Key)).Equals(Version)) return NoHistory;
+                if (!ItemVersions.Of(record, now, Edits.Key, MapItems.At(record, now).ChangedPropertiesOf(Edits.Key)).Equals(Version)) return NoHistory;
             }
             else if (record.Scope.Log.TryVersion(Version, out var then)) unseen.AddRange(WritesSince(record, then, now, changed));
-            else return NotHereYet;
+            else return VersionNotArrived;
             // A form without edits is written only if it must bring back a removed item.
-            bool isDue = Edits.Properties.Count > 0 || !IsThere(record, now);
-            if (isDue) operations.AddRange(ItemBatches.Of([Edits]).Select(part => new MapMessages.Put(part)));
+            bool mustWrite = Edits.Properties.Count > 0 || !ItemExists(record, now);
+            if (mustWrite) operations.AddRange(ItemBatches.Of([Edits]).Select(part => new MapMessages.Put(part)));
             return null;
         }
 
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-            ObjectTypes.Refuse("a form cannot be saved together with other operations, because it is saved at its own version", out why);
+            CommandHelpers.Refuse("a form cannot be saved together with other operations, because it is saved at its own version", out why);
 
         private IEnumerable<ContentHash> WritesSince(ReplicatedRecord record, DagVersion then, DagVersion now, IEnumerable<string> changed)
         {
             var edited = Edits.Properties.Entries.ToArray().Select(property => property.Key).ToHashSet(StringComparer.Ordinal);
-            var anyCase = edited.ToHashSet(StringComparer.OrdinalIgnoreCase);
-            edited.UnionWith(changed.Where(anyCase.Contains));
+            var editedIgnoringCase = edited.ToHashSet(StringComparer.OrdinalIgnoreCase);
+            edited.UnionWith(changed.Where(editedIgnoringCase.Contains));
             // Every change rewrites the item's own field, so only a different value in that field indicates a removal.
-            if (!Equals(Added(record, then), Added(record, now))) edited.Add("");
+            if (!Equals(AddedValue(record, then), AddedValue(record, now))) edited.Add("");
             var (log, counts) = (record.Scope.Log, record.Counts(now));
             return edited.SelectMany(property => log.EntriesBetween(then, now, TagFilter.Of(record.FieldTag(StoredItem.Field(Edits.Key, property)))))
                 .Where(entry => counts?.Invoke(entry) != false)
                 .Select(log.HashOf);
         }
 
-        private bool IsThere(ReplicatedRecord record, DagVersion at) => Added(record, at) is { } added && ItemLayout.Itself(added).Equals(Edits.Itself);
+        private bool ItemExists(ReplicatedRecord record, DagVersion at) =>
+            AddedValue(record, at) is { } added && ItemLayout.WithoutProperties(added).Equals(Edits.Itself);
 
-        private Literal? Added(ReplicatedRecord record, DagVersion at) => ItemLayout.AddedAs(record.View(at).Candidates(StoredItem.Field(Edits.Key, "")));
+        private Literal? AddedValue(ReplicatedRecord record, DagVersion at) =>
+            ItemLayout.AddedValueOf(record.View(at).Candidates(StoredItem.Field(Edits.Key, "")));
     }
 
-    private static object Filled(object answer, ReplicatedObject target, DagVersion at) => (target, answer) switch
+    private static object FillVersions(object answer, ReplicatedObject target, DagVersion at) => (target, answer) switch
     {
         (ReplicatedRecord record, IReadOnlyList<StoredItem> items) => items.Select(item => ItemVersions.Fill(record, at, item)).ToArray(),
         (ReplicatedRecord record, IReadOnlyList<ListMessages.Placed> items) =>
@@ -113,7 +116,8 @@ internal static class FormMessages
     };
 
     // A version from another map cannot be distinguished from a version that has not arrived yet.
-    private static readonly Reject NotHereYet = new(RejectCode.Declined, "the version of the form has not arrived here yet: try again, or read the item again");
+    private static readonly Reject VersionNotArrived = new(RejectCode.Declined,
+        "the version of the form has not arrived here yet: try again, or read the item again");
 
     private static readonly Reject NoHistory =
         new(RejectCode.InvalidOperation, "the item has changed since the form was opened, and a partial copy has no history for merging: read the item again");

@@ -12,7 +12,7 @@ internal interface INamedObjects
     /// <param name="create">Builds the payload of a new object's create entry from a seed.</param>
     /// <param name="isPrivate">True to make a new object end-to-end encrypted.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    Task<NamedTarget> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel);
+    Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel);
 
     /// <summary>Starts to sync the object of an invitation. The data arrives when a peer that has the object is connected.</summary>
     /// <param name="invitation">The invitation. A partial copy trusts the snapshots of its peers.</param>

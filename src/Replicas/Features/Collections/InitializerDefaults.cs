@@ -26,7 +26,7 @@ internal static class InitializerDefaults
     {
         if (!seen.Add(type.Type)) return false;
         if (type.Properties.Any(IsInInitializer)) return true;
-        return ItemOptions.TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var its) && IsNeeded(its, seen));
+        return ItemOptions.TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var innerInfo) && IsNeeded(innerInfo, seen));
     }
 
     private static void ReplaceInitializer(JsonTypeInfo type)

@@ -29,21 +29,21 @@ internal static class ItemBatches
 
     private static IEnumerable<(StoredItem Part, int Bytes)> PartsOf(StoredItem item)
     {
-        int name = (item.Key.Length * BytesOfUnitMax) + 8, bytes = name + SizeOf(item.Itself!);
+        int keyBytes = (item.Key.Length * BytesOfUnitMax) + 8, bytes = keyBytes + SizeOf(item.Itself!);
         var part = new List<KeyValuePair<string, Literal>>();
         bytes += item.Additions.Count * AdditionBytesMax;
         foreach (var property in item.Properties.Entries.ToArray())
         {
-            int more = name + (property.Key.Length * BytesOfUnitMax) + SizeOf(property.Value);
-            if (part.Count + (2 * item.Additions.Count) >= RecordPayloads.FieldsMax - 1 || (part.Count > 0 && bytes + more > BytesMax))
+            int propertyBytes = keyBytes + (property.Key.Length * BytesOfUnitMax) + SizeOf(property.Value);
+            if (part.Count + (2 * item.Additions.Count) >= RecordPayloads.FieldsMax - 1 || (part.Count > 0 && bytes + propertyBytes > BytesMax))
             {
                 yield return (item.With(Literal.Map.FromPairs([.. part])), bytes);
                 part.Clear();
                 item = new(item.Key, item.Itself, item.Properties);   // Only the first part carries the item's additions.
-                bytes = name + SizeOf(item.Itself!);
+                bytes = keyBytes + SizeOf(item.Itself!);
             }
             part.Add(property);
-            bytes += more;
+            bytes += propertyBytes;
         }
         yield return (part.Count == item.Properties.Count ? item : item.With(Literal.Map.FromPairs([.. part])), bytes);
     }

@@ -19,27 +19,29 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
     /// <exception cref="HhsException">The items cannot be copied, or this device cannot read one of the two objects.</exception>
     public static async Task<ItemCopier> BeginAsync(string name, ObjectHandle from, ObjectHandle to, CancellationToken cancel)
     {
-        var own = await from.StatusAsync(cancel).ConfigureAwait(false);
+        var sourceStatus = await from.StatusAsync(cancel).ConfigureAwait(false);
         string type = await to.AskAsync<string>(new ObjectMessages.GetTypeId(), null, cancel).ConfigureAwait(false);
-        Require(own.Part is null, "it is a partial copy");
-        Require(own.TypeId == type, $"it is a {Reject.Excerpt(own.TypeId)}, and the invitation is to a {Reject.Excerpt(type)}");
+        Require(sourceStatus.Part is null, "it is a partial copy");
+        Require(sourceStatus.TypeId == type, $"it is a {Reject.Excerpt(sourceStatus.TypeId)}, and the invitation is to a {Reject.Excerpt(type)}");
         bool isMap = type == RecordType.Id
             && (!await from.AskAsync<bool>(new MapMessages.HasFields(), null, cancel).ConfigureAwait(false)
                 || await from.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false));
         Require(isMap || type is LogType.Id or SequenceType.Id, "it is not a map, list or log");
-        Require(!own.IsPrivate || (await to.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate, "it is private, and the joined object is not private");
+        Require(!sourceStatus.IsPrivate
+            || (await to.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate, "it is private, and the joined object is not private");
         var copier = new ItemCopier(from, to, type);
         if (isMap) return copier;
-        await foreach (var page in to.LogAsync(cancel).Select(entry => entry.Hash).Chunk(ItemsAtOnce).WithCancellation(cancel).ConfigureAwait(false))
+        await foreach (var page in to.LogAsync(cancel).Select(entry => entry.Hash).Chunk(ItemsPerChunk).WithCancellation(cancel).ConfigureAwait(false))
         {
             var operations = await to.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(page), null, cancel).ConfigureAwait(false);
             copier._copied.UnionWith(operations.Select(operation => (operation as Literal.Map)?.Text(GuardedObject.Nonce)).OfType<string>());
         }
         return copier;
 
-        void Require(bool holds, string otherwise)
+        void Require(bool condition, string reason)
         {
-            if (!holds) throw new HhsException(new(RejectCode.InvalidOperation, $"the items of '{name}' cannot be copied into the joined object: {otherwise}"));
+            if (!condition)
+                throw new HhsException(new(RejectCode.InvalidOperation, $"the items of '{name}' cannot be copied into the joined object: {reason}"));
         }
     }
 
@@ -51,11 +53,11 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
     {
         var items = await ItemsAsync(from, new ListMessages.Get(), cancel).ConfigureAwait(false);
         bool isList = await from.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false);
-        foreach (var some in items.Where(item => _copied.Add(item.Key)).Chunk(ItemsAtOnce))
+        foreach (var chunk in items.Where(item => _copied.Add(item.Key)).Chunk(ItemsPerChunk))
         {
-            var there = await ItemsAsync(to, new MapMessages.Get([.. some.Select(item => item.Key)]), cancel).ConfigureAwait(false);
-            var lacking = new MapMessages.New([.. some.ExceptBy(there.Select(item => item.Key), item => item.Key)]);
-            if (await ItemsAsync(to, lacking, cancel).ConfigureAwait(false) is not { Count: > 0 } added) continue;
+            var existing = await ItemsAsync(to, new MapMessages.Get([.. chunk.Select(item => item.Key)]), cancel).ConfigureAwait(false);
+            var missingQuery = new MapMessages.New([.. chunk.ExceptBy(existing.Select(item => item.Key), item => item.Key)]);
+            if (await ItemsAsync(to, missingQuery, cancel).ConfigureAwait(false) is not { Count: > 0 } added) continue;
             List<IObjectCommand> writes = [];
             if (isList && !await to.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false)) writes.Add(new ListMessages.Begin());
             if (isList) writes.Add(new ListMessages.Insert(int.MaxValue, [.. added.Select(item => item.Key)]));
@@ -67,24 +69,24 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
     private async Task CopyValuesAsync(CancellationToken cancel)
     {
         var values = (Literal.Array)(await from.AskAsync<PlainValue>(new ObjectMessages.GetValue(), null, cancel).ConfigureAwait(false)).Value!;
-        var (writes, equal) = (new List<IObjectCommand>(), new Dictionary<Literal, int>());
+        var (writes, occurrences) = (new List<IObjectCommand>(), new Dictionary<Literal, int>());
         foreach (var value in values.Items.ToArray())
         {
-            int number = equal[value] = equal.GetValueOrDefault(value) + 1;   // Equal items are distinguished by counting their occurrences.
+            int number = occurrences[value] = occurrences.GetValueOrDefault(value) + 1;   // Equal items are distinguished by counting their occurrences.
             string nonce = CanonicalJson.Hash(new Literal.Array(from.Id.ToString(), value, number)).ToString()[..NonceLength];
             IObjectCommand add = typeId == LogType.Id ? new LogMessages.Append(value) : new ObjectMessages.Do("insert", -1, value);
             if (_copied.Add(nonce)) writes.Add(new ObjectMessages.Marked(nonce, add));
         }
-        foreach (var some in writes.Chunk(ItemsAtOnce))
+        foreach (var chunk in writes.Chunk(ItemsPerChunk))
         {
             cancel.ThrowIfCancellationRequested();
-            await to.ApplyAllAsync(some, CancellationToken.None).ConfigureAwait(false);
+            await to.ApplyAllAsync(chunk, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
     private static Task<IReadOnlyList<StoredItem>> ItemsAsync(ObjectHandle map, IObjectQuery query, CancellationToken cancel) =>
         map.AskAsync<IReadOnlyList<StoredItem>>(query, null, cancel);
 
-    private const int ItemsAtOnce = 256;
+    private const int ItemsPerChunk = 256;
     private const int NonceLength = 20;   // 20 characters of Base64 are 120 bits.
 }

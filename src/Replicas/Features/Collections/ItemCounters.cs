@@ -27,10 +27,10 @@ internal sealed class ItemCounters<T> where T : notnull
     public bool Contains(string name) => _names.Contains(name);
 
     /// <summary>Throws if the type has counters. Collections that cannot sum additions call this.</summary>
-    /// <param name="instead">The end of the error message "Product.Stock is a [Counter], which".</param>
-    public void RefuseAny(string instead)
+    /// <param name="reason">The end of the error message "Product.Stock is a [Counter], which".</param>
+    public void RefuseAny(string reason)
     {
-        if (_names.FirstOrDefault() is { } name) throw NoCounter(typeof(T), name, instead);
+        if (_names.FirstOrDefault() is { } name) throw InvalidCounter(typeof(T), name, reason);
     }
 
     /// <summary>Returns an item's change with the changed counters turned into additions. A change from or to null still sets the value.</summary>
@@ -41,13 +41,14 @@ internal sealed class ItemCounters<T> where T : notnull
     {
         foreach (string name in _names)
         {
-            if (!ItemNumber.TryRead(written.Properties[name], out decimal now) || !ItemNumber.TryRead(before.Properties[name], out decimal was)) continue;
-            var had = seen.Properties;
-            string[] stored = StoredNamesOf(name, had);
-            string? shown = stored.FirstOrDefault(each => ItemNumber.TryRead(had[each], out decimal number) && number == was);
+            if (!ItemNumber.TryRead(written.Properties[name], out decimal newValue) || !ItemNumber.TryRead(before.Properties[name], out decimal oldValue))
+                continue;
+            var storedProperties = seen.Properties;
+            string[] stored = StoredNamesOf(name, storedProperties);
+            string? matchingName = stored.FirstOrDefault(each => ItemNumber.TryRead(storedProperties[each], out decimal number) && number == oldValue);
             // If the type has turned the stored value into a different number, the change sets the number instead of adding.
-            if (shown is null && stored.Length > 0) continue;
-            written = written.With(written.Properties.Without(name)).Adding(shown ?? name, now - was, start: was);
+            if (matchingName is null && stored.Length > 0) continue;
+            written = written.With(written.Properties.Without(name)).Adding(matchingName ?? name, newValue - oldValue, start: oldValue);
         }
         return UnderStoredNames(seen, written);
     }
@@ -76,18 +77,18 @@ internal sealed class ItemCounters<T> where T : notnull
         {
             if (item.Properties[name] is not { } value) continue;
             string path = $"{typeof(T).Name}.{name} of '{item.Key}'";
-            if (item.Key.Length + name.Length > ItemAddition.NameUnitsMax) throw ItemJson.Refused(path, AdditionMessages.NameTooLong);
-            if (value is not Literal.Map && !ItemNumber.TryRead(value, out _)) throw ItemJson.Refused(path, AdditionMessages.TooManyDigits);
+            if (item.Key.Length + name.Length > ItemAddition.NameUnitsMax) throw ItemJson.CannotStore(path, AdditionMessages.NameTooLong);
+            if (value is not Literal.Map && !ItemNumber.TryRead(value, out _)) throw ItemJson.CannotStore(path, AdditionMessages.TooManyDigits);
         }
         return item;
     }
 
     // A renamed counter stays under its former name, or else the writes from before and after the renaming would not add up.
     // A former name is skipped if another property has it now.
-    private string[] StoredNamesOf(string name, Literal.Map had) =>
-        [.. _format.FormerNamesOf(name).Except(_format.Names).Prepend(name).SelectMany(each => SpellingsOf(each, had))];
+    private string[] StoredNamesOf(string name, Literal.Map storedProperties) =>
+        [.. _format.FormerNamesOf(name).Except(_format.Names).Prepend(name).SelectMany(each => SpellingsOf(each, storedProperties))];
 
-    private IEnumerable<string> SpellingsOf(string name, Literal.Map had) => had.Entries.ToArray()
+    private IEnumerable<string> SpellingsOf(string name, Literal.Map storedProperties) => storedProperties.Entries.ToArray()
         .Select(property => property.Key)
         .Where(other => other == name || (other.Equals(name, StringComparison.OrdinalIgnoreCase) && !_format.Names.Contains(other)));
 
@@ -98,18 +99,18 @@ internal sealed class ItemCounters<T> where T : notnull
         {
             // A sum of doubles depends on the order of the additions. A negative sum would make an item with an unsigned number unreadable.
             if (_format.TypeOf(name) is var type && type != typeof(int) && type != typeof(long) && type != typeof(decimal))
-                throw NoCounter(typeof(T), name, "must be an int, long or decimal without a converter");
-            if (notStored.Contains(name)) throw NoCounter(typeof(T), name, "must be a property that can be set");
+                throw InvalidCounter(typeof(T), name, "must be an int, long or decimal without a converter");
+            if (notStored.Contains(name)) throw InvalidCounter(typeof(T), name, "must be a property that can be set");
             if (names.Count > ItemAddition.PerOperationMax)
-                throw NoCounter(typeof(T), name, $"exceeds the limit of {ItemAddition.PerOperationMax} counters per type");
+                throw InvalidCounter(typeof(T), name, $"exceeds the limit of {ItemAddition.PerOperationMax} counters per type");
         }
-        var kinds = _type.PolymorphismOptions?.DerivedTypes.Select(derived => _type.Options.GetTypeInfo(derived.DerivedType)).ToList() ?? [];
-        foreach (var kind in kinds)
+        var derivedTypes = _type.PolymorphismOptions?.DerivedTypes.Select(derived => _type.Options.GetTypeInfo(derived.DerivedType)).ToList() ?? [];
+        foreach (var derivedType in derivedTypes)
         {
-            if (kind.Properties.FirstOrDefault(property => property.Has<CounterAttribute>() && !names.Contains(property.Name)) is { } own)
-                throw NoCounter(kind.Type, own.Name, $"must be a property of {typeof(T).Name} itself");
+            if (derivedType.Properties.FirstOrDefault(property => property.Has<CounterAttribute>() && !names.Contains(property.Name)) is { } own)
+                throw InvalidCounter(derivedType.Type, own.Name, $"must be a property of {typeof(T).Name} itself");
         }
-        var values = kinds.Append(_type).SelectMany(ItemOptions.ValuesIn);
+        var values = derivedTypes.Append(_type).SelectMany(ItemOptions.ValuesIn);
         RefuseNestedCounters(values, []);
         return names;
     }
@@ -120,11 +121,11 @@ internal sealed class ItemCounters<T> where T : notnull
         {
             if (!seen.Add(type) || !_type.Options.TryGetTypeInfo(type, out var inner)) continue;
             if (inner.Properties.FirstOrDefault(ItemOptions.Has<CounterAttribute>) is { } nested)
-                throw NoCounter(type, nested.Name, $"does not add up inside a property of {typeof(T).Name}: make it a property of the item itself");
+                throw InvalidCounter(type, nested.Name, $"does not add up inside a property of {typeof(T).Name}: make it a property of the item itself");
             RefuseNestedCounters(ItemOptions.TypesIn(inner), seen);
         }
     }
 
-    private static HhsException NoCounter(Type type, string name, string why) =>
+    private static HhsException InvalidCounter(Type type, string name, string why) =>
         new(new(RejectCode.InvalidOperation, $"{type.Name}.{name} is a [Counter], which {why}"));
 }

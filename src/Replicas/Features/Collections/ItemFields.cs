@@ -21,20 +21,21 @@ internal readonly struct ItemFields
     public ItemFields(Func<string, IReadOnlyList<ConflictCandidate>> candidatesOf, string key, IEnumerable<string> changed, RecordView? history = null)
     {
         var own = candidatesOf(StoredItem.Field(key, ""));
-        (_candidatesOf, _key, _changed, _added) = (candidatesOf, key, changed, ItemLayout.AddedAs(own));
-        WasThere = own.Count > 0 || history?.IsPart == true;
-        if (_added is not null) Itself = ItemLayout.Itself(_added);
-        else if (WasThere) _added = history?.LastValue(StoredItem.Field(key, ""));
+        (_candidatesOf, _key, _changed, _added) = (candidatesOf, key, changed, ItemLayout.AddedValueOf(own));
+        MayHaveExisted = own.Count > 0 || history?.IsPartialCopy == true;
+        if (_added is not null) Itself = ItemLayout.WithoutProperties(_added);
+        else if (MayHaveExisted) _added = history?.LastValue(StoredItem.Field(key, ""));
     }
 
     /// <summary>Returns the fields of a map's item at the version of a view.</summary>
-    public static ItemFields Of(ReplicatedRecord record, RecordView view, string key) => new(view.Summed, key, MapItems.Latest(record).ChangedOf(key), view);
+    public static ItemFields Of(ReplicatedRecord record, RecordView view, string key) =>
+        new(view.SummedCandidates, key, MapItems.Latest(record).ChangedPropertiesOf(key), view);
 
     /// <inheritdoc cref="StoredItem.Itself"/>
     public Literal? Itself { get; }
 
     /// <summary>True if the key may have been used before. It is always true in a partial copy, because a snapshot contains no removals.</summary>
-    public bool WasThere { get; }
+    public bool MayHaveExisted { get; }
 
     /// <summary>The names of all properties that the item may have. A removed item's properties reappear unless the new item overwrites them.</summary>
     public IEnumerable<string> Names => (_added as Literal.Map ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key).Union(_changed);
@@ -43,10 +44,10 @@ internal readonly struct ItemFields
     public StoredItem? Read() => Itself is null ? null : new(_key, Itself, Literal.Map.FromPairs([.. Names.Select(PropertyOf).Where(StoredItem.IsPresent)]));
 
     /// <summary>Returns true if the properties that are about to be written still have the values that the writer has read.</summary>
-    public bool Is(StoredItem seen, StoredItem written)
+    public bool IsUnchangedSince(StoredItem seen, StoredItem written)
     {
         if (!seen.Itself!.Equals(Itself)) return false;
-        written = Spelled(written);
+        written = WithStoredSpelling(written);
         foreach (var (name, _) in written.Properties.Entries) if (!seen.Has(name, ValueOf(name))) return false;
         foreach (var addition in written.Additions) if (!seen.Has(addition.Property, ValueOf(addition.Property))) return false;
         return true;
@@ -64,26 +65,26 @@ internal readonly struct ItemFields
     /// <remarks>The first field is always the item's own field, even if it is unchanged, so that a concurrent removal does not win.</remarks>
     /// <param name="item">The wanted state of the item.</param>
     /// <param name="fields">The fields of the operation, to which this method appends.</param>
-    /// <param name="room">
+    /// <param name="inlineCapacity">
     /// About how many characters of a new item its own field may hold. Every change repeats that field, so long properties get separate fields.
     /// </param>
     /// <returns>True if the item did not exist, or was a different plain value.</returns>
-    public bool Write(StoredItem item, List<(string, Literal)> fields, int room = 1024)
+    public bool Write(StoredItem item, List<(string, Literal)> fields, int inlineCapacity = 1024)
     {
-        bool isKept = _added is not null && ItemLayout.Itself(_added).Equals(item.Itself), isThere = isKept && Itself is not null;
-        if (isThere) item = Spelled(item);
+        bool keepsOwnField = _added is not null && ItemLayout.WithoutProperties(_added).Equals(item.Itself), exists = keepsOwnField && Itself is not null;
+        if (exists) item = WithStoredSpelling(item);
         var (first, added) = (fields.Count, new List<KeyValuePair<string, Literal>>());
         foreach (var (name, value) in item.Properties.Entries)
         {
             // A field that remains from an earlier item under this key is always written, which resolves any conflict in the field.
             string field = StoredItem.Field(_key, name);
-            bool isLeft = !isThere && _candidatesOf(field).Count > 0;
-            if (!isLeft && value.Equals(isKept ? ValueOf(name) : ItemJson.Absent)) continue;
-            if (!isLeft && !WasThere && (room -= name.Length + SizeOf(value)) > 0) added.Add(new(name, value));
+            bool isLeftOver = !exists && _candidatesOf(field).Count > 0;
+            if (!isLeftOver && value.Equals(keepsOwnField ? ValueOf(name) : ItemJson.Absent)) continue;
+            if (!isLeftOver && !MayHaveExisted && (inlineCapacity -= name.Length + SizeOf(value)) > 0) added.Add(new(name, value));
             else fields.Add((field, value));
         }
-        fields.Insert(first, (StoredItem.Field(_key, ""), isKept ? _added! : added.Count > 0 ? Literal.Map.FromPairs([.. added]) : item.Itself!));
-        return !isThere;
+        fields.Insert(first, (StoredItem.Field(_key, ""), keepsOwnField ? _added! : added.Count > 0 ? Literal.Map.FromPairs([.. added]) : item.Itself!));
+        return !exists;
     }
 
     /// <summary>Returns the value of a property, or <see cref="ItemJson.Absent"/> if the item lacks the property.</summary>
@@ -96,7 +97,7 @@ internal readonly struct ItemFields
         return Names.Where(other => other.Equals(name, StringComparison.OrdinalIgnoreCase)).Order(StringComparer.Ordinal).FirstOrDefault(Has) ?? name;
     }
 
-    private StoredItem Spelled(StoredItem item) => item.Properties.Count == 0 ? item : item.SpelledAs(Names, Has);
+    private StoredItem WithStoredSpelling(StoredItem item) => item.Properties.Count == 0 ? item : item.SpelledAs(Names, Has);
 
     private bool Has(string name) => !ValueOf(name).Equals(ItemJson.Absent);
 

@@ -36,7 +36,7 @@ internal static class ItemForms
     {
         var (before, after) = (opened.Properties, form.Properties);
         var edits = new List<KeyValuePair<string, Literal>>();
-        foreach (var (name, value) in after.Entries) if (!EqualValues.Are(value, pattern?[name], before[name])) edits.Add(new(name, value));
+        foreach (var (name, value) in after.Entries) if (!EqualValues.AreEqual(value, pattern?[name], before[name])) edits.Add(new(name, value));
         foreach (var (name, _) in before.Entries) if (!after.Has(name)) edits.Add(new(name, ItemJson.Absent));
         return form.With(Literal.Map.FromPairs([.. edits]));
     }

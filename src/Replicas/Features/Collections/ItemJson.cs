@@ -23,10 +23,10 @@ internal static class ItemJson
     {
         JsonValueKind.True => true,
         JsonValueKind.False => false,
-        JsonValueKind.Number => Number(value.GetRawText()),
-        JsonValueKind.String => Text(value, path),
+        JsonValueKind.Number => ReadNumber(value.GetRawText()),
+        JsonValueKind.String => ReadString(value, path),
         JsonValueKind.Array => new Literal.Array([.. value.EnumerateArray().Select((item, i) => Read(item, $"{path}[{i}]"))]),
-        JsonValueKind.Object => Map(value, path),
+        JsonValueKind.Object => ReadObject(value, path),
         _ => Null,
     };
 
@@ -37,15 +37,15 @@ internal static class ItemJson
     public static ReadOnlySpan<byte> Write(ReadOnlySpan<byte> literal)
     {
         // These bytes cannot occur inside a string, because the quotes would be escaped there.
-        var standsForNull = """{"null":true}"""u8;
-        int at = literal.IndexOf(standsForNull);
+        var nullMarker = """{"null":true}"""u8;
+        int at = literal.IndexOf(nullMarker);
         if (at < 0) return literal;
         var json = new ArrayBufferWriter<byte>(literal.Length);
-        for (; at >= 0; at = literal.IndexOf(standsForNull))
+        for (; at >= 0; at = literal.IndexOf(nullMarker))
         {
             json.Write(literal[..at]);
             json.Write("null"u8);
-            literal = literal[(at + standsForNull.Length)..];
+            literal = literal[(at + nullMarker.Length)..];
         }
         json.Write(literal);
         return json.WrittenSpan;
@@ -57,16 +57,16 @@ internal static class ItemJson
     /// <summary>The value that marks a removed property. It is needed because one operation cannot both write and remove fields.</summary>
     public static readonly Literal Absent = ItemLayout.Absent;
 
-    private static Literal Number(string text)
+    private static Literal ReadNumber(string text)
     {
         // A number with an exponent was written from a double, so it is stored as a double.
         double number = double.Parse(text, CultureInfo.InvariantCulture);
         if (!double.IsFinite(number)) return text;
-        bool isKeptExactly = text.AsSpan().ContainsAny('e', 'E') || new Literal.Number(number).ToString() == text;
-        return isKeptExactly ? number : text;
+        bool fitsDouble = text.AsSpan().ContainsAny('e', 'E') || new Literal.Number(number).ToString() == text;
+        return fitsDouble ? number : text;
     }
 
-    private static Literal Text(JsonElement value, string path)
+    private static Literal ReadString(JsonElement value, string path)
     {
         string text;
         try
@@ -75,19 +75,19 @@ internal static class ItemJson
         }
         catch (InvalidOperationException)
         {
-            throw Refused(path, "it has half a character, a surrogate without its partner");
+            throw CannotStore(path, "it has half a character, a surrogate without its partner");
         }
         return text;
     }
 
-    private static Literal Map(JsonElement value, string path)
+    private static Literal ReadObject(JsonElement value, string path)
     {
         var pairs = value.EnumerateObject().Select(property => KeyValuePair.Create(property.Name, Read(property.Value, $"{path}.{property.Name}")));
         var map = Literal.Map.FromPairs([.. pairs]);
-        if (map.Equals(Null)) throw Refused(path, "an object with only 'null': true is reserved, because it stands for null");
-        if (map.Equals(Absent)) throw Refused(path, "an object with only 'absent': true is reserved for removed properties");
+        if (map.Equals(Null)) throw CannotStore(path, "an object with only 'null': true is reserved, because it stands for null");
+        if (map.Equals(Absent)) throw CannotStore(path, "an object with only 'absent': true is reserved for removed properties");
         return map;
     }
 
-    public static HhsException Refused(string path, string why) => new(new(RejectCode.InvalidOperation, $"{path} cannot be stored: {why}"));
+    public static HhsException CannotStore(string path, string why) => new(new(RejectCode.InvalidOperation, $"{path} cannot be stored: {why}"));
 }

@@ -10,33 +10,34 @@ namespace Hhs.Actors.Collections;
 /// <summary>The System.Text.Json options for items. Source-generated metadata and reflection produce the same JSON.</summary>
 internal static class ItemOptions
 {
-    private static JsonSerializerOptions ByReflection => field ??= Lenient(new() { TypeInfoResolver = Reflected });
+    private static JsonSerializerOptions ByReflection => field ??= MakeLenient(new() { TypeInfoResolver = ReflectionResolver });
 
-    private static JsonSerializerOptions ByReflectionInAnyCase => field ??= new(ByReflection) { PropertyNameCaseInsensitive = true };
+    private static JsonSerializerOptions ByReflectionIgnoringCase => field ??= new(ByReflection) { PropertyNameCaseInsensitive = true };
 
-    private static JsonSerializerOptions ByReflectionForWeb => field ??= new(JsonSerializerDefaults.Web) { TypeInfoResolver = Reflected };
+    private static JsonSerializerOptions ByReflectionForWeb => field ??= new(JsonSerializerDefaults.Web) { TypeInfoResolver = ReflectionResolver };
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only nodes take a type without its metadata, and they are never trimmed.")]
-    private static DefaultJsonTypeInfoResolver Reflected =>
+    private static DefaultJsonTypeInfoResolver ReflectionResolver =>
         RuntimeFeature.IsDynamicCodeSupported ? new() : throw new NotSupportedException("a NativeAOT app must pass a JsonSerializerContext");
 
     /// <summary>Returns the JSON metadata of an item type, based on the app's own options if given, and otherwise on reflection.</summary>
     /// <remarks>Property names are case-insensitive, unless the type or a type inside it has two properties that differ only in case.</remarks>
-    public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T>? known)
+    public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T>? generated)
     {
-        var exact = known is null
+        var exact = generated is null
             ? ByReflection
-            : Lenient(new(known.Options) { TypeInfoResolver = known.Options.TypeInfoResolver ?? known.OriginatingResolver });
+            : MakeLenient(new(generated.Options) { TypeInfoResolver = generated.Options.TypeInfoResolver ?? generated.OriginatingResolver });
         var type = exact.GetTypeInfo(typeof(T));
-        if (!HasTwins(type, [])) type = (known is null ? ByReflectionInAnyCase : new(exact) { PropertyNameCaseInsensitive = true }).GetTypeInfo(typeof(T));
+        if (!HasCaseVariants(type, []))
+            type = (generated is null ? ByReflectionIgnoringCase : new(exact) { PropertyNameCaseInsensitive = true }).GetTypeInfo(typeof(T));
         return (JsonTypeInfo<T>)type;
     }
 
     /// <summary>Returns the JSON metadata of a type with camelCase property names, unless the app's options have their own naming policy.</summary>
-    public static JsonTypeInfo<T> ForWeb<T>(JsonTypeInfo<T>? known)
+    public static JsonTypeInfo<T> ForWeb<T>(JsonTypeInfo<T>? generated)
     {
-        if (known is null) return (JsonTypeInfo<T>)ByReflectionForWeb.GetTypeInfo(typeof(T));
-        var web = new JsonSerializerOptions(known.Options) { TypeInfoResolver = known.Options.TypeInfoResolver ?? known.OriginatingResolver };
+        if (generated is null) return (JsonTypeInfo<T>)ByReflectionForWeb.GetTypeInfo(typeof(T));
+        var web = new JsonSerializerOptions(generated.Options) { TypeInfoResolver = generated.Options.TypeInfoResolver ?? generated.OriginatingResolver };
         web.PropertyNamingPolicy ??= JsonNamingPolicy.CamelCase;
         return (JsonTypeInfo<T>)web.GetTypeInfo(typeof(T));
     }
@@ -49,15 +50,15 @@ internal static class ItemOptions
     /// <summary>Returns the options that serialize a property's value. The property's own converter, if any, comes first.</summary>
     public static JsonSerializerOptions ForValueOf(JsonPropertyInfo property)
     {
-        if (property.CustomConverter is not { } its) return property.Options;
+        if (property.CustomConverter is not { } converter) return property.Options;
         var options = new JsonSerializerOptions(property.Options);
-        options.Converters.Insert(0, its);
+        options.Converters.Insert(0, converter);
         return options;
     }
 
-    private static bool HasTwins(JsonTypeInfo type, HashSet<Type> seen) => seen.Add(type.Type)
+    private static bool HasCaseVariants(JsonTypeInfo type, HashSet<Type> seen) => seen.Add(type.Type)
         && (type.Properties.DistinctBy(property => property.Name, StringComparer.OrdinalIgnoreCase).Count() < type.Properties.Count
-            || TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var its) && HasTwins(its, seen)));
+            || TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var innerInfo) && HasCaseVariants(innerInfo, seen)));
 
     /// <summary>Returns the types of a type's elements and properties, and its derived types.</summary>
     public static IEnumerable<Type> TypesIn(JsonTypeInfo type) =>
@@ -73,10 +74,10 @@ internal static class ItemOptions
     ];
 
     [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The source generator has made the converter of each enum in an item.")]
-    private static JsonSerializerOptions Lenient(JsonSerializerOptions options)
+    private static JsonSerializerOptions MakeLenient(JsonSerializerOptions options)
     {
         options.Converters.Add(new JsonStringEnumConverter());
-        options.Converters.Add(new WholeText());
+        options.Converters.Add(new StrictStringConverter());
         options.AllowOutOfOrderMetadataProperties = true;   // Literals sort their keys ordinally, so a type discriminator need not come first.
         options.AllowDuplicateProperties = true;            // A property can be stored in two spellings, and the last one wins.
         options.PropertyNameCaseInsensitive = false;
@@ -84,12 +85,12 @@ internal static class ItemOptions
         options.NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals;
         options.PreferredObjectCreationHandling = JsonObjectCreationHandling.Populate;
         options.RespectRequiredConstructorParameters = false;
-        options.TypeInfoResolver = options.TypeInfoResolver!.WithAddedModifier(TakeWhatIsThere).WithAddedModifier(VersionProperty.LeaveOut);
+        options.TypeInfoResolver = options.TypeInfoResolver!.WithAddedModifier(TolerateOtherVersions).WithAddedModifier(VersionProperty.OmitFromJson);
         return options;
     }
 
     // Ignores missing and unknown properties, because another version of the app may have written the item.
-    private static void TakeWhatIsThere(JsonTypeInfo type)
+    private static void TolerateOtherVersions(JsonTypeInfo type)
     {
         if (type.Kind != JsonTypeInfoKind.Object) return;
         type.UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip;
@@ -102,17 +103,18 @@ internal static class ItemOptions
     }
 
     /// <summary>Refuses a string with a lone surrogate, which System.Text.Json would silently replace.</summary>
-    private sealed class WholeText : JsonConverter<string>
+    private sealed class StrictStringConverter : JsonConverter<string>
     {
         public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString();
 
-        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(Whole(value));
+        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(RequireWellFormed(value));
 
         public override string ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString()!;
 
-        public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WritePropertyName(Whole(value));
+        public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options) =>
+            writer.WritePropertyName(RequireWellFormed(value));
 
-        private static string Whole(string text) =>
+        private static string RequireWellFormed(string text) =>
             Surrogates.FirstLone(text) < 0 ? text : throw new JsonException("it has half a character, a surrogate without its partner");
     }
 }

@@ -20,7 +20,7 @@ internal static class ItemSamples
         foreach (var property in type.Properties)
         {
             if (sample == 0 || property.Name == without || property.Get is null || property.IsExtensionData) continue;
-            var stored = ValueOf(property.PropertyType, sample) is { } value ? Stored(property, value)
+            var stored = ValueOf(property.PropertyType, sample) is { } value ? Serialize(property, value)
                 : property.CustomConverter is null ? NestedOf(property.PropertyType, type.Options, sample, depth + 1) : null;
             if (stored is not null) map = map.With(property.Name, stored);
         }
@@ -31,7 +31,7 @@ internal static class ItemSamples
     /// <remarks>Sample 1 is an ordinary value. The others are values that constructors often trim, round or clamp.</remarks>
     public static object? ValueOf(Type type, int sample)
     {
-        type = QueryExpressions.Bare(type);
+        type = QueryExpressions.NonNullable(type);
         var time = new DateTime(2001, 2, 3, 4, 5, 6, 789, DateTimeKind.Utc).AddDays(sample * 10_000);
         bool isSigned = Type.GetTypeCode(type) is not (TypeCode.Byte or TypeCode.UInt16 or TypeCode.UInt32 or TypeCode.UInt64);
         return TypedValues.KindOf(type) switch
@@ -51,18 +51,18 @@ internal static class ItemSamples
     }
 
     /// <summary>Returns the stored form of a property's value, or null if the app's converter rejects the value.</summary>
-    public static Literal? Stored(JsonPropertyInfo property, object value) => Stored(property.PropertyType, ItemOptions.ForValueOf(property), value);
+    public static Literal? Serialize(JsonPropertyInfo property, object value) => Serialize(property.PropertyType, ItemOptions.ForValueOf(property), value);
 
     private static Literal? NestedOf(Type type, JsonSerializerOptions options, int sample, int depth)
     {
-        if (ValueOf(type, sample) is { } value) return Stored(type, options, value);
-        if (depth > DepthMax || !options.TryGetTypeInfo(QueryExpressions.Bare(type), out var its)) return null;
-        if (its is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) return RecordOf(its, sample, null, depth);
-        if (its.ElementType is null || NestedOf(its.ElementType, options, sample, depth + 1) is not { } element) return null;
-        return its.Kind == JsonTypeInfoKind.Enumerable ? new Literal.Array(element) : null;
+        if (ValueOf(type, sample) is { } value) return Serialize(type, options, value);
+        if (depth > DepthMax || !options.TryGetTypeInfo(QueryExpressions.NonNullable(type), out var typeInfo)) return null;
+        if (typeInfo is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) return RecordOf(typeInfo, sample, null, depth);
+        if (typeInfo.ElementType is null || NestedOf(typeInfo.ElementType, options, sample, depth + 1) is not { } element) return null;
+        return typeInfo.Kind == JsonTypeInfoKind.Enumerable ? new Literal.Array(element) : null;
     }
 
-    private static Literal? Stored(Type type, JsonSerializerOptions options, object value)
+    private static Literal? Serialize(Type type, JsonSerializerOptions options, object value)
     {
         try
         {

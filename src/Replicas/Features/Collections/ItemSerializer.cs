@@ -21,17 +21,17 @@ internal sealed class ItemSerializer<T> where T : notnull
 {
     private readonly JsonTypeInfo<T> _type;
     private readonly VersionProperty? _version;
-    private readonly ConcurrentDictionary<string, QueryProperty?> _queried = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, QueryProperty?> _queryProperties = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IReadOnlyList<string>> _formerNames = new(StringComparer.Ordinal);
     // The properties that are not stored: computed properties and the version.
-    private readonly HashSet<string> _derived = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _notStored = new(StringComparer.Ordinal);
 
     /// <param name="known">The source-generated metadata of the type, or null to use reflection.</param>
     public ItemSerializer(JsonTypeInfo<T>? known = null)
     {
         _type = ItemOptions.Of(known);
         _version = VersionProperty.Of(_type);
-        if (_version is not null) _derived.Add(_version.Name);
+        if (_version is not null) _notStored.Add(_version.Name);
         foreach (var property in _type.Properties)
         {
             // In a positional record, the attribute is on the constructor's parameter.
@@ -43,7 +43,7 @@ internal sealed class ItemSerializer<T> where T : notnull
             if (!_type.Options.PropertyNameCaseInsensitive) _formerNames.TryAdd(property.Name, []);
             bool isReadOnly = property is { Set: null, AssociatedParameter: null, IsExtensionData: false };
             if (isReadOnly && _type.Options.GetTypeInfo(property.PropertyType).Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Object)
-                _derived.Add(property.Name);
+                _notStored.Add(property.Name);
         }
     }
 
@@ -51,11 +51,11 @@ internal sealed class ItemSerializer<T> where T : notnull
 
     /// <summary>The type's <see cref="CounterAttribute"/> properties, which are validated on first use.</summary>
     /// <exception cref="HhsException">A marked property cannot be a counter. The message names the property.</exception>
-    public ItemCounters<T> Counters => field ??= new(this, _type, _derived);
+    public ItemCounters<T> Counters => field ??= new(this, _type, _notStored);
 
     /// <summary>Validates the counters and returns this serializer, so that a map with an invalid counter is refused when it is opened.</summary>
     /// <exception cref="HhsException">A marked property cannot be a counter.</exception>
-    public ItemSerializer<T> WithUsableCounters()
+    public ItemSerializer<T> WithValidatedCounters()
     {
         _ = Counters;
         return this;
@@ -79,14 +79,14 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <summary>
     /// True if a write replaces all properties of an item, as for a dictionary. A class leaves the properties that it does not know unchanged.
     /// </summary>
-    public bool IsWhole => _type.Kind != JsonTypeInfoKind.Object;
+    public bool ReplacesAllProperties => _type.Kind != JsonTypeInfoKind.Object;
 
     /// <summary>True if property names are case-sensitive, as in a dictionary, or in a type with two properties that differ only in case.</summary>
-    public bool TellsCaseApart => IsWhole || !_type.Options.PropertyNameCaseInsensitive;
+    public bool IsCaseSensitive => ReplacesAllProperties || !_type.Options.PropertyNameCaseInsensitive;
 
     /// <summary>The properties that are stored, which excludes computed properties and the version.</summary>
     public IEnumerable<JsonPropertyInfo> StoredProperties =>
-        _type.Properties.Where(property => property is { Get: not null, IsExtensionData: false } && !_derived.Contains(property.Name));
+        _type.Properties.Where(property => property is { Get: not null, IsExtensionData: false } && !_notStored.Contains(property.Name));
 
     /// <summary>Returns the former names of a property, the latest first.</summary>
     public IReadOnlyList<string> FormerNamesOf(string property) => _formerNames.GetValueOrDefault(property, []);
@@ -115,8 +115,8 @@ internal sealed class ItemSerializer<T> where T : notnull
     {
         ArgumentNullException.ThrowIfNull(value);
         var written = ToLiteral(value);
-        if (!written.Equals(Again(() => Read(written)))) throw ItemJson.Refused(typeof(T).Name, Differs);
-        return PayloadValue.IsSmall(written) ? written : throw ItemJson.Refused(typeof(T).Name, TooLong);
+        if (!written.Equals(RoundTrip(() => Read(written)))) throw ItemJson.CannotStore(typeof(T).Name, RoundTripError);
+        return PayloadValue.IsWithinLimit(written) ? written : throw ItemJson.CannotStore(typeof(T).Name, TooLongError);
     }
 
     /// <summary>Serializes a value with its computed properties and without checks. Use the result for display, and do not store it.</summary>
@@ -129,7 +129,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         catch (Exception failure) when (failure is JsonException or NotSupportedException or InvalidOperationException)
         {
             string where = failure is JsonException { Path: ['$', '.', .. var path] } ? $".{path}" : "";
-            throw ItemJson.Refused(typeof(T).Name + where, failure.Message.Split(" Path: ")[0]);
+            throw ItemJson.CannotStore(typeof(T).Name + where, failure.Message.Split(" Path: ")[0]);
         }
     }
 
@@ -137,24 +137,24 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <exception cref="HhsException">The value cannot be stored without loss. The message names the property or the key.</exception>
     public StoredItem Write(string key, T value)
     {
-        var item = WriteAnyNumbers(key, value);
+        var item = WriteWithoutCounterLimits(key, value);
         return Counters.RequireWithinLimits(item);
     }
 
     /// <summary>Serializes a map item without checking the limits of its counters, because a peer may have written a number beyond them.</summary>
-    public StoredItem WriteAnyNumbers(string key, T value)
+    public StoredItem WriteWithoutCounterLimits(string key, T value)
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(value);
-        if (StoredItem.WhyNoKey(key) is { } why) throw new HhsException(new(Model.RejectCode.InvalidOperation, why));
+        if (StoredItem.ValidateKey(key) is { } why) throw new HhsException(new(Model.RejectCode.InvalidOperation, why));
         var written = ToLiteral(value);
         if (written is not Literal.Map map) return new(key, Write(value), Literal.Map.Empty);
-        var again = Again(() => Read(new StoredItem(key, true, map))) as Literal.Map ?? Literal.Map.Empty;
+        var roundTripped = RoundTrip(() => Read(new StoredItem(key, true, map))) as Literal.Map ?? Literal.Map.Empty;
         var properties = new List<KeyValuePair<string, Literal>>(map.Count);
         foreach (var (name, literal) in map.Entries)
         {
-            Check(key, name, literal, again);
-            if (!_derived.Contains(name)) properties.Add(new(name, literal));
+            CheckProperty(key, name, literal, roundTripped);
+            if (!_notStored.Contains(name)) properties.Add(new(name, literal));
         }
         // A property that the JSON options omit, such as a null, is marked absent, so that its old value does not remain.
         foreach (var property in StoredProperties)
@@ -170,11 +170,12 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <exception cref="HhsException">The item cannot be read as the type. The message has the key and the reason.</exception>
     public T Read(StoredItem item)
     {
-        string what = $"item '{item.Key}'";
+        string subject = $"item '{item.Key}'";
         bool hasProperties = item.Itself is Literal.Boolean { Value: true } && _type.Kind != JsonTypeInfoKind.Enumerable && typeof(T) != typeof(bool);
-        if (!hasProperties) return Read(what, item.Itself!);
-        if (_formerNames.Count > 0 && Renamed(item.Properties) is { } renamed) return Read(what, WithVersion(JsonText.Write(renamed), item.Version));
-        return Read(what, WithVersion(item.Text, item.Version));
+        if (!hasProperties) return Read(subject, item.Itself!);
+        if (_formerNames.Count > 0 && WithCurrentNames(item.Properties) is { } renamed)
+            return Read(subject, WithVersion(JsonText.Write(renamed), item.Version));
+        return Read(subject, WithVersion(item.Text, item.Version));
     }
 
     /// <summary>Deserializes an item of a map. Returns false and the reason instead of throwing.</summary>
@@ -191,7 +192,7 @@ internal sealed class ItemSerializer<T> where T : notnull
     public string? VersionName => _version?.Name;
 
     /// <summary>Returns the version in an item's version property, or null if there is none.</summary>
-    public string? VersionOf(T value) => _version?.In(value ?? throw new ArgumentNullException(nameof(value)));
+    public string? VersionOf(T value) => _version?.GetValue(value ?? throw new ArgumentNullException(nameof(value)));
 
     /// <summary>Wraps a query so that its items come with their versions, if the type has a version property.</summary>
     public IObjectQuery Versioned(IObjectQuery query) => _version is null ? query : new FormMessages.WithVersions(query);
@@ -206,17 +207,17 @@ internal sealed class ItemSerializer<T> where T : notnull
 
     /// <summary>Returns this serializer if the type suits a list in a space. Such a list cannot provide versions for its items.</summary>
     /// <exception cref="HhsException">The type has a version property.</exception>
-    public ItemSerializer<T> ForListOfSpace() => _version is null ? this : throw _version.Refused("a list of a space cannot fill: take a map");
+    public ItemSerializer<T> RequireNoVersion() => _version is null ? this : throw _version.Refused("a list of a space cannot fill: take a map");
 
     // Queries
 
     /// <summary>Returns the property at the end of a member path that starts at the item, or null if no index can sort by that property.</summary>
-    public QueryProperty? Queried(IReadOnlyList<MemberInfo> members)
+    public QueryProperty? FindQueryProperty(IReadOnlyList<MemberInfo> members)
     {
-        string way = "";
-        foreach (var member in members) way += $"{member.DeclaringType}:{member.Name} ";
-        if (_queried.TryGetValue(way, out var known)) return known;
-        return _queried[way] = QueryProperty.Of(
+        string cacheKey = "";
+        foreach (var member in members) cacheKey += $"{member.DeclaringType}:{member.Name} ";
+        if (_queryProperties.TryGetValue(cacheKey, out var known)) return known;
+        return _queryProperties[cacheKey] = QueryProperty.Of(
             _type,
             members,
             name => _formerNames.GetValueOrDefault(name, []),
@@ -227,8 +228,8 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <exception cref="ArgumentException">The expression does not select a stored property of the type.</exception>
     public (IReadOnlyList<string> Names, Func<TValue, Literal> Write) Property<TValue>(Expression<Func<T, TValue>> property)
     {
-        var found = Given.NotNull(property).Body is MemberExpression { Member: var member, Expression: ParameterExpression }
-            ? _type.Properties.FirstOrDefault(p => p.AttributeProvider is MemberInfo own && own.Name == member.Name && !_derived.Contains(p.Name))
+        var found = ArgumentChecks.NotNull(property).Body is MemberExpression { Member: var member, Expression: ParameterExpression }
+            ? _type.Properties.FirstOrDefault(p => p.AttributeProvider is MemberInfo own && own.Name == member.Name && !_notStored.Contains(p.Name))
             : null;
         if (found is null)
             throw new ArgumentException("select a stored property, as in todo => todo.Done. For other conditions, use Where", nameof(property));
@@ -249,22 +250,23 @@ internal sealed class ItemSerializer<T> where T : notnull
     private JsonTypeInfo<T> TypeForReading => field ??= InitializerDefaults.ForReading(_type);
 
     private ReadOnlySpan<byte> WithVersion(ReadOnlySpan<byte> item, string? version) =>
-        _version is null || JsonMembers.IsNull(item) ? item : _version.Into(item, version);
+        _version is null || JsonMembers.IsNull(item) ? item : _version.AppendTo(item, version);
 
-    private static void Check(string key, string name, Literal value, Literal.Map again)
+    private static void CheckProperty(string key, string name, Literal value, Literal.Map roundTripped)
     {
         string path = $"{typeof(T).Name}.{name}";
-        if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal)) throw ItemJson.Refused(path, "its name is empty or has a '/'");
+        if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal)) throw ItemJson.CannotStore(path, "its name is empty or has a '/'");
         const int UnitsMax = Model.Types.Record.RecordPayloads.NameUnitsMax;
         if (StoredItem.Field(key, name).Length > UnitsMax)
-            throw ItemJson.Refused($"{path} of '{key}'", $"key and name have more than {UnitsMax - 1} characters together");
-        if (!value.Equals(again[name])) throw ItemJson.Refused(path, Differs);
-        if (!PayloadValue.IsSmall(value)) throw ItemJson.Refused(path, TooLong);
+            throw ItemJson.CannotStore($"{path} of '{key}'", $"key and name have more than {UnitsMax - 1} characters together");
+        if (!value.Equals(roundTripped[name])) throw ItemJson.CannotStore(path, RoundTripError);
+        if (!PayloadValue.IsWithinLimit(value)) throw ItemJson.CannotStore(path, TooLongError);
     }
 
-    private T Read(string what, Literal stored) => Read(what, JsonText.Write(stored is Literal.Map map && Renamed(map) is { } renamed ? renamed : stored));
+    private T Read(string subject, Literal stored) =>
+        Read(subject, JsonText.Write(stored is Literal.Map map && WithCurrentNames(map) is { } renamed ? renamed : stored));
 
-    private T Read(string what, ReadOnlySpan<byte> stored)
+    private T Read(string subject, ReadOnlySpan<byte> stored)
     {
         try
         {
@@ -275,13 +277,13 @@ internal sealed class ItemSerializer<T> where T : notnull
         {
             string where = failure is JsonException { Path: ['$', '.', .. var path] } ? path : "";
             string place = where.Length > 0 ? $"{where}: " : "";
-            string why = WhyNot(where, stored) ?? failure.Message.Split(" Path: ")[0];
-            throw new HhsException(new(Model.RejectCode.Malformed, $"{what} cannot be read as {typeof(T).Name}: {place}{why}"));
+            string why = DescribeInvalidValue(where, stored) ?? failure.Message.Split(" Path: ")[0];
+            throw new HhsException(new(Model.RejectCode.Malformed, $"{subject} cannot be read as {typeof(T).Name}: {place}{why}"));
         }
     }
 
     // Builds an error text with the offending value, because the message of System.Text.Json names only the item's type.
-    private string? WhyNot(string property, ReadOnlySpan<byte> stored)
+    private string? DescribeInvalidValue(string property, ReadOnlySpan<byte> stored)
     {
         if (TypeOf(property) is not { } type) return null;
         // JsonObject would throw here, because the text may contain the version property twice.
@@ -291,21 +293,21 @@ internal sealed class ItemSerializer<T> where T : notnull
     }
 
     // Returns the properties with each value also under its current name, or null if there is nothing to rename.
-    private Literal.Map? Renamed(Literal.Map properties)
+    private Literal.Map? WithCurrentNames(Literal.Map properties)
     {
         var renamed = properties;
         foreach (var (name, former) in _formerNames)
         {
-            string? stored = Stored(properties, name);
+            string? stored = FindStoredSpelling(properties, name);
             if (stored == name) continue;
-            stored ??= former.Select(old => Stored(properties, old)).FirstOrDefault(old => old is not null);
+            stored ??= former.Select(old => FindStoredSpelling(properties, old)).FirstOrDefault(old => old is not null);
             if (stored is not null) renamed = renamed.With(name, properties[stored]!);
         }
         return renamed == properties ? null : renamed;
     }
 
     // Returns the spelling under which a name is stored, or null. The exact name of another property never counts as a spelling.
-    private string? Stored(Literal.Map properties, string name)
+    private string? FindStoredSpelling(Literal.Map properties, string name)
     {
         if (properties.Has(name)) return name;
         return properties.Entries.ToArray()
@@ -328,7 +330,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         }
     }
 
-    private Literal? Again(Func<T> read)
+    private Literal? RoundTrip(Func<T> read)
     {
         try
         {
@@ -336,10 +338,10 @@ internal sealed class ItemSerializer<T> where T : notnull
         }
         catch (HhsException unreadable)
         {
-            throw ItemJson.Refused(typeof(T).Name, unreadable.Message);
+            throw ItemJson.CannotStore(typeof(T).Name, unreadable.Message);
         }
     }
 
-    private const string Differs = "it does not deserialize to the same value. Give it properties that can be set, or a JsonConverter";
-    private static string TooLong => $"it has more than {PayloadValue.BytesMaxText} bytes of JSON. Split it into several items, or use an attachment";
+    private const string RoundTripError = "it does not deserialize to the same value. Give it properties that can be set, or a JsonConverter";
+    private static string TooLongError => $"it has more than {PayloadValue.BytesMaxText} bytes of JSON. Split it into several items, or use an attachment";
 }

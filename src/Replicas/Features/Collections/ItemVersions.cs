@@ -11,7 +11,7 @@ internal static class ItemVersions
 {
     /// <summary>Returns an item with its version filled, given the record version at which it was read. A removed item gets no version.</summary>
     public static StoredItem Fill(ReplicatedRecord record, DagVersion at, StoredItem item) =>
-        item.Itself is null ? item : item.WithVersion(TextOf(Of(record, at, item.Key, MapItems.At(record, at).ChangedOf(item.Key))));
+        item.Itself is null ? item : item.WithVersion(TextOf(Of(record, at, item.Key, MapItems.At(record, at).ChangedPropertiesOf(item.Key))));
 
     /// <summary>
     /// Fills the versions of the items of a map in a space. A snapshot does not know the order of writes, so each version lists all current writes.
@@ -30,10 +30,10 @@ internal static class ItemVersions
     public static Position Of(ReplicatedRecord record, DagVersion at, string key, IEnumerable<string> changed)
     {
         var (view, log) = (record.View(at), record.Scope.Log);
-        var writes = new List<int>(view.Entries(StoredItem.Field(key, "")));
-        foreach (string property in changed) writes.AddRange(view.Entries(StoredItem.Field(key, property)));
+        var writes = new List<int>(view.LatestWrites(StoredItem.Field(key, "")));
+        foreach (string property in changed) writes.AddRange(view.LatestWrites(StoredItem.Field(key, property)));
         // A partial copy does not know which write follows which, so its version lists all current writes.
-        bool isMinimal = writes.Count == 1 || record.Scope.Held is not null;
+        bool isMinimal = writes.Count == 1 || record.Scope.PartialData is not null;
         return log.PositionOf(isMinimal ? log.VersionOf([.. writes]) : log.MinimalVersionOf(writes));
     }
 

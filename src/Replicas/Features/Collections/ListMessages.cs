@@ -24,12 +24,12 @@ internal static class ListMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (target is ReplicatedRecord record && OrderOf(record, at) is not null)
-                return ObjectTypes.Refuse(MapMessages.NothingToDo, out why);
-            return new ObjectMessages.Operation(Made).Build(target, at, author, out why);
+                return CommandHelpers.Refuse(MapMessages.NothingToDo, out why);
+            return new ObjectMessages.Operation(CreateOrderPayload).Build(target, at, author, out why);
         }
 
         // The nonce is fixed, so that peers that start the same empty list create the same entry, and therefore share one order sequence.
-        private static readonly Literal.Map Made = RecordPayloads.Add(Order, SequencePayloads.Create(Order)).With(GuardedObject.Nonce, Order);
+        private static readonly Literal.Map CreateOrderPayload = RecordPayloads.Add(Order, SequencePayloads.Create(Order)).With(GuardedObject.Nonce, Order);
     }
 
     /// <summary>Inserts keys before the item at an index. An index past the end appends the keys.</summary>
@@ -38,7 +38,7 @@ internal static class ListMessages
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at)
         {
             var order = OrderOf(target, at) ?? throw new ArgumentException("the list has no order");
-            var insert = SequencePayloads.Insert(order.View(at), PlaceOf(target, at, Index, null), [.. Keys.Select(key => (Literal)key)]);
+            var insert = SequencePayloads.Insert(order.View(at), PositionOf(target, at, Index, null), [.. Keys.Select(key => (Literal)key)]);
             return RecordPayloads.Update(order.Id, insert);
         }
     }
@@ -50,7 +50,7 @@ internal static class ListMessages
         {
             var order = OrderOf(target, at) ?? throw new ArgumentException("the list has no order");
             var view = order.View(at);
-            int from = view.Items().TakeWhile(key => !key.Equals(Key)).Count(), to = PlaceOf(target, at, Index, Key);
+            int from = view.Items().TakeWhile(key => !key.Equals(Key)).Count(), to = PositionOf(target, at, Index, Key);
             return RecordPayloads.Update(order.Id, from < view.Count ? SequencePayloads.Move(view, from, to) : SequencePayloads.Insert(view, to, Key));
         }
     }
@@ -64,9 +64,9 @@ internal static class ListMessages
             why = MapMessages.NothingToDo;
             if (target is not ReplicatedRecord record || OrderOf(record, at) is not { } order) return null;
             var view = order.View(at);
-            int place = view.Items().TakeWhile(key => !key.Equals(Key)).Count();
-            if (place == view.Count) return null;
-            var delete = RecordPayloads.Update(order.Id, SequencePayloads.Delete(view, place, 1)[0]);
+            int position = view.Items().TakeWhile(key => !key.Equals(Key)).Count();
+            if (position == view.Count) return null;
+            var delete = RecordPayloads.Update(order.Id, SequencePayloads.Delete(view, position, 1)[0]);
             return new ObjectMessages.Operation(delete).Build(target, at, author, out why);
         }
     }
@@ -75,7 +75,7 @@ internal static class ListMessages
     public sealed record HasOrder : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) =>
-            target.Scope.Held is null && OrderOf(target, at) is not null;   // A partial copy contains no nested objects.
+            target.Scope.PartialData is null && OrderOf(target, at) is not null;   // A partial copy contains no nested objects.
     }
 
     /// <summary>Returns a list of all items in order.</summary>
@@ -97,13 +97,13 @@ internal static class ListMessages
                 .SelectMany(splice => splice.Inserted)
                 .OfType<Literal.String>()
                 .Select(key => key.Value);
-            var told = new HashSet<string>(changed.Concat(moved), StringComparer.Ordinal);
+            var changedKeys = new HashSet<string>(changed.Concat(moved), StringComparer.Ordinal);
             // An item that has survived a concurrent removal loses its place and moves to the end.
-            if (splices.Exists(splice => splice.Removed > 0)) told.UnionWith(KeysOf(record, before).Except(KeysOf(record, after)));
-            var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => told.Remove(each.Item.Key)).ToList();
+            if (splices.Exists(splice => splice.Removed > 0)) changedKeys.UnionWith(KeysOf(record, before).Except(KeysOf(record, after)));
+            var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => changedKeys.Remove(each.Item.Key)).ToList();
             // A key whose item has not arrived yet is not reported.
-            var gone = changed.Where(told.Contains).Select(key => new Placed(new(key, null, Literal.Map.Empty), -1));
-            return (IReadOnlyList<Placed>)[.. gone, .. placed] is { Count: > 0 } all ? all : null;
+            var removed = changed.Where(changedKeys.Contains).Select(key => new Placed(new(key, null, Literal.Map.Empty), -1));
+            return (IReadOnlyList<Placed>)[.. removed, .. placed] is { Count: > 0 } all ? all : null;
         }
     }
 
@@ -122,21 +122,21 @@ internal static class ListMessages
         OrderOf(record, at)?.View(at).Items().OfType<Literal.String>().Select(key => key.Value) ?? [];
 
     // Converts an item index to a position in the order sequence. It skips keys without an item, and the key in the parameter "without".
-    private static int PlaceOf(ReplicatedRecord record, DagVersion at, int index, string? without)
+    private static int PositionOf(ReplicatedRecord record, DagVersion at, int index, string? without)
     {
         var view = OrderOf(record, at)!.View(at);
         if (index >= view.Count) return view.Count;
         var (items, now) = (MapItems.Latest(record), record.View(at));
-        int place = 0;
+        int position = 0;
         foreach (var each in view.Items())
         {
             bool counts = each is Literal.String { Value: var key }
                 && key != without
                 && (items.Get(key) is not null || ItemFields.Of(record, now, key).Itself is not null);
-            if (counts && index-- == 0) return place;
-            place++;
+            if (counts && index-- == 0) return position;
+            position++;
         }
-        return place;
+        return position;
     }
 
     private static ReplicatedSequence? OrderOf(ReplicatedRecord record, DagVersion at) => record.View(at).Child(Order) as ReplicatedSequence;

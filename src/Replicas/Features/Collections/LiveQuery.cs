@@ -10,31 +10,31 @@ namespace Hhs.Actors.Collections;
 internal static class LiveQuery
 {
     /// <summary>Streams the results of a web page's query.</summary>
-    public static IAsyncEnumerable<IReadOnlyList<StoredItem>> AnswersAsync(ObjectHandle map, QueryMessages.Find find, CancellationToken cancel) => RepeatAsync(
+    public static IAsyncEnumerable<IReadOnlyList<StoredItem>> ResultsAsync(ObjectHandle map, QueryMessages.Find find, CancellationToken cancel) => RepeatAsync(
         stop => map.ChangesAsync<object>(new QueryMessages.Concerns(find.Query), Position.Empty, stop),
         async stop => (await map.AskAsync<FoundItems>(find, null, stop).ConfigureAwait(false)).Items,
         AreSame,
         cancel);
 
     /// <summary>Runs a query after each notification, and yields each result that differs from the previous one.</summary>
-    /// <param name="news">Yields once when it has subscribed, and then after changes.</param>
-    /// <param name="ask">Runs the query. It returns null if there is no result yet.</param>
+    /// <param name="notifications">Yields once when it has subscribed, and then after changes.</param>
+    /// <param name="runQuery">Runs the query. It returns null if there is no result yet.</param>
     /// <param name="areSame">Compares two results.</param>
     /// <param name="cancel">Ends the stream.</param>
-    public static async IAsyncEnumerable<TAnswer> RepeatAsync<TAnswer>(
-        Func<CancellationToken, IAsyncEnumerable<object>> news,
-        Func<CancellationToken, Task<TAnswer?>> ask,
-        Func<TAnswer, TAnswer, bool> areSame,
-        [EnumeratorCancellation] CancellationToken cancel) where TAnswer : class
+    public static async IAsyncEnumerable<TResult> RepeatAsync<TResult>(
+        Func<CancellationToken, IAsyncEnumerable<object>> notifications,
+        Func<CancellationToken, Task<TResult?>> runQuery,
+        Func<TResult, TResult, bool> areSame,
+        [EnumeratorCancellation] CancellationToken cancel) where TResult : class
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var due = Channel.CreateUnbounded<object>();
-        _ = ListenAsync(news(stop.Token), due);
+        var pending = Channel.CreateUnbounded<object>();
+        _ = ListenAsync(notifications(stop.Token), pending);
         try
         {
-            TAnswer? last = null;
-            while (await NextAnswerAsync(isFirst: last is null).ConfigureAwait(false) is { } answer)
-                if (last is null || !areSame(last, answer)) yield return last = answer;
+            TResult? last = null;
+            while (await NextResultAsync(isFirst: last is null).ConfigureAwait(false) is { } result)
+                if (last is null || !areSame(last, result)) yield return last = result;
         }
         finally
         {
@@ -42,13 +42,13 @@ internal static class LiveQuery
         }
 
         // Returns null when the notifications have ended.
-        async Task<TAnswer?> NextAnswerAsync(bool isFirst)
+        async Task<TResult?> NextResultAsync(bool isFirst)
         {
             try
             {
                 // After a join, the name may refer to a map that has not arrived yet. Its arrival causes another notification.
-                await foreach (object _ in due.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
-                    if (await NamedObject.OrDefaultAsync(ask(cancel)).ConfigureAwait(false) is { } answer) return answer;
+                await foreach (object _ in pending.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
+                    if (await CollectionObject.OrDefaultAsync(runQuery(cancel)).ConfigureAwait(false) is { } result) return result;
                 return null;
             }
             // After the first result, a node that stops ends the stream normally, whether the stream was waiting for a change or running the query.
@@ -67,17 +67,17 @@ internal static class LiveQuery
         return true;
     }
 
-    private static async Task ListenAsync(IAsyncEnumerable<object> news, Channel<object> due)
+    private static async Task ListenAsync(IAsyncEnumerable<object> notifications, Channel<object> pending)
     {
         try
         {
             // One pending notification is enough, because its query has not run yet and will also see this change.
-            await foreach (object note in news.ConfigureAwait(false)) if (due.Reader.Count == 0) due.Writer.TryWrite(note);
-            due.Writer.Complete();
+            await foreach (object notification in notifications.ConfigureAwait(false)) if (pending.Reader.Count == 0) pending.Writer.TryWrite(notification);
+            pending.Writer.Complete();
         }
         catch (Exception failure)
         {
-            due.Writer.Complete(failure);   // The reader of the channel receives the exception.
+            pending.Writer.Complete(failure);   // The reader of the channel receives the exception.
         }
     }
 

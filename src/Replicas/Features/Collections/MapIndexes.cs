@@ -13,7 +13,7 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
 
     // The old texts of the items that the cache's last move has changed, by key. A text is null if it had not been read.
     // The whole dictionary is null after a large move, or if there is no index.
-    private Dictionary<string, byte[]?>? _replaced;
+    private Dictionary<string, byte[]?>? _oldTexts;
 
     /// <summary>The number of indexes.</summary>
     public int Count => _indexes.Count;
@@ -22,7 +22,7 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
     public IndexSearch Search(ItemQuery query)
     {
         var search = new IndexSearch(query);
-        var index = _indexes.FindLast(known => known.IsBy(search.Columns));
+        var index = _indexes.FindLast(candidate => candidate.HasColumns(search.Columns));
         if (index is null)
         {
             items.ReadAll();
@@ -37,32 +37,32 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
     }
 
     /// <summary>Returns true if an item that has changed since a version may meet the conditions now, or may have met them before.</summary>
-    public bool MayConcern(ItemCondition[] conditions, DagVersion since)
+    public bool MayAffect(ItemCondition[] conditions, DagVersion since)
     {
-        if (_replaced is null || !since.Tips.SequenceEqual(_movedFrom.Tips)) return true;
+        if (_oldTexts is null || !since.Tips.SequenceEqual(_movedFrom.Tips)) return true;
         var scratch = new SortKey();
-        foreach (var (key, before) in _replaced) if (before is null || MayMeet(before) || MayMeet(items.TextOf(key))) return true;
+        foreach (var (key, before) in _oldTexts) if (before is null || MayMeet(before) || MayMeet(items.TextOf(key))) return true;
         return false;
 
         bool MayMeet(byte[] text) => text.Length > 0 && ItemCondition.AllHold(conditions, text, scratch) != false;
     }
 
     /// <summary>Starts to record the changed items, because the cache is about to move away from a version.</summary>
-    public void BeginMove(DagVersion from) => (_movedFrom, _replaced) = (from, _indexes.Count > 0 ? new(StringComparer.Ordinal) : null);
+    public void BeginMove(DagVersion from) => (_movedFrom, _oldTexts) = (from, _indexes.Count > 0 ? new(StringComparer.Ordinal) : null);
 
     /// <summary>Marks an item as changed in all indexes. The cache must call this before it discards the item's old text.</summary>
     public void Outdate(string key)
     {
         if (_indexes.Count == 0) return;
         byte[]? before = texts.TryGetValue(key, out byte[]? text) ? text : [];
-        _replaced?.TryAdd(key, before);
+        _oldTexts?.TryAdd(key, before);
         for (int i = _indexes.Count - 1; i >= 0; i--)
         {
             _indexes[i].Outdate(key, before);
             // After this many changes, a rebuild costs no more than an update, and the old index keeps the old texts in memory.
             if (_indexes[i].OutdatedCount > FewItems + (texts.Count / 4)) _indexes.RemoveAt(i);
         }
-        if (_replaced?.Count > FewItems || _indexes.Count == 0) _replaced = null;
+        if (_oldTexts?.Count > FewItems || _indexes.Count == 0) _oldTexts = null;
     }
 
     private const int IndexesMax = 8;

@@ -22,7 +22,7 @@ internal static class MapMessages
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            why = target is ReplicatedRecord ? default : ObjectTypes.Mismatch<ReplicatedRecord>(target);
+            why = target is ReplicatedRecord ? default : CommandHelpers.Mismatch<ReplicatedRecord>(target);
             if (target is not ReplicatedRecord record) return null;
             var view = record.View(at);
             var fields = new List<(string, Literal)>();
@@ -34,7 +34,7 @@ internal static class MapMessages
                 var now = ItemFields.Of(record, view, item.Key);
                 differs |= now.Write(item, fields);
                 if (item.Additions.Count > 0 && AdditionMessages.Write(item, now, view.Numbers, fields) is { } refusal)
-                    return ObjectTypes.Refuse(refusal, out why);
+                    return CommandHelpers.Refuse(refusal, out why);
                 differs |= fields.Count > before + 1;
             }
             if (!differs) why = NothingToDo;
@@ -55,14 +55,14 @@ internal static class MapMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             why = ChangedMeanwhile;
-            return target is ReplicatedRecord record && !IsAsSeen(record, at) ? null : new Put([Written]).Build(target, at, author, out why);
+            return target is ReplicatedRecord record && !IsUnchanged(record, at) ? null : new Put([Written]).Build(target, at, author, out why);
         }
 
-        private bool IsAsSeen(ReplicatedRecord record, DagVersion at)
+        private bool IsUnchanged(ReplicatedRecord record, DagVersion at)
         {
-            var changed = MapItems.Latest(record).ChangedOf(Seen.Key);
+            var changed = MapItems.Latest(record).ChangedPropertiesOf(Seen.Key);
             if (Seen.Version is not null && Seen.Version != ItemVersions.TextOf(ItemVersions.Of(record, at, Seen.Key, changed))) return false;
-            return ItemFields.Of(record, record.View(at), Seen.Key).Is(Seen, Written);
+            return ItemFields.Of(record, record.View(at), Seen.Key).IsUnchangedSince(Seen, Written);
         }
     }
 
@@ -91,14 +91,14 @@ internal static class MapMessages
     {
         // A partial copy of a list has the order field without its contents, so that field does not count.
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) =>
-            target.FieldsEver.FirstOrDefault(field => field != ListMessages.Order || target.Scope.Held is null) is { } first
+            target.AllFieldNames.FirstOrDefault(field => field != ListMessages.Order || target.Scope.PartialData is null) is { } first
             && StoredItem.Of(first).Key is null;
     }
 
     /// <summary>Returns a <see cref="bool"/> that is true if the record ever had an item, even one that has been removed.</summary>
     public sealed record HadItems : ObjectQuery<ReplicatedRecord>
     {
-        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => target.FieldsEver.Any(field => StoredItem.Of(field) is (not null, ""));
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => target.AllFieldNames.Any(field => StoredItem.Of(field) is (not null, ""));
     }
 
     /// <summary>Returns a list of <see cref="RecordField"/> for the given items, for the first 1,000 items, and for all fields outside items.</summary>
@@ -108,9 +108,9 @@ internal static class MapMessages
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
             var view = target.View(at);
-            var first = target.FieldsEver.Where(field => StoredItem.Of(field) is (not null, "") && view.Value(field) is not null).Take(SampledItems);
+            var first = target.AllFieldNames.Where(field => StoredItem.Of(field) is (not null, "") && view.Value(field) is not null).Take(SampledItems);
             var keys = first.Select(field => field[..^1]).Concat(Keys).ToHashSet(StringComparer.Ordinal);
-            return RecordMessages.GetFields.Among(target.FieldsEver.Where(field => StoredItem.Of(field).Key is not { } key || keys.Contains(key)), view);
+            return RecordMessages.GetFields.Among(target.AllFieldNames.Where(field => StoredItem.Of(field).Key is not { } key || keys.Contains(key)), view);
         }
 
         private const int SampledItems = 1_000;
@@ -127,8 +127,8 @@ internal static class MapMessages
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            var known = MapItems.At(target, at);
-            return (IReadOnlyList<StoredItem>)[.. Keys is null ? known.All : Keys.Select(known.Get).OfType<StoredItem>()];
+            var cache = MapItems.At(target, at);
+            return (IReadOnlyList<StoredItem>)[.. Keys is null ? cache.All : Keys.Select(cache.Get).OfType<StoredItem>()];
         }
     }
 
@@ -144,20 +144,20 @@ internal static class MapMessages
             // A literal has exactly one JSON text, so an item whose text lacks these bytes cannot have the value.
             byte[][] texts = [.. Names.Select(name => JsonText.Write(Literal.Map.Of((name, Value)))[1..^1])];
             byte[][] names = [.. Names.Select(name => JsonText.Write((Literal)name))];
-            var known = MapItems.At(target, at);
-            return (IReadOnlyList<StoredItem>)[.. known.All.Where(IsFound)];
+            var cache = MapItems.At(target, at);
+            return (IReadOnlyList<StoredItem>)[.. cache.All.Where(IsFound)];
 
             bool IsFound(StoredItem item)
             {
-                if (known.IsSpelledTwice(item.Key)) return true;
-                bool mayHaveIt = IsIn(texts, item.Text) || !IsIn(names, item.Text);
-                return mayHaveIt && Has(item.Properties);
+                if (cache.IsSpelledTwice(item.Key)) return true;
+                bool mayMatch = ContainsAny(texts, item.Text) || !ContainsAny(names, item.Text);
+                return mayMatch && Has(item.Properties);
             }
         }
 
         private bool Has(Literal.Map properties) => Names.Select(name => properties[name]).FirstOrDefault(value => value is not null)?.Equals(Value) != false;
 
-        private static bool IsIn(byte[][] parts, ReadOnlySpan<byte> text)
+        private static bool ContainsAny(byte[][] parts, ReadOnlySpan<byte> text)
         {
             foreach (byte[] part in parts) if (text.IndexOf(part) >= 0) return true;
             return false;
@@ -171,28 +171,28 @@ internal static class MapMessages
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            var known = MapItems.At(target, at);
+            var cache = MapItems.At(target, at);
             var changed = new List<StoredItem>();
             foreach (var item in Items)
             {
-                var old = known.Get(item.Key);
-                var had = old?.Properties ?? Literal.Map.Empty;
-                var names = had.Entries.ToArray().Select(property => property.Key);
+                var old = cache.Get(item.Key);
+                var storedProperties = old?.Properties ?? Literal.Map.Empty;
+                var names = storedProperties.Entries.ToArray().Select(property => property.Key);
                 // A new item must not inherit the properties of a removed item with the same key.
                 var written = old switch
                 {
                     null => item.WithoutOthers(ItemFields.Of(target, target.View(at), item.Key).Names),
                     _ when AreWhole => item.WithoutOthers(names),
-                    _ => item.SpelledAs(names, had.Has),
+                    _ => item.SpelledAs(names, storedProperties.Has),
                 };
-                if (old is null || !old.Itself!.Equals(item.Itself) || Differs(had, written.Properties)) changed.Add(written);
+                if (old is null || !old.Itself!.Equals(item.Itself) || Differs(storedProperties, written.Properties)) changed.Add(written);
             }
             return (IReadOnlyList<StoredItem>)changed;
         }
 
-        private static bool Differs(Literal.Map had, Literal.Map written)
+        private static bool Differs(Literal.Map storedProperties, Literal.Map written)
         {
-            foreach (var (name, value) in written.Entries) if (!value.Equals(had[name] ?? ItemJson.Absent)) return true;
+            foreach (var (name, value) in written.Entries) if (!value.Equals(storedProperties[name] ?? ItemJson.Absent)) return true;
             return false;
         }
     }
@@ -207,7 +207,7 @@ internal static class MapMessages
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
             if (changed.Count == 0) return null;
             // Read from the partial copy itself, because it has the history since its snapshot, which is needed to sum additions.
-            var now = record.Scope.Compared is ReplicatedRecord part ? MapItems.At(part, part.Scope.Log.FrontierVersion) : MapItems.At(record, after);
+            var now = record.Scope.ComparedCopy is ReplicatedRecord part ? MapItems.At(part, part.Scope.Log.FrontierVersion) : MapItems.At(record, after);
             return (IReadOnlyList<StoredItem>)[.. changed.Select(key => now.Get(key) ?? new(key, null, Literal.Map.Empty))];
         }
     }
@@ -218,9 +218,9 @@ internal static class MapMessages
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
             if (Keys is null) return (IReadOnlyList<Conflict>)[.. target.Conflicts(at, at).Where(conflict => conflict.Path.Count == 0)];
-            var (view, known) = (target.View(at), MapItems.At(target, at));
+            var (view, cache) = (target.View(at), MapItems.At(target, at));
             return (IReadOnlyList<Conflict>)[.. from key in Keys
-                from property in known.ChangedOf(key).Prepend("")
+                from property in cache.ChangedPropertiesOf(key).Prepend("")
                 let conflict = view.ConflictIn(StoredItem.Field(key, property))
                 where conflict is not null
                 select conflict];

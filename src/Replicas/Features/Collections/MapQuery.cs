@@ -21,41 +21,42 @@ public sealed class MapQuery<T> where T : notnull
 {
     private readonly Func<QueryTerms<T>, QueryRun<T>> _start;
     private readonly QueryTerms<T> _terms;
-    private readonly int _most;   // The maximum number of items in the result.
-    private readonly int _thenAt;   // The index at which ThenBy inserts its sort key, or 0 if ThenBy is not allowed.
+    private readonly int _resultCountMax;   // The maximum number of items in the result.
+    private readonly int _thenByIndex;   // The index at which ThenBy inserts its sort key, or 0 if ThenBy is not allowed.
 
-    private MapQuery(Func<QueryTerms<T>, QueryRun<T>> start, QueryTerms<T> terms, int most = int.MaxValue, int thenAt = 0)
+    private MapQuery(Func<QueryTerms<T>, QueryRun<T>> start, QueryTerms<T> terms, int resultCountMax = int.MaxValue, int thenByIndex = 0)
     {
         StringComparisons.RequireSameAsOrder(terms);
-        (_start, _terms, _most, _thenAt) = (start, terms, most, thenAt);
+        (_start, _terms, _resultCountMax, _thenByIndex) = (start, terms, resultCountMax, thenByIndex);
     }
 
     /// <summary>Filters the items by a condition.</summary>
     public MapQuery<T> Where(Expression<Func<T, bool>> condition)
     {
-        var open = Uncut();
-        return new(open._start, open._terms with { Where = open._terms.Where.Add(Given.NotNull(condition)) }, _most);
+        var unpaged = WithoutPaging();
+        return new(unpaged._start, unpaged._terms with { Where = unpaged._terms.Where.Add(ArgumentChecks.NotNull(condition)) }, _resultCountMax);
     }
 
     /// <summary>Sorts the items by a value, in ascending order.</summary>
-    public MapQuery<T> OrderBy<TValue>(Expression<Func<T, TValue>> value) => Uncut().Ordered(0, value, isDescending: false);
+    public MapQuery<T> OrderBy<TValue>(Expression<Func<T, TValue>> value) => WithoutPaging().WithOrder(0, value, isDescending: false);
 
     /// <summary>Sorts the items by a value, in descending order.</summary>
-    public MapQuery<T> OrderByDescending<TValue>(Expression<Func<T, TValue>> value) => Uncut().Ordered(0, value, isDescending: true);
+    public MapQuery<T> OrderByDescending<TValue>(Expression<Func<T, TValue>> value) => WithoutPaging().WithOrder(0, value, isDescending: true);
 
     /// <summary>Sorts items that are equal so far by a further value, in ascending order.</summary>
     /// <exception cref="InvalidOperationException">The call does not directly follow an <c>OrderBy</c> or <c>ThenBy</c>.</exception>
-    public MapQuery<T> ThenBy<TValue>(Expression<Func<T, TValue>> value) => Ordered(ThenAt, value, isDescending: false);
+    public MapQuery<T> ThenBy<TValue>(Expression<Func<T, TValue>> value) => WithOrder(ThenByIndex, value, isDescending: false);
 
     /// <summary>Sorts items that are equal so far by a further value, in descending order.</summary>
     /// <exception cref="InvalidOperationException">The call does not directly follow an <c>OrderBy</c> or <c>ThenBy</c>.</exception>
-    public MapQuery<T> ThenByDescending<TValue>(Expression<Func<T, TValue>> value) => Ordered(ThenAt, value, isDescending: true);
+    public MapQuery<T> ThenByDescending<TValue>(Expression<Func<T, TValue>> value) => WithOrder(ThenByIndex, value, isDescending: true);
 
     /// <summary>Continues after an item in the query's order, to get the next page. It applies before <see cref="Skip"/> and <see cref="Take"/>.</summary>
     /// <param name="key">The key of the last item of the previous page. That item may have been changed or removed since.</param>
     /// <param name="item">That item as you received it. Only the values that the query sorts by are used.</param>
     public MapQuery<T> After(string key, T item) =>
-        new(_start, _terms with { After = new(Given.NotNull(key), item ?? throw new ArgumentNullException(nameof(item)), null) }, _most, _thenAt);
+        new(_start, _terms with { After = new(ArgumentChecks.NotNull(key), item ?? throw new ArgumentNullException(nameof(item)), null) },
+            _resultCountMax, _thenByIndex);
 
     /// <summary>Continues after an item that <see cref="ToListAsync"/> returned, to get the next page.</summary>
     public MapQuery<T> After(KeyValuePair<string, T> last) => After(last.Key, last.Value);
@@ -65,23 +66,23 @@ public sealed class MapQuery<T> where T : notnull
     {
         count = Math.Clamp(count, 0, _terms.Take);
         int take = _terms.Take == int.MaxValue ? int.MaxValue : _terms.Take - count;
-        return new(_start, _terms with { Skip = (int)Math.Min((long)_terms.Skip + count, int.MaxValue), Take = take }, Math.Min(_most, take));
+        return new(_start, _terms with { Skip = (int)Math.Min((long)_terms.Skip + count, int.MaxValue), Take = take }, Math.Min(_resultCountMax, take));
     }
 
     /// <summary>Limits the result to the first items. As in LINQ, a negative count means 0.</summary>
     public MapQuery<T> Take(int count)
     {
         count = Math.Clamp(count, 0, _terms.Take);
-        return new(_start, _terms with { Take = count }, Math.Min(_most, count));
+        return new(_start, _terms with { Take = count }, Math.Min(_resultCountMax, count));
     }
 
     /// <summary>Runs the query, and returns the items with their keys.</summary>
     public async Task<IReadOnlyList<KeyValuePair<string, T>>> ToListAsync(CancellationToken cancel = default) =>
-        PairsOf(await _start(_terms).AnswerAsync(cancel).ConfigureAwait(false));
+        PairsOf(await _start(_terms).RunAsync(cancel).ConfigureAwait(false));
 
     /// <summary>Returns the number of matching items. Each of them is deserialized, because an unreadable item does not count.</summary>
     public async Task<int> CountAsync(CancellationToken cancel = default) =>
-        (await _start(_terms with { OrderBy = _terms.After is null ? [] : _terms.OrderBy, IsCounted = true }).AnswerAsync(cancel).ConfigureAwait(false)).Count;
+        (await _start(_terms with { OrderBy = _terms.After is null ? [] : _terms.OrderBy, IsCounted = true }).RunAsync(cancel).ConfigureAwait(false)).Count;
 
     /// <summary>Returns true if at least one item matches.</summary>
     public async Task<bool> AnyAsync(CancellationToken cancel = default) => await Take(1).CountAsync(cancel).ConfigureAwait(false) > 0;
@@ -95,19 +96,19 @@ public sealed class MapQuery<T> where T : notnull
     /// <exception cref="HhsException">The query has no <see cref="Take"/> of at most 1,000, or the map moves to another node of a cluster.</exception>
     public async IAsyncEnumerable<IReadOnlyList<KeyValuePair<string, T>>> WatchAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
-        if (_most > ItemQuery.LiveItemsMax) throw new HhsException(ItemQuery.TooManyLive);
-        await foreach (var answer in AnswersAsync(cancel).ConfigureAwait(false)) yield return PairsOf(answer);
+        if (_resultCountMax > ItemQuery.LiveItemsMax) throw new HhsException(ItemQuery.TooManyLive);
+        await foreach (var result in ResultsAsync(cancel).ConfigureAwait(false)) yield return PairsOf(result);
     }
 
     /// <summary>Streams the results like <see cref="WatchAsync"/>, but without a size limit, and with the stored form of each item.</summary>
-    internal IAsyncEnumerable<List<QueryMatch<T>>> AnswersAsync(CancellationToken cancel)
+    internal IAsyncEnumerable<List<QueryMatch<T>>> ResultsAsync(CancellationToken cancel)
     {
         var run = _start(_terms);
         ItemSerializer<T>? format = null;
-        return LiveQuery.RepeatAsync(run.NewsAsync, AskAsync, AreSame, cancel);
+        return LiveQuery.RepeatAsync(run.NotificationsAsync, AskAsync, AreSame, cancel);
 
         // Results are compared in their stored form, because items may lack Equals, and the reader may modify them.
-        async Task<List<QueryMatch<T>>?> AskAsync(CancellationToken stop) => (await run.AnswerAsync(stop).ConfigureAwait(false))
+        async Task<List<QueryMatch<T>>?> AskAsync(CancellationToken stop) => (await run.RunAsync(stop).ConfigureAwait(false))
             .ConvertAll(match => match.Stored is null ? match with { Stored = (format ??= new()).Write(match.Key, match.Item) } : match);
 
         static bool AreSame(List<QueryMatch<T>> a, List<QueryMatch<T>> b) =>
@@ -116,17 +117,19 @@ public sealed class MapQuery<T> where T : notnull
 
     /// <summary>Creates the query for all items of a map.</summary>
     internal static MapQuery<T> Of(IReplicatedMap<T> map) =>
-        new(map is ReplicatedMap<T> own ? own.Start : terms => new QueryRun<T>.InApp(new QueryRun<T>.AllOf(map), terms), QueryTerms<T>.None);
+        new(map is ReplicatedMap<T> own ? own.PrepareQuery : terms => new QueryRun<T>.InApp(new QueryRun<T>.AllOf(map), terms), QueryTerms<T>.None);
 
-    private int ThenAt => _thenAt > 0 ? _thenAt : throw new InvalidOperationException("ThenBy must follow OrderBy, or another ThenBy");
+    private int ThenByIndex => _thenByIndex > 0 ? _thenByIndex : throw new InvalidOperationException("ThenBy must follow OrderBy, or another ThenBy");
 
     // A second OrderBy takes priority over the first, which then only breaks ties. This matches the stable sort of LINQ.
-    private MapQuery<T> Ordered<TValue>(int at, Expression<Func<T, TValue>> value, bool isDescending) =>
-        new(_start, _terms with { OrderBy = _terms.OrderBy.Insert(at, QueryOrder.By<TValue>(Given.NotNull(value), isDescending)) }, _most, at + 1);
+    private MapQuery<T> WithOrder<TValue>(int at, Expression<Func<T, TValue>> value, bool isDescending) =>
+        new(_start, _terms with { OrderBy = _terms.OrderBy.Insert(at, QueryOrder.By<TValue>(ArgumentChecks.NotNull(value), isDescending)) },
+            _resultCountMax, at + 1);
 
     // A condition or sort key after Skip or Take applies to the remaining items, so it starts a new query over this query's result.
-    private MapQuery<T> Uncut() => !_terms.IsCut ? this
-        : new(terms => new QueryRun<T>.InApp(_start(_terms), terms), QueryTerms<T>.None with { ComesBy = [.. _terms.OrderBy, .. _terms.ComesBy] }, _most);
+    private MapQuery<T> WithoutPaging() => !_terms.IsPaged ? this
+        : new(terms =>
+            new QueryRun<T>.InApp(_start(_terms), terms), QueryTerms<T>.None with { InputOrder = [.. _terms.OrderBy, .. _terms.InputOrder] }, _resultCountMax);
 
     private static List<KeyValuePair<string, T>> PairsOf(List<QueryMatch<T>> matches) =>
         matches.ConvertAll(match => KeyValuePair.Create(match.Key, match.Item));

@@ -12,8 +12,8 @@ namespace Hhs.Actors.Collections;
 internal sealed class QueryConditions<T> where T : notnull
 {
     private readonly ItemSerializer<T>? _format;
-    private readonly List<(QueryProperty Property, ItemCondition Condition)> _judged = [];
-    private readonly List<Func<T, bool>> _others = [];
+    private readonly List<(QueryProperty Property, ItemCondition Condition)> _indexed = [];
+    private readonly List<Func<T, bool>> _appConditions = [];
     private readonly SortKey _scratch = new();
 
     /// <param name="conditions">The conditions. Captured variables in the conditions for the index are read now.</param>
@@ -25,21 +25,21 @@ internal sealed class QueryConditions<T> where T : notnull
     }
 
     /// <summary>The conditions that the map evaluates in an index.</summary>
-    public ItemCondition[] Judged => [.. _judged.Select(each => each.Condition)];
+    public ItemCondition[] Indexed => [.. _indexed.Select(each => each.Condition)];
 
     /// <summary>True if the index can evaluate all conditions.</summary>
-    public bool AreAllJudged => _others.Count == 0;
+    public bool AreAllIndexed => _appConditions.Count == 0;
 
     /// <summary>Returns true if a deserialized item meets all conditions.</summary>
     public bool HoldFor(T item)
     {
-        foreach (var (property, condition) in _judged)
+        foreach (var (property, condition) in _indexed)
         {
             _scratch.Clear();
-            property.Add(item, _scratch);
+            property.AppendValue(item, _scratch);
             if (!condition.HoldsFor(_scratch.Bytes)) return false;
         }
-        foreach (var holds in _others) if (!holds(item)) return false;
+        foreach (var holds in _appConditions) if (!holds(item)) return false;
         return true;
     }
 
@@ -56,29 +56,29 @@ internal sealed class QueryConditions<T> where T : notnull
                 if (holds is false) Add(either.Right, item);
                 break;
             default:
-                if (_format is null || !TryJudge(condition, item)) _others.Add(Compile<Func<T, bool>>(condition, item));
+                if (_format is null || !TryAddIndexed(condition, item)) _appConditions.Add(Compile<Func<T, bool>>(condition, item));
                 break;
         }
     }
 
-    private bool TryJudge(Expression condition, ParameterExpression item) => condition switch
+    private bool TryAddIndexed(Expression condition, ParameterExpression item) => condition switch
     {
         BinaryExpression comparison => TryCompare(comparison, item),
         MethodCallExpression { Method.Name: nameof(string.StartsWith) } call => TryStartsWith(call, item),
         MethodCallExpression { Method.Name: nameof(Enumerable.Contains) } call => TryContains(call, item),
-        UnaryExpression { NodeType: ExpressionType.Not, Method: null } not => TryTruth(not.Operand, false, item),
-        _ => TryTruth(condition, true, item),
+        UnaryExpression { NodeType: ExpressionType.Not, Method: null } not => TryBoolean(not.Operand, false, item),
+        _ => TryBoolean(condition, true, item),
     };
 
-    private bool TryTruth(Expression truth, bool wanted, ParameterExpression item) =>
-        truth is MemberExpression { Member.Name: nameof(Nullable<>.HasValue), Expression: { } inner } && Bare(inner.Type) != inner.Type
+    private bool TryBoolean(Expression expression, bool wanted, ParameterExpression item) =>
+        expression is MemberExpression { Member.Name: nameof(Nullable<>.HasValue), Expression: { } inner } && NonNullable(inner.Type) != inner.Type
             ? TryAdd(PropertyOf(inner, item), wanted ? ItemTest.NotEqual : ItemTest.Equal, [null])
-            : TryAdd(PropertyOf(truth, item), ItemTest.Equal, [wanted]);
+            : TryAdd(PropertyOf(expression, item), ItemTest.Equal, [wanted]);
 
     private bool TryCompare(BinaryExpression comparison, ParameterExpression item)
     {
-        var type = Bare(comparison.Left.Type);
-        bool isBuiltIn = Bare(comparison.Right.Type) == type && (comparison.Method?.DeclaringType ?? type) == type;
+        var type = NonNullable(comparison.Left.Type);
+        bool isBuiltIn = NonNullable(comparison.Right.Type) == type && (comparison.Method?.DeclaringType ?? type) == type;
         if (!isBuiltIn && comparison.Right is not ConstantExpression { Value: null }) return false;
         var left = PropertyOf(comparison.Left, item);
         ItemTest? test = comparison.NodeType switch
@@ -124,14 +124,14 @@ internal sealed class QueryConditions<T> where T : notnull
         var kind = type.GetGenericTypeDefinition();
         if (type.GenericTypeArguments[0] != element) return false;
         if (kind != typeof(HashSet<>))
-            return kind == typeof(List<>) || kind == typeof(ImmutableList<>) || kind.Name.StartsWith(OfCollectionExpression, StringComparison.Ordinal);
+            return kind == typeof(List<>) || kind == typeof(ImmutableList<>) || kind.Name.StartsWith(CollectionExpressionTypePrefix, StringComparison.Ordinal);
         if (type.GetProperty(nameof(HashSet<>.Comparer))?.GetValue(values) is not { } comparer) return false;
         object? byDefault = comparer.GetType().BaseType!.GetProperty(nameof(EqualityComparer<>.Default))?.GetValue(null);
         return comparer == byDefault || comparer.Equals(StringComparer.Ordinal);
     }
 
     private QueryProperty? PropertyOf(Expression expression, ParameterExpression item) =>
-        MembersOf(expression, item) is { } members ? _format!.Queried(members) : null;
+        MembersOf(expression, item) is { } members ? _format!.FindQueryProperty(members) : null;
 
     private bool TryAdd(QueryProperty? property, ItemTest test, object?[] values)
     {
@@ -142,9 +142,9 @@ internal sealed class QueryConditions<T> where T : notnull
             if (TypedValues.OperandOf(values[i], _scratch) is not { } operand) return false;
             operands[i] = operand;
         }
-        _judged.Add((property, new(property.Field, test, operands)));
+        _indexed.Add((property, new(property.Field, test, operands)));
         return true;
     }
 
-    private const string OfCollectionExpression = "<>z__ReadOnly";
+    private const string CollectionExpressionTypePrefix = "<>z__ReadOnly";
 }

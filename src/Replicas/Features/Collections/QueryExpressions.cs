@@ -12,7 +12,7 @@ internal static class QueryExpressions
     public static List<MemberInfo>? MembersOf(Expression expression, ParameterExpression item)
     {
         var members = new List<MemberInfo>();
-        Expression? part = Unconverted(expression);
+        Expression? part = StripConversions(expression);
         for (; part is MemberExpression member; part = member.Expression) members.Insert(0, member.Member);
         return part == item && members.Count > 0 ? members : null;
     }
@@ -26,7 +26,7 @@ internal static class QueryExpressions
         if (uses.HasItem) return false;
         try
         {
-            value = Evaluate(Unconverted(expression));
+            value = Evaluate(StripConversions(expression));
             return true;
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
@@ -44,7 +44,7 @@ internal static class QueryExpressions
         return lambda.Compile(preferInterpretation: !inspection.HasSpans);
     }
 
-    public static Type Bare(Type type) => Nullable.GetUnderlyingType(type) ?? type;
+    public static Type NonNullable(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 
     // Captured variables are fields, and reflection reads them much faster than the interpreter.
     // Properties of value types are compiled instead, because a boxed Nullable loses its members.
@@ -57,16 +57,17 @@ internal static class QueryExpressions
     };
 
     // Strips the conversions that C# inserts into comparisons, if they preserve every value and the order of values.
-    private static Expression Unconverted(Expression expression) => expression switch
+    private static Expression StripConversions(Expression expression) => expression switch
     {
-        UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } convert when IsLossless(convert) => Unconverted(convert.Operand),
-        MemberExpression { Member.Name: nameof(Nullable<>.Value), Expression: MemberExpression inner } when Bare(inner.Type) != inner.Type => inner,
+        UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } convert when IsLossless(convert) =>
+            StripConversions(convert.Operand),
+        MemberExpression { Member.Name: nameof(Nullable<>.Value), Expression: MemberExpression inner } when NonNullable(inner.Type) != inner.Type => inner,
         _ => expression,
     };
 
     private static bool IsLossless(UnaryExpression convert)
     {
-        Type from = Bare(convert.Operand.Type), to = Bare(convert.Type);
+        Type from = NonNullable(convert.Operand.Type), to = NonNullable(convert.Type);
         if (from == to) return true;
         TypeCode narrow = Type.GetTypeCode(from), wide = Type.GetTypeCode(to);
         if (narrow is not (>= TypeCode.SByte and <= TypeCode.UInt64)) return narrow == TypeCode.Single && wide == TypeCode.Double;

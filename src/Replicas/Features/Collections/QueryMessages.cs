@@ -38,7 +38,7 @@ internal static class QueryMessages
             if (target is not ReplicatedRecord record) return null;
             if (before.Tips.Length == 0 || MapItems.Latest(record).Indexes.Count == 0) return true;
             if (before.Tips.SequenceEqual(after.Tips)) return null;
-            return MapItems.At(record, after).Indexes.MayConcern(Query.Where, before) ? true : null;
+            return MapItems.At(record, after).Indexes.MayAffect(Query.Where, before) ? true : null;
         }
     }
 }

@@ -33,20 +33,22 @@ internal sealed class QueryProperty
         Func<Literal.Map, object?> read)
     {
         if (!type.Options.PropertyNameCaseInsensitive || PathOf(type, members) is not { } path) return null;
-        if (TypedValues.KindOf(Bare(path[^1])) is not { } kind || (kind != ValueKind.Listed && HasConverter(path[^1]))) return null;
+        if (TypedValues.KindOf(NonNullableTypeOf(path[^1])) is not { } kind || (kind != ValueKind.Listed && HasConverter(path[^1]))) return null;
         var former = formerNames(path[0].Name);
         if (type.Properties.Any(other => former.Contains(other.Name, StringComparer.OrdinalIgnoreCase))) return null;
 
         var property = new QueryProperty(type, path, read);
         if (!property.KeepsStoredValues()) return null;
         var steps = path.Select((step, depth) => new FieldStep(
-            depth == 0 ? [step.Name, .. former] : [step.Name], property.Constant(depth, null, kind), property.Constant(depth, ItemJson.Null, kind)));
-        property.Field = new([.. steps], kind, kind == ValueKind.Listed ? property.Listed() : [], TimeZoneInfo.Local.Id);
+            depth == 0
+                ? [step.Name, .. former]
+                : [step.Name], property.ConstantSortKey(depth, null, kind), property.ConstantSortKey(depth, ItemJson.Null, kind)));
+        property.Field = new([.. steps], kind, kind == ValueKind.Listed ? property.ListValues() : [], TimeZoneInfo.Local.Id);
         return property;
     }
 
     /// <summary>Appends this property's value in a deserialized item to a sort key.</summary>
-    public void Add(object item, SortKey key)
+    public void AppendValue(object item, SortKey key)
     {
         object? value = item;
         foreach (var step in _path)
@@ -68,36 +70,37 @@ internal sealed class QueryProperty
         {
             if (path is [.., var outer]) type = outer.CustomConverter is null ? outer.Options.GetTypeInfo(outer.PropertyType) : null;
             if (type is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) return null;
-            var found = type.Properties.FirstOrDefault(its => its.AttributeProvider is MemberInfo own && own.HasSameMetadataDefinitionAs(member));
-            if (found is not { Get: not null } || found is { Set: null, AssociatedParameter: null } || !IsPlain(member)) return null;
+            var found = type.Properties.FirstOrDefault(candidate => candidate.AttributeProvider is MemberInfo own && own.HasSameMetadataDefinitionAs(member));
+            if (found is not { Get: not null } || found is { Set: null, AssociatedParameter: null } || !IsFieldOrAutoProperty(member)) return null;
             path.Add(found);
         }
         return [.. path];
     }
 
-    private static bool IsPlain(MemberInfo member) =>
+    private static bool IsFieldOrAutoProperty(MemberInfo member) =>
         member is not PropertyInfo property || property.GetAccessors(nonPublic: true).All(accessor => accessor.IsDefined(typeof(CompilerGeneratedAttribute)));
 
     private static bool HasConverter(JsonPropertyInfo property) => property.CustomConverter is not null || property.Options.Converters
         .Where(converter => converter.GetType().Assembly != typeof(QueryProperty).Assembly)
-        .Any(converter => converter.CanConvert(property.PropertyType) || converter.CanConvert(Bare(property)));
+        .Any(converter => converter.CanConvert(property.PropertyType) || converter.CanConvert(NonNullableTypeOf(property)));
 
-    private static Type Bare(JsonPropertyInfo property) => QueryExpressions.Bare(property.PropertyType);
+    private static Type NonNullableTypeOf(JsonPropertyInfo property) => QueryExpressions.NonNullable(property.PropertyType);
 
     private bool KeepsStoredValues()
     {
         for (int sample = 1; sample <= ItemSamples.Last; sample++)
         {
-            if (ItemSamples.ValueOf(Bare(_path[^1]), sample) is not { } value || ItemSamples.Stored(_path[^1], value) is not { } stored) continue;
+            if (ItemSamples.ValueOf(NonNullableTypeOf(_path[^1]), sample) is not { } value || ItemSamples.Serialize(_path[^1], value) is not { } stored)
+                continue;
             byte[] expected = TypedValues.OperandOf(value, new())!;
-            if (ValuesRead(_path.Length - 1, stored).Exists(its => !its.SequenceEqual(expected))) return false;
+            if (SampleSortKeys(_path.Length - 1, stored).Exists(candidate => !candidate.SequenceEqual(expected))) return false;
         }
         return true;
     }
 
-    private byte[]? Constant(int depth, Literal? stored, ValueKind kind)
+    private byte[]? ConstantSortKey(int depth, Literal? stored, ValueKind kind)
     {
-        var values = ValuesRead(depth, stored);
+        var values = SampleSortKeys(depth, stored);
         if (values.Count < 2 || values.Exists(value => !value.SequenceEqual(values[0]))) return null;
         // A default time may come from the clock, so it is not treated as a constant.
         bool isTime = kind is ValueKind.DateTime or ValueKind.DateTimeOffset or ValueKind.DateOnly && values[0][0] == (byte)SortKey.Kind.Number;
@@ -105,20 +108,20 @@ internal sealed class QueryProperty
     }
 
     // Lists the JSON and the sort key of each enum or Boolean value. The type deserializes each value, so custom converters are respected.
-    private byte[][] Listed()
+    private byte[][] ListValues()
     {
-        var type = Bare(_path[^1]);
+        var type = NonNullableTypeOf(_path[^1]);
         var listed = new List<byte[]>();
         foreach (object value in type.IsEnum ? ItemSamples.ValuesOf(type) : [false, true])
         {
-            if (ItemSamples.Stored(_path[^1], value) is { } stored && Constant(_path.Length - 1, stored, ValueKind.Listed) is { } key)
+            if (ItemSamples.Serialize(_path[^1], value) is { } stored && ConstantSortKey(_path.Length - 1, stored, ValueKind.Listed) is { } key)
                 listed.AddRange(JsonText.Write(stored), key);
         }
         return [.. listed];
     }
 
     // Returns the property's sort key in each readable sample item. At the given depth of the path, the samples have the given value, or none for null.
-    private List<byte[]> ValuesRead(int depth, Literal? stored)
+    private List<byte[]> SampleSortKeys(int depth, Literal? stored)
     {
         var values = new List<byte[]>();
         for (int sample = 0; sample <= ItemSamples.Last; sample++)
@@ -127,7 +130,7 @@ internal sealed class QueryProperty
             for (int at = depth; at >= 0; at--) value = SampleAround(at, value, sample);
             if (_read((Literal.Map)value!) is not { } item) continue;
             var key = new SortKey();
-            Add(item, key);
+            AppendValue(item, key);
             values.Add(key.Bytes.ToArray());
         }
         return values;

@@ -6,57 +6,57 @@ namespace Hhs.Actors.Collections;
 /// <summary>A prepared query, whose captured variables have been read. It can run repeatedly, but not concurrently.</summary>
 internal abstract class QueryRun<T> where T : notnull
 {
-    public abstract Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel);
+    public abstract Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel);
 
     /// <summary>Yields once when it has subscribed, and then whenever the result may have changed.</summary>
-    public abstract IAsyncEnumerable<object> NewsAsync(CancellationToken cancel);
+    public abstract IAsyncEnumerable<object> NotificationsAsync(CancellationToken cancel);
 
     /// <summary>A query that the map answers from an index as far as possible. The app evaluates the rest.</summary>
     public sealed class Indexed : QueryRun<T>
     {
-        private readonly NamedObject _record;
+        private readonly CollectionObject _record;
         private readonly ItemSerializer<T> _format;
         private readonly QueryTerms<T> _terms;
         private readonly QueryConditions<T> _conditions;
         private readonly List<QueryProperty> _order = [];   // The list is empty if the app sorts the items.
         private readonly ItemQuery _query;
 
-        public Indexed(NamedObject record, ItemSerializer<T> format, QueryTerms<T> terms)
+        public Indexed(CollectionObject record, ItemSerializer<T> format, QueryTerms<T> terms)
         {
             (_record, _format, _terms, _conditions) = (record, format, terms, new(terms.Where, format));
             foreach (var order in terms.OrderBy)
             {
                 var members = QueryExpressions.MembersOf(order.Value.Body, order.Value.Parameters[0]);
-                if (members is not null && format.Queried(members) is { } property) _order.Add(property);
+                if (members is not null && format.FindQueryProperty(members) is { } property) _order.Add(property);
             }
             if (IsSortedByApp) _order.Clear();
-            _query = new(_conditions.Judged, [.. _order.Select((property, i) => new ItemOrder(property.Field, terms.OrderBy[i].IsDescending))]);
+            _query = new(_conditions.Indexed, [.. _order.Select((property, i) => new ItemOrder(property.Field, terms.OrderBy[i].IsDescending))]);
             if (terms.After is { } last && !IsSortedByApp) _query = new NextItems(_query, RowOf(last));
             if (_query.WhyNot() is { } why) throw new HhsException(why);
         }
 
         private bool IsSortedByApp => _order.Count < _terms.OrderBy.Length;
 
-        private bool NeedsVersions => _format.VersionName is not null && !(_terms.IsCounted && _conditions.AreAllJudged);
+        private bool NeedsVersions => _format.VersionName is not null && !(_terms.IsCounted && _conditions.AreAllIndexed);
 
         // The map cannot know which items the app can deserialize, or which pass the app's conditions.
         // So the query is repeated from the start with a growing limit, until enough items remain.
-        public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel)
+        public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel)
         {
             long wanted = IsSortedByApp ? int.MaxValue : (long)_terms.Skip + _terms.Take;
-            for (long asked = wanted; ; asked = asked > AskedByStepsMax ? int.MaxValue : asked * Growth)
+            for (long limit = wanted; ; limit = limit > SteppedLimitMax ? int.MaxValue : limit * LimitGrowth)
             {
-                var query = _query with { Take = (int)Math.Min(asked, int.MaxValue) };
+                var query = _query with { Take = (int)Math.Min(limit, int.MaxValue) };
                 var find = new QueryMessages.Find(query) { WithVersions = NeedsVersions };
                 var found = await _record.AskAsync<FoundItems>(find, cancel).ConfigureAwait(false);
                 var matches = Matches(found.Items, wanted);
-                if (matches.Count < wanted && found.Items.Count == asked) continue;
-                if (Matches(found.Undecided, long.MaxValue) is [_, ..] late) matches = Sorted([.. matches, .. late]);
-                return IsSortedByApp ? _terms.Arrange(matches) : [.. matches.Skip(_terms.Skip).Take(_terms.Take)];
+                if (matches.Count < wanted && found.Items.Count == limit) continue;
+                if (Matches(found.Undecided, long.MaxValue) is [_, ..] undecided) matches = Sorted([.. matches, .. undecided]);
+                return IsSortedByApp ? _terms.SortAndPage(matches) : [.. matches.Skip(_terms.Skip).Take(_terms.Take)];
             }
         }
 
-        public override IAsyncEnumerable<object> NewsAsync(CancellationToken cancel) =>
+        public override IAsyncEnumerable<object> NotificationsAsync(CancellationToken cancel) =>
             _record.ChangesAsync<object>(new QueryMessages.Concerns(_query), withAll: true, cancel);
 
         private List<QueryMatch<T>> Matches(IReadOnlyList<StoredItem> items, long wanted)
@@ -71,10 +71,10 @@ internal abstract class QueryRun<T> where T : notnull
         private List<QueryMatch<T>> Sorted(List<QueryMatch<T>> matches) =>
             [.. matches.Where(match => _query.Follows(RowOf(match))).OrderBy(RowOf, Comparer<IndexRow>.Create(IndexRow.Compare))];
 
-        private IndexRow RowOf(QueryMatch<T> match) => _query.RowOf(match.Key, (i, sort) => _order[i].Add(match.Item, sort));
+        private IndexRow RowOf(QueryMatch<T> match) => _query.RowOf(match.Key, (i, sort) => _order[i].AppendValue(match.Item, sort));
 
-        private const int Growth = 16;
-        private const int AskedByStepsMax = 8_192;
+        private const int LimitGrowth = 16;
+        private const int SteppedLimitMax = 8_192;
     }
 
     /// <summary>A query that the app evaluates on the result of another query.</summary>
@@ -82,23 +82,23 @@ internal abstract class QueryRun<T> where T : notnull
     {
         private readonly QueryConditions<T> _conditions = new(terms.Where, null);
 
-        public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel) =>
-            terms.Arrange((await inner.AnswerAsync(cancel).ConfigureAwait(false)).Where(match => _conditions.HoldFor(match.Item)));
+        public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel) =>
+            terms.SortAndPage((await inner.RunAsync(cancel).ConfigureAwait(false)).Where(match => _conditions.HoldFor(match.Item)));
 
-        public override IAsyncEnumerable<object> NewsAsync(CancellationToken cancel) => inner.NewsAsync(cancel);
+        public override IAsyncEnumerable<object> NotificationsAsync(CancellationToken cancel) => inner.NotificationsAsync(cancel);
     }
 
     /// <summary>A query for all items of the app's own map implementation, such as a fake in its tests.</summary>
     public sealed class AllOf(IReplicatedMap<T> map) : QueryRun<T>
     {
-        public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel)
+        public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel)
         {
             var items = await map.ToDictionaryAsync(cancel).ConfigureAwait(false);
             return [.. items.OrderBy(item => item.Key, StringComparer.Ordinal).Select(item => new QueryMatch<T>(item.Key, item.Value, null))];
         }
 
         // The first signal is explicit, because an empty map reports no change. Subscribing with all items covers a change made right after that signal.
-        public override async IAsyncEnumerable<object> NewsAsync([EnumeratorCancellation] CancellationToken cancel)
+        public override async IAsyncEnumerable<object> NotificationsAsync([EnumeratorCancellation] CancellationToken cancel)
         {
             yield return true;
             await foreach (var change in map.ChangesAsync(withAll: true, cancel).ConfigureAwait(false)) yield return change;

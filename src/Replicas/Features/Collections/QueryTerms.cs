@@ -15,13 +15,13 @@ internal sealed record QueryTerms<T>(ImmutableArray<Expression<Func<T, bool>>> W
     public QueryMatch<T>? After { get; init; }
 
     /// <summary>The order in which the input items arrive, if they are the result of another query.</summary>
-    public ImmutableArray<QueryOrder> ComesBy { get; init; } = [];
+    public ImmutableArray<QueryOrder> InputOrder { get; init; } = [];
 
     /// <summary>True if the query has a Skip or a Take.</summary>
-    public bool IsCut => Skip > 0 || Take < int.MaxValue;
+    public bool IsPaged => Skip > 0 || Take < int.MaxValue;
 
     /// <summary>Sorts and pages items that meet the conditions. The sort is stable.</summary>
-    public List<QueryMatch<T>> Arrange(IEnumerable<QueryMatch<T>> matches)
+    public List<QueryMatch<T>> SortAndPage(IEnumerable<QueryMatch<T>> matches)
     {
         if (After is { } last) matches = matches.Where(Following(last));
         IOrderedEnumerable<QueryMatch<T>>? sorted = null;
@@ -32,7 +32,7 @@ internal sealed record QueryTerms<T>(ImmutableArray<Expression<Func<T, bool>>> W
 
     private Func<QueryMatch<T>, bool> Following(QueryMatch<T> last)
     {
-        var orders = OrderBy.Concat(ComesBy).Select(order => (order.Comparer, Sign: order.IsDescending ? -1 : 1, ValueOf: ValueBy(order))).ToList();
+        var orders = OrderBy.Concat(InputOrder).Select(order => (order.Comparer, Sign: order.IsDescending ? -1 : 1, ValueOf: ValueBy(order))).ToList();
         return match => orders.Select(order => order.Sign * Math.Sign(order.Comparer.Compare(order.ValueOf(match), order.ValueOf(last))))
             .FirstOrDefault(sign => sign != 0, string.CompareOrdinal(match.Key, last.Key)) > 0;
     }

@@ -9,10 +9,10 @@ namespace Hhs.Actors.Collections;
 /// <summary>Implements <see cref="IReplicatedList{T}"/> on a record. <see cref="ListMessages"/> describes how the order is stored.</summary>
 internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 {
-    private readonly NamedObject _record;
+    private readonly CollectionObject _record;
     private readonly ReplicatedMap<T> _items;
     private readonly ItemSerializer<T> _format;
-    private ObjectHandle? _begun;
+    private ObjectHandle? _objectWithOrder;
 
     public ReplicatedList(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
     {
@@ -40,7 +40,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
         ArgumentNullException.ThrowIfNull(key);
         if ((await _record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([key]), cancel).ConfigureAwait(false)).Count == 0)
             throw new HhsException(new(RejectCode.InvalidOperation, $"there is no item '{Reject.Excerpt(key)}'"));
-        await BeginAsync(cancel).ConfigureAwait(false);
+        await EnsureOrderAsync(cancel).ConfigureAwait(false);
         await _record.ApplyAsync(new ListMessages.Move(key, index), cancel).ConfigureAwait(false);
     }
 
@@ -57,7 +57,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     public async Task<IReadOnlyList<ListItem<T>>> ToListAsync(CancellationToken cancel = default)
     {
         var stored = await _record.AskAsync<IReadOnlyList<StoredItem>>(_format.Versioned(new ListMessages.Get()), cancel).ConfigureAwait(false);
-        return [.. stored.Select(_items.Change).Where(each => each.Problem is null).Select(each => new ListItem<T>(each.Key, each.Item!))];
+        return [.. stored.Select(_items.ToChange).Where(each => each.Problem is null).Select(each => new ListItem<T>(each.Key, each.Item!))];
     }
 
     public async IAsyncEnumerable<ListChange<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)
@@ -79,29 +79,29 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 
     private IEnumerable<ListChange<T>> Read(IReadOnlyList<ListMessages.Placed> changes) =>
         from placed in changes
-        let change = _items.Change(placed.Item)
+        let change = _items.ToChange(placed.Item)
         select new ListChange<T>(change.Key, placed.Index, change.Item) { Problem = change.Problem };
 
     // Writes the keys into the order before the items. A key without an item is invisible, but an item without a place would appear at the end.
     private async Task<IReadOnlyList<string>> InsertAsync(int index, IEnumerable<T> items, CancellationToken cancel)
     {
         StoredItem[] added = [.. items.Select(item => _format.Write(StoredItem.NewKey(), item))];
-        var places = await _record.InOrderAsync(async () =>
+        var orderWritten = await _record.InOrderAsync(async () =>
         {
-            await BeginAsync(cancel).ConfigureAwait(false);
+            await EnsureOrderAsync(cancel).ConfigureAwait(false);
             return Task.WhenAll(added.Chunk(SequencePayloads.ItemsMax)
-                .Select(some => _record.ApplyAsync(new ListMessages.Insert(index, [.. some.Select(each => each.Key)]), cancel)));
+                .Select(chunk => _record.ApplyAsync(new ListMessages.Insert(index, [.. chunk.Select(each => each.Key)]), cancel)));
         }, cancel).ConfigureAwait(false);
         await _items.PutAsync(added, cancel).ConfigureAwait(false);
-        await places.ConfigureAwait(false);
+        await orderWritten.ConfigureAwait(false);
         return [.. added.Select(each => each.Key)];
     }
 
-    private async Task BeginAsync(CancellationToken cancel)
+    private async Task EnsureOrderAsync(CancellationToken cancel)
     {
         var target = await _record.OpenAsync(cancel).ConfigureAwait(false);
-        if (ReferenceEquals(_begun, target)) return;
+        if (ReferenceEquals(_objectWithOrder, target)) return;
         await _record.TryApplyAsync(new ListMessages.Begin(), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
-        _begun = target;
+        _objectWithOrder = target;
     }
 }

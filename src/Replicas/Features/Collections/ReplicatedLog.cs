@@ -9,13 +9,13 @@ namespace Hhs.Actors.Collections;
 internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false) : IReplicatedLog<T>
     where T : notnull
 {
-    private readonly NamedObject _log = new(name, LogType.Id, LogPayloads.Create, objects, isPrivate);
+    private readonly CollectionObject _log = new(name, LogType.Id, LogPayloads.Create, objects, isPrivate);
 
     /// <summary>The serializer of the items.</summary>
     internal ItemSerializer<T> Format => format;
 
     /// <summary>The object that stores the log.</summary>
-    internal NamedObject Stored => _log;
+    internal CollectionObject Stored => _log;
 
     public async Task<ContentHash> AppendAsync(T item, CancellationToken cancel = default)
     {
@@ -29,13 +29,13 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
         ArgumentNullException.ThrowIfNull(items);
         // Open the log first, because appends that each wait for it to open could overtake one another.
         await _log.OpenAsync(cancel).ConfigureAwait(false);
-        var underWay = new Queue<Task>();
+        var pendingWrites = new Queue<Task>();
         foreach (var item in items)
         {
-            underWay.Enqueue(_log.ApplyAsync(new LogMessages.Append(format.Write(item)), cancel));
-            if (underWay.Count >= WritesAtOnce) await underWay.Dequeue().ConfigureAwait(false);
+            pendingWrites.Enqueue(_log.ApplyAsync(new LogMessages.Append(format.Write(item)), cancel));
+            if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
         }
-        await Task.WhenAll(underWay).ConfigureAwait(false);
+        await Task.WhenAll(pendingWrites).ConfigureAwait(false);
     }
 
     public Task<int> CountAsync(CancellationToken cancel = default) => _log.AskAsync<int>(new LogMessages.GetCount(), cancel);
@@ -65,7 +65,7 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
         _log.JoinAsync(invitation, new LogMessages.GetCount(), null, cancel, withItems: true);
 
     public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
-        _log.JoinAsync(invitation, new LogMessages.GetCount(), Given.NotNull(part), cancel);
+        _log.JoinAsync(invitation, new LogMessages.GetCount(), ArgumentChecks.NotNull(part), cancel);
 
     public async Task<LogHandle> LogAsync(CancellationToken cancel = default) => new(await _log.OpenAsync(cancel).ConfigureAwait(false));
 
@@ -75,5 +75,5 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
         return new(record.Entry, index, item, record.Author) { Problem = isRead ? null : why };
     }
 
-    private const int WritesAtOnce = 1024;
+    private const int PendingWritesMax = 1024;
 }

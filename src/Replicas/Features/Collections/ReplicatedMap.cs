@@ -13,7 +13,7 @@ namespace Hhs.Actors.Collections;
 /// <para>
 /// The inputs are keys and items of the app's type. <see cref="ItemSerializer{T}"/> converts each item to a
 /// <see cref="StoredItem"/>. The outputs are the commands and queries of <see cref="MapMessages"/>, which
-/// <see cref="NamedObject"/> sends to the record that has the map's name. This class stores no items.
+/// <see cref="CollectionObject"/> sends to the record that has the map's name. This class stores no items.
 /// On the record's side, <see cref="MapItems"/> caches the items, and <see cref="ItemFields"/> maps them to fields.
 /// </para>
 /// <para>
@@ -23,7 +23,7 @@ namespace Hhs.Actors.Collections;
 /// </para>
 /// <para>
 /// All members are thread-safe. The map has no thread of its own, and the app's functions run outside the record.
-/// <see cref="ItemTurns"/> runs the changes of one key in call order, even if the caller does not await them.
+/// <see cref="ItemCallQueue"/> runs the changes of one key in call order, even if the caller does not await them.
 /// A put of many items is not part of that order.
 /// </para>
 /// <para>
@@ -33,13 +33,13 @@ namespace Hhs.Actors.Collections;
 /// A read of many items skips or reports an item that cannot be deserialized, and does not fail.
 /// </para>
 /// </remarks>
-internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
+internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
 {
-    private readonly ItemTurns _turns = new();
+    private readonly ItemCallQueue _calls = new();
 
     // A caller may start any number of updates at once.
     // They wait at this semaphore, because in the record's queue they would delay all other callers.
-    private readonly SemaphoreSlim _updating = new(UpdatesAtOnce, UpdatesAtOnce);
+    private readonly SemaphoreSlim _updateSlots = new(ConcurrentUpdatesMax, ConcurrentUpdatesMax);
 
     public ReplicatedMap(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
         : this(new(name, RecordType.Id, seed => RecordPayloads.Create(seed), objects, isPrivate), format)
@@ -47,10 +47,10 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     }
 
     /// <summary>The serializer of the items.</summary>
-    internal ItemSerializer<T> Format { get; } = format.WithUsableCounters();
+    internal ItemSerializer<T> Format { get; } = format.WithValidatedCounters();
 
     /// <summary>The object that stores the map.</summary>
-    internal NamedObject Stored => record;
+    internal CollectionObject Stored => record;
 
     // Writing
 
@@ -64,7 +64,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     public async Task PutAsync(string key, T item, CancellationToken cancel = default)
     {
         var written = format.Write(key, item);
-        await _turns.PutAsync(key, () => PutOneAsync([written], cancel), cancel).ConfigureAwait(false);
+        await _calls.PutAsync(key, () => PutOneAsync([written], cancel), cancel).ConfigureAwait(false);
     }
 
     public Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default) =>
@@ -74,26 +74,26 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     internal async Task<int> PutAsync(IEnumerable<StoredItem> items, CancellationToken cancel)
     {
         int count = 0;
-        var underWay = new Queue<Task>();
+        var pendingWrites = new Queue<Task>();
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var some in items.Chunk(ItemsAtOnce))
+        foreach (var chunk in items.Chunk(ItemsPerChunk))
         {
             // If a key is repeated, its last item wins. That item must be compared with the earlier one,
             // so a key from an earlier chunk has to wait until that chunk is stored.
-            var last = some.Reverse().DistinctBy(item => item.Key).Reverse().ToList();
+            var last = chunk.Reverse().DistinctBy(item => item.Key).Reverse().ToList();
             int repeatedKeys = last.Count(item => !seen.Add(item.Key));
-            if (repeatedKeys > 0) await Task.WhenAll(underWay).ConfigureAwait(false);
+            if (repeatedKeys > 0) await Task.WhenAll(pendingWrites).ConfigureAwait(false);
 
             var renamed = await UnderStoredNamesAsync(last, cancel).ConfigureAwait(false);
-            var changed = await NewAsync(renamed, cancel).ConfigureAwait(false);
+            var changed = await FindChangedAsync(renamed, cancel).ConfigureAwait(false);
             count += changed.Count;
             foreach (var batch in ItemBatches.Of(changed))
             {
-                underWay.Enqueue(WriteAsync(batch, cancel));
-                if (underWay.Count >= WritesAtOnce) await underWay.Dequeue().ConfigureAwait(false);
+                pendingWrites.Enqueue(WriteAsync(batch, cancel));
+                if (pendingWrites.Count >= PendingWritesMax) await pendingWrites.Dequeue().ConfigureAwait(false);
             }
         }
-        await Task.WhenAll(underWay).ConfigureAwait(false);
+        await Task.WhenAll(pendingWrites).ConfigureAwait(false);
         return count;
     }
 
@@ -101,19 +101,19 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(change);
-        return await _turns.ChangeAsync(key, () => UpdateInTurnAsync(key, change, cancel), cancel).ConfigureAwait(false);
+        return await _calls.ChangeAsync(key, () => UpdateWithSlotAsync(key, change, cancel), cancel).ConfigureAwait(false);
     }
 
     public async Task<T> SaveAsync(string key, T item, CancellationToken cancel = default)
     {
         string version = format.VersionOf(item) ?? "";
         bool hasVersion = version.Length > 0;
-        var form = hasVersion ? format.WriteAnyNumbers(key, item) : format.Write(key, item);
+        var form = hasVersion ? format.WriteWithoutCounterLimits(key, item) : format.Write(key, item);
         var pattern = hasVersion ? format.Patterns.Of(item, form.Properties) as Literal.Map : null;
-        var saved = await _turns.ChangeAsync(key, SaveInTurnAsync, cancel).ConfigureAwait(false);
+        var saved = await _calls.ChangeAsync(key, SaveCoreAsync, cancel).ConfigureAwait(false);
         return saved is null ? item : format.Read(saved);   // The result is null if the item was removed right afterwards.
 
-        async Task<StoredItem?> SaveInTurnAsync()
+        async Task<StoredItem?> SaveCoreAsync()
         {
             if (!hasVersion)
             {
@@ -129,7 +129,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     }
 
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default) =>
-        await _turns.ChangeAsync(Given.NotNull(key), () => RemoveInTurnAsync(key, cancel), cancel).ConfigureAwait(false);
+        await _calls.ChangeAsync(ArgumentChecks.NotNull(key), () => RemoveCoreAsync(key, cancel), cancel).ConfigureAwait(false);
 
     // Reading
 
@@ -162,12 +162,12 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
         return found.Where(item => IsWanted(valueOf(item.Value))).ToDictionary(StringComparer.Ordinal);
 
         bool IsWanted(TValue actual) => hasOneText
-            ? EqualValues.Are(wanted, pattern, write(actual))
+            ? EqualValues.AreEqual(wanted, pattern, write(actual))
             : EqualityComparer<TValue>.Default.Equals(actual, value);
     }
 
     /// <summary>Prepares a query that the record answers from an index.</summary>
-    internal QueryRun<T> Start(QueryTerms<T> terms) => new QueryRun<T>.Indexed(record, format, terms);
+    internal QueryRun<T> PrepareQuery(QueryTerms<T> terms) => new QueryRun<T>.Indexed(record, format, terms);
 
     public async Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default) =>
         (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Unreadable;
@@ -175,9 +175,9 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     public async Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default)
     {
         var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
-        var asked = handle.AskOfHistoryAsync<IReadOnlyDictionary<string, Authorship>>(
+        var authors = handle.QueryHistoryAsync<IReadOnlyDictionary<string, Authorship>>(
             now => new HistoryMessages.MapAuthors(now), null, cancel);
-        return await asked.ConfigureAwait(false);
+        return await authors.ConfigureAwait(false);
     }
 
     public async Task<RecordHandle> RecordAsync(CancellationToken cancel = default) =>
@@ -194,18 +194,18 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
         var changes = record.ChangesAsync<IReadOnlyList<StoredItem>>(delta, withAll, cancel);
         await foreach (var items in changes.ConfigureAwait(false))
         {
-            foreach (var item in items) yield return Change(item);
+            foreach (var item in items) yield return ToChange(item);
         }
     }
 
     public IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default)
     {
         var delta = format.Versioned(new MapMessages.Changes());
-        return record.BatchesAsync(delta, version, (IReadOnlyList<StoredItem> items) => items.Select(Change), cancel);
+        return record.BatchesAsync(delta, version, (IReadOnlyList<StoredItem> items) => items.Select(ToChange), cancel);
     }
 
     /// <summary>Converts a changed item to the change that the app receives.</summary>
-    internal ItemChange<T> Change(StoredItem item)
+    internal ItemChange<T> ToChange(StoredItem item)
     {
         if (item.Itself is null) return new(item.Key, default, IsRemoved: true);
         if (format.TryRead(item, out var value, out string why)) return new(item.Key, value, IsRemoved: false);
@@ -228,7 +228,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     public async Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default)
     {
         var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
-        await handle.ResolveAsync(Given.NotNull(conflict).Under, choice, cancel).ConfigureAwait(false);
+        await handle.ResolveAsync(ArgumentChecks.NotNull(conflict).Under, choice, cancel).ConfigureAwait(false);
     }
 
     // Invitations
@@ -242,7 +242,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
         record.JoinAsync(invitation, new MapMessages.Count(), null, cancel, withItems: true);
 
     public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
-        record.JoinAsync(invitation, new MapMessages.Count(), Given.NotNull(part), cancel);
+        record.JoinAsync(invitation, new MapMessages.Count(), ArgumentChecks.NotNull(part), cancel);
 
     // Helpers for writing
 
@@ -251,7 +251,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
         var stored = await record.InOrderAsync<Task>(async () =>
         {
             one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
-            var changed = await NewAsync(one, cancel).ConfigureAwait(false);
+            var changed = await FindChangedAsync(one, cancel).ConfigureAwait(false);
             if (changed.Count > 0)
                 return Task.WhenAll(ItemBatches.Of(changed).Select(part => record.ApplyAsync(new MapMessages.Put(part), cancel)));
 
@@ -269,32 +269,32 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
         foreach (var half in items.Chunk((items.Count + 1) / 2)) await WriteAsync(half, cancel).ConfigureAwait(false);
     }
 
-    private async Task<T?> UpdateInTurnAsync(string key, Func<T, T> change, CancellationToken cancel)
+    private async Task<T?> UpdateWithSlotAsync(string key, Func<T, T> change, CancellationToken cancel)
     {
-        await _updating.WaitAsync(cancel).ConfigureAwait(false);
+        await _updateSlots.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
-            return await UpdateNowAsync(key, change, cancel).ConfigureAwait(false);
+            return await UpdateWithRetryAsync(key, change, cancel).ConfigureAwait(false);
         }
         finally
         {
-            _updating.Release();
+            _updateSlots.Release();
         }
     }
 
-    private async Task<T?> UpdateNowAsync(string key, Func<T, T> change, CancellationToken cancel)
+    private async Task<T?> UpdateWithRetryAsync(string key, Func<T, T> change, CancellationToken cancel)
     {
         while (true)
         {
             if (await FindAsync(key, cancel).ConfigureAwait(false) is not { } seen) return default;
             var item = format.Read(seen);
-            var before = format.WriteAnyNumbers(key, item);   // Serialize first, because the app may modify the item in place.
+            var before = format.WriteWithoutCounterLimits(key, item);   // Serialize first, because the app may modify the item in place.
             var changed = change(item);
-            var written = Differences(before, format.WriteAnyNumbers(key, changed));
+            var written = Differences(before, format.WriteWithoutCounterLimits(key, changed));
             if (written is not null)
             {
                 written = format.Counters.WithAdditions(seen, before, format.Counters.RequireWithinLimits(written));
-                if (format.TellsCaseApart) written = written.InOwnSpelling(seen);
+                if (format.IsCaseSensitive) written = written.InOwnSpelling(seen);
             }
 
             bool isDone = written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false);
@@ -305,7 +305,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
             }
 
             // The competing write may not be on the disk yet, and until then a read returns the old item.
-            await Task.Delay(Pause, cancel).ConfigureAwait(false);
+            await Task.Delay(RetryDelay, cancel).ConfigureAwait(false);
         }
     }
 
@@ -340,13 +340,13 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     // Returns the edits of a form. The opened item makes a round trip through the type first, as it did on its way into the form.
     private StoredItem EditsOf(StoredItem opened, StoredItem? now, StoredItem form, Literal.Map? pattern)
     {
-        var original = format.WriteAnyNumbers(form.Key, format.Read(opened));
+        var original = format.WriteWithoutCounterLimits(form.Key, format.Read(opened));
         var edits = format.Counters.RequireWithinLimits(ItemForms.Edits(original, form, pattern));
         edits = format.Counters.UnderStoredNames(now ?? opened, edits);
-        return format.TellsCaseApart ? edits.InOwnSpelling(opened) : edits;
+        return format.IsCaseSensitive ? edits.InOwnSpelling(opened) : edits;
     }
 
-    private async Task<bool> RemoveInTurnAsync(string key, CancellationToken cancel)
+    private async Task<bool> RemoveCoreAsync(string key, CancellationToken cancel)
     {
         if (await FindAsync(key, cancel).ConfigureAwait(false) is null) return false;
         var remove = new MapMessages.RemoveIfThere(key);
@@ -365,14 +365,14 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     }
 
     // Returns the items that are new or differ from the stored items.
-    private Task<IReadOnlyList<StoredItem>> NewAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel) =>
-        record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New(items, format.IsWhole), cancel);
+    private Task<IReadOnlyList<StoredItem>> FindChangedAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel) =>
+        record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New(items, format.ReplacesAllProperties), cancel);
 
     // Helpers for reading
 
     private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel)
     {
-        var query = format.Versioned(new MapMessages.Get([Given.NotNull(key)]));
+        var query = format.Versioned(new MapMessages.Get([ArgumentChecks.NotNull(key)]));
         return (await record.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false)).FirstOrDefault();
     }
 
@@ -391,8 +391,8 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
         return (items, unreadable);
     }
 
-    private const int ItemsAtOnce = 1024;
-    private const int WritesAtOnce = 64;
-    private const int UpdatesAtOnce = 16;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
+    private const int ItemsPerChunk = 1024;
+    private const int PendingWritesMax = 64;
+    private const int ConcurrentUpdatesMax = 16;
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(5);
 }

@@ -17,7 +17,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
 
     /// <param name="key">The item's key.</param>
     /// <param name="text">The JSON text that <see cref="ToText()"/> returned.</param>
-    public StoredItem(string key, byte[] text) : this(key, text[0] == '{' ? Literal.Boolean.True : LiteralReader.ReadOwn(text), Literal.Map.Empty)
+    public StoredItem(string key, byte[] text) : this(key, text[0] == '{' ? Literal.Boolean.True : LiteralReader.ReadTrusted(text), Literal.Map.Empty)
     {
         if (text[0] == '{') (_properties, _text) = (null, text);
     }
@@ -28,7 +28,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     public Literal? Itself { get; } = itself;
 
     /// <summary>The item's properties. In an item that is to be written, the value <see cref="ItemJson.Absent"/> removes a property.</summary>
-    public Literal.Map Properties => _properties ?? (Literal.Map)LiteralReader.ReadOwn(_text);
+    public Literal.Map Properties => _properties ?? (Literal.Map)LiteralReader.ReadTrusted(_text);
 
     /// <summary>The item's version (see <see cref="ItemVersions"/>), or null if the version was not requested.</summary>
     public string? Version { get; private set; }
@@ -75,14 +75,14 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <inheritdoc cref="ItemLayout.Field"/>
     public static string Field(string key, string property) => ItemLayout.Field(key, property);
 
-    /// <inheritdoc cref="ItemLayout.Of"/>
-    public static (string? Key, string Property) Of(string field) => ItemLayout.Of(field);
+    /// <inheritdoc cref="ItemLayout.ParseField"/>
+    public static (string? Key, string Property) Of(string field) => ItemLayout.ParseField(field);
 
     /// <summary>Returns a new random key.</summary>
     public static string NewKey() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>Returns the reason why a string cannot be a key, or null if it is a valid key.</summary>
-    public static string? WhyNoKey(string key)
+    public static string? ValidateKey(string key)
     {
         if (key.Length is 0 or >= RecordPayloads.NameUnitsMax)
             return $"'{Reject.Excerpt(key)}' cannot be a key: 1 to {RecordPayloads.NameUnitsMax - 1} characters";
@@ -96,8 +96,8 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// If earlier versions of an app have stored a property in two spellings, both are written. Names that this item has itself stay unchanged.
     /// </remarks>
     /// <param name="names">The property names that the stored item may have.</param>
-    /// <param name="isThere">Returns true if the stored item has a property with exactly this name.</param>
-    public StoredItem SpelledAs(IEnumerable<string> names, Func<string, bool> isThere)
+    /// <param name="exists">Returns true if the stored item has a property with exactly this name.</param>
+    public StoredItem SpelledAs(IEnumerable<string> names, Func<string, bool> exists)
     {
         var written = Properties;
         List<string> others = [.. names.Where(name => !written.Has(name))];
@@ -106,9 +106,9 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         var spelled = new List<KeyValuePair<string, Literal>>();
         foreach (var property in written.Entries)
         {
-            string[] here = [.. spellings[property.Key].Where(isThere)];
-            if (here.Length == 0 || isThere(property.Key)) spelled.Add(property);
-            foreach (string name in here) spelled.Add(new(name, property.Value));
+            string[] storedSpellings = [.. spellings[property.Key].Where(exists)];
+            if (storedSpellings.Length == 0 || exists(property.Key)) spelled.Add(property);
+            foreach (string name in storedSpellings) spelled.Add(new(name, property.Value));
         }
         return With(Literal.Map.FromPairs([.. spelled]));
     }
@@ -117,10 +117,11 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <param name="old">The stored item. If it has a written property only in another spelling, that spelling is removed.</param>
     public StoredItem InOwnSpelling(StoredItem old)
     {
-        var (written, had) = (Properties, old.Properties);
+        var (written, storedProperties) = (Properties, old.Properties);
         var own = written.Entries.ToArray().ToLookup(property => property.Key, StringComparer.OrdinalIgnoreCase);
-        KeyValuePair<string, Literal>[] others = [.. had.Entries.ToArray().Where(property => !written.Has(property.Key) && own.Contains(property.Key))
-            .Select(property => own[property.Key].Any(each => had.Has(each.Key)) ? property : new(property.Key, ItemJson.Absent))];
+        KeyValuePair<string,
+        Literal>[] others = [.. storedProperties.Entries.ToArray().Where(property => !written.Has(property.Key) && own.Contains(property.Key))
+            .Select(property => own[property.Key].Any(each => storedProperties.Has(each.Key)) ? property : new(property.Key, ItemJson.Absent))];
         return others.Length == 0 ? this : With(Literal.Map.FromPairs([.. written.Entries, .. others]));
     }
 
@@ -145,8 +146,8 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <summary>Returns a copy that, when written, removes each of the given properties that this item lacks.</summary>
     public StoredItem WithoutOthers(IEnumerable<string> properties)
     {
-        var lacking = properties.Where(name => !Properties.Has(name));
-        KeyValuePair<string, Literal>[] others = [.. lacking.Select(name => KeyValuePair.Create(name, ItemJson.Absent))];
+        var missing = properties.Where(name => !Properties.Has(name));
+        KeyValuePair<string, Literal>[] others = [.. missing.Select(name => KeyValuePair.Create(name, ItemJson.Absent))];
         return others.Length == 0 ? this : With(Literal.Map.FromPairs([.. Properties.Entries, .. others]));
     }
 

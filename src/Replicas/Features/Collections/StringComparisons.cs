@@ -49,7 +49,7 @@ internal static class StringComparisons
         protected override Expression VisitMethodCall(MethodCallExpression node)
         {
             bool isExplicit = node.Method.Name == nameof(string.Compare) && node.Type == typeof(int) && MakeOrdinal(node) == node;
-            if (!isExplicit || !node.Arguments.Any(IsSorted) || node.Arguments.Prepend(node.Object).Any(SaysOrdinal)) return base.VisitMethodCall(node);
+            if (!isExplicit || !node.Arguments.Any(IsSorted) || node.Arguments.Prepend(node.Object).Any(SpecifiesOrdinal)) return base.VisitMethodCall(node);
             throw new ArgumentException($"the query orders {order.Body} ordinally, but a condition compares it in another way, so pages would skip items. "
                 + "Use string.CompareOrdinal, or After for the next page");
         }
@@ -67,7 +67,7 @@ internal static class StringComparisons
             _ => inCondition is null && inOrder is null,
         };
 
-        private bool SaysOrdinal(Expression? part)
+        private bool SpecifiesOrdinal(Expression? part)
         {
             if (part is null || part.Type == typeof(string) || !QueryExpressions.TryEvaluate(part, item, out object? value)) return false;
             return value is StringComparison.Ordinal or CompareOptions.Ordinal || StringComparer.Ordinal.Equals(value);

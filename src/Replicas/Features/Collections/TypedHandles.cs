@@ -38,16 +38,16 @@ internal static class TypedHandles
         INamedObjects objects, string name, Func<string, Literal.Map> create, bool isPrivate, AuthorityRules? authority, CancellationToken cancel)
     {
         var target = await objects.OpenAsync(name, seed => authority?.WriteTo(create(seed)) ?? create(seed), isPrivate, cancel).ConfigureAwait(false);
-        var found = target.Now.Object;
+        var found = target.Current.Object;
         var (wanted, actual) = (TypeIdOf<THandle>(), found.TypeId);
-        bool isHere = actual.Length > 0;
+        bool hasArrived = actual.Length > 0;
         // The real type of a private object is known only after this device has become a member.
-        if (isHere && actual != SealedType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
+        if (hasArrived && actual != SealedType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(actual)}, not {type.Title}: take another name"));
         // Create a new handle, so that the change stream of an existing object starts now, whether the object was just created or was found.
-        var handle = new ObjectHandle(found.Host, found.Id) { TypeId = actual, Followed = isHere ? null : wanted };
-        if (isPrivate) handle = handle.OnlyPrivate();
-        if (isHere) await handle.CheckPrivateAsync(cancel).ConfigureAwait(false);
+        var handle = new ObjectHandle(found.Host, found.Id) { TypeId = actual, ExpectedTypeId = hasArrived ? null : wanted };
+        if (isPrivate) handle = handle.RequirePrivate();
+        if (hasArrived) await handle.CheckPrivateAsync(cancel).ConfigureAwait(false);
         return await OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
     }
 

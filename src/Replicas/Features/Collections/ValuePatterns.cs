@@ -9,22 +9,22 @@ namespace Hhs.Actors.Collections;
 /// <param name="options">The options with which items are serialized.</param>
 internal sealed class ValuePatterns(JsonSerializerOptions options)
 {
-    private JsonSerializerOptions Marking => field ??= WithMarks(options);
+    private JsonSerializerOptions MarkingOptions => field ??= WithMarks(options);
 
     /// <summary>Returns the pattern of a value, or null if the value contains no decimal or timestamp to mark.</summary>
     /// <param name="value">The value.</param>
     /// <param name="written">The serialized value.</param>
     public Literal? Of<TValue>(TValue value, Literal written)
     {
-        var pattern = ItemJson.Read(JsonSerializer.SerializeToElement(value, Marking.GetTypeInfo(typeof(TValue))), typeof(TValue).Name);
+        var pattern = ItemJson.Read(JsonSerializer.SerializeToElement(value, MarkingOptions.GetTypeInfo(typeof(TValue))), typeof(TValue).Name);
         return pattern.Equals(written) ? null : pattern;
     }
 
     // The app's own converters take priority over the markers, so their output is compared exactly.
-    private static JsonSerializerOptions WithMarks(JsonSerializerOptions options) => new(options) { Converters = { Numbers, Moments } };
+    private static JsonSerializerOptions WithMarks(JsonSerializerOptions options) => new(options) { Converters = { Numbers, Timestamps } };
 
     private static readonly Mark<decimal> Numbers = new(EqualValues.NumberMark);
-    private static readonly Mark<DateTimeOffset> Moments = new(EqualValues.MomentMark);
+    private static readonly Mark<DateTimeOffset> Timestamps = new(EqualValues.MomentMark);
 
     private sealed class Mark<TValue>(string mark) : JsonConverter<TValue>
     {

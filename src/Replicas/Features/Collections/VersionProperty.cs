@@ -34,22 +34,22 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
     }
 
     /// <summary>Modifies the JSON metadata of a type so that its version is never serialized, even in an item nested in another item.</summary>
-    public static void LeaveOut(JsonTypeInfo type)
+    public static void OmitFromJson(JsonTypeInfo type)
     {
         foreach (var marked in type.Properties.Where(each => each.PropertyType == typeof(string) && each.Has<VersionAttribute>()))
         {
             marked.ShouldSerialize = static (_, _) => false;
-            marked.CustomConverter = new TextOrNull();
+            marked.CustomConverter = new StringOrNullConverter();
         }
     }
 
     /// <summary>Returns the version in a deserialized item.</summary>
-    public string? In(object item) => (string?)property.Get!(item);
+    public string? GetValue(object item) => (string?)property.Get!(item);
 
     /// <summary>
     /// Appends the version to an item's JSON. It comes last, so it overrides a property that another program has stored under the same name.
     /// </summary>
-    public byte[] Into(ReadOnlySpan<byte> item, string? version) =>
+    public byte[] AppendTo(ReadOnlySpan<byte> item, string? version) =>
         [.. item[..^1], .. item.Length > 2 ? ","u8 : [], .. _name, (byte)':', .. version is null ? "null"u8 : JsonText.Write((Literal)version), (byte)'}'];
 
     /// <summary>Creates the exception for a collection that cannot fill the property.</summary>
@@ -59,7 +59,7 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
         new(new(RejectCode.InvalidOperation, $"{marked.DeclaringType.Name}.{marked.Name} is a [Version], which {why}"));
 
     /// <summary>Reads any value other than a string as null, because an earlier version of the app may have stored a number under the name.</summary>
-    private sealed class TextOrNull : JsonConverter<string>
+    private sealed class StringOrNullConverter : JsonConverter<string>
     {
         public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {

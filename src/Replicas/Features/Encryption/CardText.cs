@@ -20,7 +20,7 @@ internal static class CardText
         if (!plain.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
         {
             string begins = string.Concat(plain.Take(20).Select(c => char.IsControl(c) ? '?' : c));
-            return Reject.Refuse(RejectCode.Malformed, $"'{begins}' is not a card: {Advice.ExpectedCard} ({Prefix}...)", out why);
+            return Reject.Refuse(RejectCode.Malformed, $"'{begins}' is not a card: {MessageHints.ExpectedCard} ({Prefix}...)", out why);
         }
         var bytes = new byte[plain.Length];
         // TryDecodeFromChars is not used, because it throws on invalid input.

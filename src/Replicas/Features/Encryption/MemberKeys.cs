@@ -19,22 +19,22 @@ namespace Hhs.Actors.Private;
 internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
 {
     /// <summary>All keys, the newest last.</summary>
-    public IReadOnlyList<MemberSecret> All => [.. Signing().Select(SecretOf)];
+    public IReadOnlyList<MemberSecret> All => [.. SigningKeys().Select(SecretOf)];
 
     /// <summary>The node's own key.</summary>
     public MemberSecret First => SecretOf(identity);
 
     /// <summary>The ids of all keys, the newest last.</summary>
-    public IReadOnlyList<KeyId> Ids => [.. Signing().Select(key => key.KeyId)];
+    public IReadOnlyList<KeyId> Ids => [.. SigningKeys().Select(key => key.KeyId)];
 
     /// <summary>Returns the ids of a store's additional member keys, without the node's own key. Reading them needs no secret.</summary>
-    public static IEnumerable<KeyId> IdsIn(IJournal store) => store.Settings(StoreKeys.Member).Select(kept => IdIn(kept.Key)).OfType<KeyId>();
+    public static IEnumerable<KeyId> IdsIn(IJournal store) => store.Settings(StoreKeys.Member).Select(setting => IdIn(setting.Key)).OfType<KeyId>();
 
     /// <summary>Returns true if the key belongs to this device.</summary>
     public bool Has(KeyId key) => key == identity.KeyId || Ids.Contains(key);
 
     /// <summary>Returns the secret of a key, or null if the key does not belong to this device.</summary>
-    public MemberSecret? Find(KeyId key) => Signing().FirstOrDefault(one => one.KeyId == key) is { } found ? SecretOf(found) : null;
+    public MemberSecret? Find(KeyId key) => SigningKeys().FirstOrDefault(candidate => candidate.KeyId == key) is { } found ? SecretOf(found) : null;
 
     /// <summary>Creates and stores a new key. It is random instead of derived, because a thief may have copied all of the device's secrets.</summary>
     public MemberSecret Add(IRandomSource? random = null)
@@ -43,17 +43,17 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
         var seed = new byte[SecretKey.SeedBytes];
         key.CopySeedTo(seed);
         int number = journal!.Settings(StoreKeys.Member).Count + 1;
-        journal.PutSetting(string.Create(CultureInfo.InvariantCulture, $"{StoreKeys.Member}{number:D4} {key.KeyId}"), Hidden(seed, key.KeyId));
+        journal.PutSetting(string.Create(CultureInfo.InvariantCulture, $"{StoreKeys.Member}{number:D4} {key.KeyId}"), Mask(seed, key.KeyId));
         return SecretOf(key);
     }
 
-    private IEnumerable<SecretKey> Signing()
+    private IEnumerable<SecretKey> SigningKeys()
     {
         yield return identity;
-        foreach (var (name, hidden) in journal?.Settings(StoreKeys.Member) ?? [])
+        foreach (var (name, masked) in journal?.Settings(StoreKeys.Member) ?? [])
         {
-            if (hidden.Length != SecretKey.SeedBytes || IdIn(name) is not { } id) continue;
-            var key = SecretKey.FromSeed(Hidden(hidden.Span, id));
+            if (masked.Length != SecretKey.SeedBytes || IdIn(name) is not { } id) continue;
+            var key = SecretKey.FromSeed(Mask(masked.Span, id));
             if (key.KeyId == id) yield return key;   // A mismatch means that the key was stored under another identity.
         }
     }
@@ -61,7 +61,7 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
     private static KeyId? IdIn(string setting) => KeyId.TryParse(setting.Split(' ')[^1], out var id) ? id : null;
 
     // Encrypts or decrypts a seed with the node's key, because that key can be protected by a passphrase, and the store cannot.
-    private byte[] Hidden(ReadOnlySpan<byte> seed, KeyId id) => Derivation.Xor(seed, First.Derive("member", id.Hash.ToBytes()));
+    private byte[] Mask(ReadOnlySpan<byte> seed, KeyId id) => KeyDerivation.Xor(seed, First.Derive("member", id.Hash.ToBytes()));
 
     private MemberSecret SecretOf(SecretKey key) => Secrets.GetValue(identity, _ => []).GetOrAdd(key.KeyId, _ => new(key));
 

@@ -13,10 +13,11 @@ namespace Hhs.Actors.Private;
 internal static class PrivateObjects
 {
     /// <summary>Returns the ids of all private objects in the store.</summary>
-    public static IReadOnlyList<ContentHash> In(IJournal journal) => [.. journal.Objects.Select(one => one.ObjectId).Where(id => Is(journal, id))];
+    public static IReadOnlyList<ContentHash> In(IJournal journal) =>
+        [.. journal.Objects.Select(summary => summary.ObjectId).Where(id => IsPrivate(journal, id))];
 
     /// <summary>Returns the id of the home object of the store's user, or null if there is none. That object is internal, and hidden from users.</summary>
-    public static ContentHash? HomeIn(IJournal journal) => HomeBeginning.In(journal) is [var create, ..] ? create.Hash : null;
+    public static ContentHash? HomeIn(IJournal journal) => HomeFirstEntries.In(journal) is [var create, ..] ? create.Hash : null;
 
     /// <summary>
     /// Sorts objects into the order in which they are offered to peers.
@@ -25,26 +26,26 @@ internal static class PrivateObjects
     public static IEnumerable<ContentHash> HomeAndSmallestFirst(IEnumerable<ObjectSummary> stored, IJournal journal)
     {
         var home = HomeIn(journal);
-        return stored.OrderBy(one => one.ObjectId != home).ThenBy(one => one.EntryCount).Select(one => one.ObjectId);
+        return stored.OrderBy(summary => summary.ObjectId != home).ThenBy(summary => summary.EntryCount).Select(summary => summary.ObjectId);
     }
 
     /// <summary>Returns the ids of the user's home object, and of the home objects of this device's earlier recovery phrases.</summary>
     public static IReadOnlySet<ContentHash> HomesIn(IJournal journal)
     {
-        var homes = journal.Settings(StoreKeys.FormerHome).Select(kept => ContentHash.Parse(kept.Key.AsSpan(StoreKeys.FormerHome.Length))).ToHashSet();
+        var homes = journal.Settings(StoreKeys.FormerHome).Select(setting => ContentHash.Parse(setting.Key.AsSpan(StoreKeys.FormerHome.Length))).ToHashSet();
         if (HomeIn(journal) is { } home) homes.Add(home);
         return homes;
     }
 
     /// <summary>Returns true if the object is stored and private.</summary>
-    public static bool Is(IJournal journal, ContentHash id) =>
+    public static bool IsPrivate(IJournal journal, ContentHash id) =>
         journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Type) >= 0 && LiteralReader.TryRead(create.Span, out var literal, out _)
             && (literal as Literal.Map)?.Text("type") == SealedType.Id;
 
     /// <summary>
     /// Returns true if the object looks like any user's home object: it is private, and was created by the owner's own key instead of a device with a card.
     /// </summary>
-    public static bool IsHome(IJournal journal, ContentHash id) => Is(journal, id) && journal.TryReadPayload(id, id, out var create)
+    public static bool IsHome(IJournal journal, ContentHash id) => IsPrivate(journal, id) && journal.TryReadPayload(id, id, out var create)
         && LiteralReader.TryRead(create.Span, out var literal, out _) && literal is Literal.Map map && !map.Has("change");
 
     /// <summary>Returns true if the user owns any private object in the store.</summary>
@@ -54,10 +55,10 @@ internal static class PrivateObjects
     /// <summary>Returns the reason why an object cannot be private, or null if it can. Such an object would be unreadable.</summary>
     /// <param name="create">The create payload of the contents.</param>
     /// <param name="types">The registered types.</param>
-    public static Reject? WhyNot(Literal.Map create, TypeRegistry types)
+    public static Reject? WhyNotPrivate(Literal.Map create, TypeRegistry types)
     {
         string type = create.Text("type") ?? "";
-        if (RuleSet.IsOfOriginal(type) || !types.TryGet(type, out var known) || !known.CanBeNested)
+        if (RuleSet.IsTypeScriptType(type) || !types.TryGet(type, out var known) || !known.CanBeNested)
             return new(RejectCode.Unsupported, $"an object of the type '{Reject.Excerpt(type)}' cannot be private");
         return AuthorityRules.Read(create) is null ? null
             : new(RejectCode.InvalidOperation, "a private object has members with roles, and cannot use a permissions object");

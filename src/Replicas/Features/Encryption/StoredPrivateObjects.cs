@@ -6,24 +6,24 @@ namespace Hhs.Actors.Private;
 /// <param name="journal">The store.</param>
 internal sealed class StoredPrivateObjects(IJournal journal)
 {
-    private readonly Lock _turn = new();
+    private readonly Lock _lock = new();
     private readonly HashSet<ContentHash> _ids = [];
     private long _next;   // The number of the first object that has not been checked.
 
     /// <summary>Returns the current private objects, each with its number of entries.</summary>
-    public IReadOnlyList<ObjectSummary> Now()
+    public IReadOnlyList<ObjectSummary> Current()
     {
-        lock (_turn)
+        lock (_lock)
         {
-            foreach (var one in journal.ObjectsFrom(_next))
+            foreach (var item in journal.ObjectsFrom(_next))
             {
-                if (PrivateObjects.Is(journal, one.ObjectId)) _ids.Add(one.ObjectId);
-                _next = Math.Max(_next, one.Number + 1);
+                if (PrivateObjects.IsPrivate(journal, item.ObjectId)) _ids.Add(item.ObjectId);
+                _next = Math.Max(_next, item.Number + 1);
             }
             if (_ids.Count == 0) return [];
-            ObjectSummary[] here = [.. journal.Objects.Where(one => _ids.Contains(one.ObjectId))];
-            _ids.IntersectWith(here.Select(one => one.ObjectId));
-            return here;
+            ObjectSummary[] stored = [.. journal.Objects.Where(item => _ids.Contains(item.ObjectId))];
+            _ids.IntersectWith(stored.Select(item => item.ObjectId));
+            return stored;
         }
     }
 }

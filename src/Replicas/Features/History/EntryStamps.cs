@@ -17,12 +17,12 @@ namespace Hhs.Actors.Objects;
 /// </remarks>
 internal sealed class EntryStamps
 {
-    private static readonly ConditionalWeakTable<ReplicatedObject, EntryStamps> Kept = [];
+    private static readonly ConditionalWeakTable<ReplicatedObject, EntryStamps> Caches = [];
 
     private readonly ReplicatedObject _object;
-    private readonly Dictionary<int, Write> _read = [];
+    private readonly Dictionary<int, Write> _cache = [];
     private readonly Dictionary<(string? Name, string? Key), ChangeAuthor> _authors = [];
-    private long _latest;
+    private long _latestValidTime;
 
     private EntryStamps(ReplicatedObject obj) => _object = obj;
 
@@ -39,34 +39,35 @@ internal sealed class EntryStamps
     /// <exception cref="Model.Parts.NotHeldException">The object is a partial copy.</exception>
     public static EntryStamps Of(ReplicatedObject obj, long now)
     {
-        if (obj.Scope.Held is not null) throw new Model.Parts.NotHeldException(HistoryMessages.OnlyPart.Detail);
-        var stamps = Kept.GetValue(obj, static each => new(each));
-        stamps._latest = now + SkewMax;
+        if (obj.Scope.PartialData is not null) throw new Model.Parts.NotHeldException(HistoryMessages.OnlyPart.Detail);
+        var stamps = Caches.GetValue(obj, static each => new(each));
+        stamps._latestValidTime = now + SkewMax;
         return stamps;
     }
 
     /// <summary>Returns an entry's time and writer. The time is 0 if it is missing or in the future. Equal writers share one instance.</summary>
-    public (long Time, ChangeAuthor By) this[int entry] => WriteOf(entry) is var write && write.Claimed <= _latest ? (write.Claimed, write.By) : (0, write.By);
+    public (long Time, ChangeAuthor By) this[int entry] =>
+        WriteOf(entry) is var write && write.Claimed <= _latestValidTime ? (write.Claimed, write.By) : (0, write.By);
 
     /// <summary>Returns the history data of an entry. An entry with <see cref="Stamp.Shared"/> takes the stamp of the undo entry that follows it.</summary>
     public Write WriteOf(int entry)
     {
-        if (_read.TryGetValue(entry, out var write)) return write;
-        List<int> alike = [entry];
+        if (_cache.TryGetValue(entry, out var write)) return write;
+        List<int> sameStamp = [entry];
         write = Read(entry);
-        while (write.Undo == Stamp.Shared.Mark && write.By.KeyId is null && NextAfter(alike[^1]) is var next and > 0)
+        while (write.Undo == Stamp.Shared.Mark && write.By.KeyId is null && SuccessorOf(sameStamp[^1]) is var next and > 0)
         {
             write = Read(next) is { Undo: not null } undo ? undo : write with { Undo = null };
-            if (write.Undo is not null) alike.Add(next);
+            if (write.Undo is not null) sameStamp.Add(next);
         }
-        foreach (int each in alike) _read[each] = write;
+        foreach (int each in sameStamp) _cache[each] = write;
         return write;
     }
 
     /// <summary>Loads entries into the cache in storage order. In any other order, reading one entry costs as much as reading all its neighbours.</summary>
-    public void ReadAll(IEnumerable<int> entries)
+    public void Preload(IEnumerable<int> entries)
     {
-        int[] unread = [.. entries.Where(entry => !_read.ContainsKey(entry))];
+        int[] unread = [.. entries.Where(entry => !_cache.ContainsKey(entry))];
         Array.Sort(unread);
         foreach (int entry in unread) _ = this[entry];
     }
@@ -88,18 +89,18 @@ internal sealed class EntryStamps
         string? key = SignerOf(entry);
         if (!_authors.TryGetValue((stamp.Name, key), out var by))
             _authors.Add((stamp.Name, key), by = new(stamp.Name, KeyId.TryParse(key, out var id) ? id : null));
-        return new(stamp.Time, by, int.CreateSaturating(RemovedBy(payload, _object)), stamp.IsOfUndo ? stamp.Mark : null);
+        return new(stamp.Time, by, int.CreateSaturating(RemovedBy(payload, _object)), stamp.IsUndo ? stamp.Mark : null);
     }
 
     // Returns the first direct successor of an entry among the next few arrivals, or 0 if there is none.
-    private int NextAfter(int entry) => Enumerable.Range(entry + 1, Math.Min(ArrivalsBetweenMax, _object.Scope.Log.Count - entry - 1))
+    private int SuccessorOf(int entry) => Enumerable.Range(entry + 1, Math.Min(ArrivalsBetweenMax, _object.Scope.Log.Count - entry - 1))
         .FirstOrDefault(next => _object.Scope.Log.PrevOf(next).Contains(entry));
 
     private static long RemovedBy(Literal? operation, ReplicatedObject? target) => operation is not Literal.Map map ? 0 : map.Text("action") switch
     {
-        "update" => RemovedBy(map["updatePayload"], ContentHash.TryParse(map.Text("elementHash"), out var id) ? target?.Nested(id) : null),
+        "update" => RemovedBy(map["updatePayload"], ContentHash.TryParse(map.Text("elementHash"), out var id) ? target?.FindNested(id) : null),
         "op" => RemovedBy(map["payload"], null),
-        "delete" when RunOperation.TryRead(GuardedObject.Bare(map), "") is RunOperation.Delete(var ranges) =>
+        "delete" when RunOperation.TryRead(GuardedObject.WithoutEnvelope(map), "") is RunOperation.Delete(var ranges) =>
             ranges.Sum(range => (long)range.Count) * (target is ReplicatedSequence ? ItemWeight : CharacterWeight),
         "delete" or "remove" or "clear" => (map["fields"] is Literal.Array fields ? fields.Items.Length : 1) * ItemWeight,
         _ => 0,
@@ -108,7 +109,7 @@ internal sealed class EntryStamps
     // Returns a key only if the type has verified the signature, because an unverified payload can name any author.
     private string? SignerOf(int entry) => _object switch
     {
-        GuardedObject ours => ours.AuthorOf(entry),
+        GuardedObject guarded => guarded.AuthorOf(entry),
         ReplicatedSet set => set.Authority?.AuthorOf(entry) ?? set.Scope.Container?.AuthorOf(entry),
         ReplicatedSpace or ReplicatedCapabilities => _object.Scope.PayloadOf(entry).Text(SignedPayload.Author),
         _ => null,

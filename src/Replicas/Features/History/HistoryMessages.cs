@@ -82,21 +82,21 @@ internal static class HistoryMessages
         {
             var (stamps, view) = (EntryStamps.Of(target, Now), target.View(at));
             var authors = new Dictionary<string, Authorship>(StringComparer.Ordinal);
-            foreach (string field in target.FieldsEver)
+            foreach (string field in target.AllFieldNames)
             {
                 // The item's own field is enough, because each change to a property also writes that field.
-                if (ItemLayout.Of(field) is not ({ } key, "")) continue;
-                int[] writes = [.. view.Entries(field).Where(entry => target.CandidateOf(entry, field).Value is not null)];
+                if (ItemLayout.ParseField(field) is not ({ } key, "")) continue;
+                int[] writes = [.. view.LatestWrites(field).Where(entry => target.CandidateOf(entry, field).Value is not null)];
                 if (writes.Length > 0) authors.Add(key, stamps.AuthorshipOf(writes.MaxBy(entry => stamps[entry].Time)));
             }
             return authors;
         }
     }
 
-    private static ShownRun[] RunsOf(RunView view, EntryStamps stamps)
+    private static VisibleRun[] RunsOf(RunView view, EntryStamps stamps)
     {
-        ShownRun[] runs = [.. ShownRun.Of(view)];
-        stamps.ReadAll(runs.Select(run => run.Entry));
+        VisibleRun[] runs = [.. VisibleRun.Of(view)];
+        stamps.Preload(runs.Select(run => run.Entry));
         return runs;
     }
 
@@ -106,7 +106,7 @@ internal static class HistoryMessages
         public TextPart? With(TextPart next)
         {
             var both = new TextPart(Length + next.Length, By, Math.Min(Earliest, next.Earliest), Math.Max(Latest, next.Latest));
-            return By == next.By && both.Latest - both.Earliest < ChangeBounds.Pause ? both : null;
+            return By == next.By && both.Latest - both.Earliest < ChangeGrouper.Pause ? both : null;
         }
     }
 

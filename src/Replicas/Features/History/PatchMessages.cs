@@ -19,7 +19,7 @@ internal static class PatchMessages
     {
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-            ObjectTypes.Refuse("an undo cannot be combined with other commands", out why);
+            CommandHelpers.Refuse("an undo cannot be combined with other commands", out why);
     }
 
     /// <summary>Reverts entries, which may be given in any order. Entries that do not support undo are skipped.</summary>
@@ -46,7 +46,7 @@ internal static class PatchMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             why = default;
-            if (Inner is not { } inner) return ObjectTypes.Sign(target, Payload, at, author);
+            if (Inner is not { } inner) return CommandHelpers.Sign(target, Payload, at, author);
             return new ObjectMessages.Update(ContentHash.Parse(Payload.Text("elementHash")), inner).Build(target, at, author, out why);
         }
     }
@@ -62,10 +62,10 @@ internal static class PatchMessages
         private static bool HasUndo(ReplicatedObject target, int entry)
         {
             var scope = target.Scope;
-            bool isAboutRights = scope.TagsOf(entry, ObjectAuthority.RefVersionKey).Any() || scope.TagsOf(entry, ObjectScope.OutsideKey).Any();
+            bool isAboutRights = scope.TagsOf(entry, ObjectAuthority.RefVersionKey).Any() || scope.TagsOf(entry, ObjectScope.ExternalPermissionsKey).Any();
             if (entry == 0 || isAboutRights || target.Description?.Patch is null) return false;
             if (scope.TagsOf(entry, ReplicatedRecord.ChildKey).Select(tag => tag.ValueAsHash).FirstOrDefault() is { } id && id != scope.Log.HashOf(entry))
-                return target.Nested(id) is { } child && HasUndo(child, entry);
+                return target.FindNested(id) is { } child && HasUndo(child, entry);
             return ReplicatedSet.In(target)?.Create.ContentType is null;
         }
     }

@@ -4,14 +4,14 @@ namespace Hhs.Actors.Objects;
 
 /// <summary>Settings for the stamps (writer name and time) on the writes of a peer or one of its pages. HOCON: <c>hhs.name</c>, <c>hhs.times</c>.</summary>
 /// <param name="name">The name that other people see in the history; null for no name.</param>
-/// <param name="tellsTimes">Whether stamps include the time of the write.</param>
-internal sealed class StampSettings(string? name, bool tellsTimes)
+/// <param name="includesTime">Whether stamps include the time of the write.</param>
+internal sealed class StampSettings(string? name, bool includesTime)
 {
-    private readonly string? _name = Stamp.Clean(name);
+    private readonly string? _name = Stamp.NormalizeName(name);
 
     /// <summary>Returns the stamp for a write at the current time.</summary>
-    public Stamp Now(TimeProvider clock) => new(tellsTimes ? clock.GetUtcNow().ToUnixTimeMilliseconds() : 0, null, _name);
+    public Stamp Now(TimeProvider clock) => new(includesTime ? clock.GetUtcNow().ToUnixTimeMilliseconds() : 0, null, _name);
 
     /// <summary>The default settings, which record times but no name.</summary>
-    public static readonly StampSettings Default = new(null, tellsTimes: true);
+    public static readonly StampSettings Default = new(null, includesTime: true);
 }

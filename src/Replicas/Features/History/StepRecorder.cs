@@ -9,7 +9,7 @@ internal static class StepRecorder
     /// <summary>Sends a write. Inside an undo step, also records its entries, even if the write fails halfway.</summary>
     public static Task<ObjectProtocol.Applied> SendWriteAsync(ObjectHandle handle, object message, CancellationToken cancel)
     {
-        if (cancel.IsCancellationRequested || OpenStep.Enter() is not { } step)
+        if (cancel.IsCancellationRequested || ActiveUndoStep.Enter() is not { } step)
             return handle.SendAsync<ObjectProtocol.Applied>(message, cancel);
         // The caller may cancel the wait, but the step must still learn which entries were written.
         return SendInStepAsync(handle, message, step).WaitAsync(cancel);
@@ -18,20 +18,20 @@ internal static class StepRecorder
     /// <summary>Adds entries that an earlier attempt of the same call wrote to the caller's undo step, if there is one.</summary>
     public static void AddToStep(ObjectHandle handle, IReadOnlyList<ContentHash> entries)
     {
-        if (OpenStep.Enter() is not { } step) return;
+        if (ActiveUndoStep.Enter() is not { } step) return;
         step.Add(handle.Host, handle.Root, entries);
         step.Leave();
     }
 
-    private static async Task<ObjectProtocol.Applied> SendInStepAsync(ObjectHandle handle, object message, OpenStep step)
+    private static async Task<ObjectProtocol.Applied> SendInStepAsync(ObjectHandle handle, object message, ActiveUndoStep step)
     {
-        Byline Named(Byline? by) => (by ?? new()) with { Name = by?.Name ?? step.Name };
+        Byline WithWriterName(Byline? by) => (by ?? new()) with { Name = by?.Name ?? step.Name };
         try
         {
             var applied = await handle.SendAsync<ObjectProtocol.Applied>(message switch
             {
-                ObjectProtocol.Apply one => one with { By = Named(one.By) },
-                ObjectProtocol.ApplyAll all => all with { By = Named(all.By) },
+                ObjectProtocol.Apply one => one with { By = WithWriterName(one.By) },
+                ObjectProtocol.ApplyAll all => all with { By = WithWriterName(all.By) },
                 _ => message,
             }).ConfigureAwait(false);
             step.Add(handle.Host, handle.Root, applied.Entries);

@@ -14,8 +14,8 @@ internal sealed class Timeline
     private readonly ObjectScope _scope;
     private readonly DagLog _log;
     private readonly EntryStamps _stamps;
-    private readonly Func<int, bool>? _counts;
-    private readonly int _made;   // The index of the entry that created the object.
+    private readonly Func<int, bool>? _takesEffect;
+    private readonly int _createEntry;   // The index of the entry that created the object.
     private readonly List<(long Time, int Entry)> _order = [];
     private readonly List<Range> _spans = [];   // The changes that lie completely within this page.
     private DagVersion _older;   // The version that contains everything before this page.
@@ -27,9 +27,9 @@ internal sealed class Timeline
     public Timeline(ReplicatedObject obj, DagVersion at, long now, int entries = PageEntries)
     {
         (_scope, _log, _stamps) = (obj.Scope, obj.Scope.Log, EntryStamps.Of(obj, now));
-        _counts = CountedEntries.Of(obj);
-        _log.TryIndex(obj.Id, out _made);
-        while (!TryTake(at, entries)) entries *= 2;
+        _takesEffect = EffectiveEntries.Of(obj);
+        _log.TryIndex(obj.Id, out _createEntry);
+        while (!TryLoadPage(at, entries)) entries *= 2;
     }
 
     /// <summary>Returns the changes, newest first. The next page is the timeline at the last change's <see cref="HistoryChange.Before"/>.</summary>
@@ -42,11 +42,11 @@ internal sealed class Timeline
         int start = spans is [var first, ..] ? first.Start.Value : 0;
         int end = _order.FindIndex(start, each => each.Entry == upTo) is var last and >= 0 ? last + 1 : _order.Count;
         var changes = new List<HistoryChange>(spans.Count);
-        var before = With(_older, _order[..start]);
+        var before = Extend(_older, _order[..start]);
         foreach (var span in spans.TakeWhile(span => span.Start.Value < end))
         {
             var entries = _order[span.Start..Math.Min(span.End.Value, end)];
-            var version = With(before, entries);
+            var version = Extend(before, entries);
             changes.Add(ChangeOf(entries, before, version));
             before = version;
         }
@@ -56,65 +56,66 @@ internal sealed class Timeline
 
     // Loads a page of this many entries. Returns false if the page is too small to contain a complete change.
     [MemberNotNull(nameof(_older))]
-    private bool TryTake(DagVersion at, int entries)
+    private bool TryLoadPage(DagVersion at, int entries)
     {
         var latest = new List<int>();   // This includes entries of the other objects that share the log.
-        int cut = at.Tips.Length > 0 ? at.Tips[^1] : _made;
-        for (int own = 0; cut > _made && own < entries; cut--)
+        int cut = at.Tips.Length > 0 ? at.Tips[^1] : _createEntry;
+        for (int writeCount = 0; cut > _createEntry && writeCount < entries; cut--)
         {
             if (!_log.Includes(at, cut)) continue;
             latest.Add(cut);
-            if (IsOwn(cut)) own++;
+            if (IsEffectiveWrite(cut)) writeCount++;
         }
         latest.Reverse();
         var below = latest.SelectMany(entry => _log.PrevOf(entry).ToArray()).Concat(at.Tips.ToArray()).Where(entry => entry <= cut);
-        _older = cut <= _made ? _log.VersionOf(_made) : _log.MinimalVersionOf(below);
-        PutInOrder(latest);
+        _older = cut <= _createEntry ? _log.VersionOf(_createEntry) : _log.MinimalVersionOf(below);
+        SortByTime(latest);
         // Entries before the page can belong to the first change that follows them in time, or to an earlier change. Such changes are omitted.
-        long oldUntil = _older.Tips.ToArray().Select(ToldBy).DefaultIfEmpty().Max();
-        int doubtful = cut <= _made ? -1 : _order.Count(each => each.Time < oldUntil);
-        _spans.AddRange(new ChangeBounds([.. _order.Select(each => _stamps.WriteOf(each.Entry))]).All().Where(span => span.Start.Value > doubtful));
-        return _spans.Count > 0 || cut <= _made;
+        long olderMaxTime = _older.Tips.ToArray().Select(ClaimedTimeOf).DefaultIfEmpty().Max();
+        int lastUncertainIndex = cut <= _createEntry ? -1 : _order.Count(each => each.Time < olderMaxTime);
+        _spans.AddRange(new ChangeGrouper([.. _order.Select(each => _stamps.WriteOf(each.Entry))]).Group().Where(span =>
+            span.Start.Value > lastUncertainIndex));
+        return _spans.Count > 0 || cut <= _createEntry;
     }
 
     // A rejected write has changed nothing, so the history leaves it out.
-    private bool IsOwn(int entry) => IsWrite(entry) && _counts?.Invoke(entry) != false;
+    private bool IsEffectiveWrite(int entry) => IsWrite(entry) && _takesEffect?.Invoke(entry) != false;
 
     // In a private object, the removal of a member is logged among the contents, but it is not a write to the contents.
     private bool IsWrite(int entry)
     {
-        if (entry <= _made) return false;
+        if (entry <= _createEntry) return false;
         if (_scope.Parent is not null) return _scope.HasTagsOf(entry);
-        return _scope.Outside is null || !_scope.TagsOf(entry, ObjectScope.OutsideKey).Any();
+        return _scope.ExternalPermissions is null || !_scope.TagsOf(entry, ObjectScope.ExternalPermissionsKey).Any();
     }
 
-    private void PutInOrder(List<int> latest)
+    private void SortByTime(List<int> latest)
     {
         var times = new Dictionary<int, long>(latest.Count);
         _order.Clear();
         foreach (int entry in latest)
         {
-            bool isOwn = IsOwn(entry);
-            long time = isOwn ? _stamps[entry].Time : 0;
+            bool isEffective = IsEffectiveWrite(entry);
+            long time = isEffective ? _stamps[entry].Time : 0;
             foreach (int prev in _log.PrevOf(entry)) time = Math.Max(time, TimeOf(prev));
             times.Add(entry, time);
-            if (isOwn) _order.Add((time, entry));
+            if (isEffective) _order.Add((time, entry));
         }
         _order.Sort();
 
-        long TimeOf(int prev) => times.TryGetValue(prev, out long time) ? time : ToldBy(prev);
+        long TimeOf(int prev) => times.TryGetValue(prev, out long time) ? time : ClaimedTimeOf(prev);
     }
 
-    private long ToldBy(int entry) => IsOwn(entry) ? _stamps[entry].Time : 0;
+    private long ClaimedTimeOf(int entry) => IsEffectiveWrite(entry) ? _stamps[entry].Time : 0;
 
-    private DagVersion With(DagVersion version, List<(long Time, int Entry)> entries) =>
+    private DagVersion Extend(DagVersion version, List<(long Time, int Entry)> entries) =>
         _log.MinimalVersionOf([.. version.Tips, .. entries.Select(each => each.Entry)]);
 
     private HistoryChange ChangeOf(List<(long Time, int Entry)> entries, DagVersion before, DagVersion version)
     {
         // Use the claimed times, not the sort times. In the sort order, one fast clock moves all later writes forward.
-        long[] told = [.. entries.Select(each => _stamps[each.Entry].Time).Where(time => time != 0).DefaultIfEmpty()];
-        var (began, ended) = (told.Min(), told.Max());
+        long[] claimedTimes = [.. entries.Select(each => _stamps[each.Entry].Time).Where(time => time != 0).DefaultIfEmpty()];
+        var (began, ended) = (claimedTimes.Min(), claimedTimes.Max());
         ChangeAuthor[] by = [.. entries.Select(each => _stamps[each.Entry].By).Distinct()];
         var last = _log.HashOf(entries[^1].Entry);
         return new(_log.PositionOf(version), _log.PositionOf(before), EntryStamps.TimeOf(began), EntryStamps.TimeOf(ended), by, entries.Count, last);

@@ -12,7 +12,7 @@ internal static class Dependents
         foreach (var other in journal.Objects.Select(o => o.ObjectId).Where(other => other != id))
         {
             cancel.ThrowIfCancellationRequested();
-            if (IsJudgedBy(other, id, journal)) return other;
+            if (DependsOn(other, id, journal)) return other;
         }
         foreach (var part in StoredPart.All(journal).Where(part => part != id))
         {
@@ -23,11 +23,11 @@ internal static class Dependents
         return null;
     }
 
-    private static bool IsJudgedBy(ContentHash other, ContentHash id, IJournal journal)
+    private static bool DependsOn(ContentHash other, ContentHash id, IJournal journal)
     {
         try
         {
-            return StoredReplica.References(other, journal).Contains(id);
+            return ReplicaStorage.References(other, journal).Contains(id);
         }
         catch (InvalidDataException)
         {

@@ -29,8 +29,8 @@ internal sealed class LocalPart(
     /// <inheritdoc cref="LocalObject.CallFailed"/>
     public Action<Exception>? CallFailed { get; init; }
 
-    /// <inheritdoc cref="StoredPart.MayName"/>
-    public Action<ContentHash>? MayName { get => _stored.MayName; set => _stored.MayName = value; }
+    /// <inheritdoc cref="StoredPart.OnAttachmentReference"/>
+    public Action<ContentHash>? OnAttachmentReference { get => _stored.OnAttachmentReference; set => _stored.OnAttachmentReference = value; }
 
     /// <summary>The object's create entry; null until it is known.</summary>
     public Entry? Create => _create ?? _base?.Create;
@@ -41,23 +41,25 @@ internal sealed class LocalPart(
 
     public Position Frontier => Object?.Durable.Frontier ?? Position.Empty;
 
-    public IReadOnlyList<Entry> Followed => Object is null ? [] : [.. Object.Log(new(_baseCount, int.MaxValue)).Entries];
+    public IReadOnlyList<Entry> Followed => Object is null ? [] : [.. Object.ReadLog(new(_baseCount, int.MaxValue)).Entries];
 
-    public IReadOnlyList<Entry> OwnUncovered => _own;
+    public IReadOnlyList<Entry> UnconfirmedWrites => _own;
 
     public IReadOnlyList<WantedRange> Wanted { get; private set; } = [];
 
-    public IReadOnlyList<HeldRange> Held => _base?.Ranges ?? [];
+    public IReadOnlyList<SnapshotRange> Held => _base?.Ranges ?? [];
 
     // True if a wanted range is missing. The wanted ranges do not change while the partial copy is open.
-    public bool IsLacking => _base is null || Wanted.Any(range => !_base.Ranges.Any(range.IsMetBy));
+    public bool HasMissingRanges => _base is null || Wanted.Any(range => !_base.Ranges.Any(range.IsMetBy));
 
     /// <summary>
     /// Returns the sync progress. It adds one waiting entry while the permissions object lacks needed entries, which blocks reads and writes.
     /// </summary>
-    /// <param name="shown">The progress that the sync with peers reports.</param>
-    public SyncProgress ProgressOf(SyncProgress shown) =>
-        Object?.Replica.Object!.CheckReadable(Object.Durable.Version) is Verdict.Waiting ? shown with { Waiting = shown.Waiting + 1 } : shown;
+    /// <param name="peerProgress">The progress that the sync with peers reports.</param>
+    public SyncProgress ProgressOf(SyncProgress peerProgress) =>
+        Object?.Replica.Object!.CheckReadable(Object.Durable.Version) is Verdict.Waiting
+            ? peerProgress with { Waiting = peerProgress.Waiting + 1 }
+            : peerProgress;
 
     /// <summary>Describes the snapshot on which query results are based; null until the first snapshot has arrived.</summary>
     public PartStatus? Status => _base is null ? null : new(_base.Holds, _base.Claim.Author.KeyId, _base.At, _own.Count) { IsWholeComing = terms.ThenWhole };
@@ -66,7 +68,7 @@ internal sealed class LocalPart(
         || (Object?.Replica.Log.TryIndex(entry, out int number) == true && number >= _baseCount);
 
     // Accepts a snapshot signed by the node's own key or a trusted key, unless that key has signed a false snapshot before.
-    public bool Believes(StateClaim claim)
+    public bool Trusts(StateClaim claim)
     {
         bool isOfThisObject = claim.Head.Object == id && claim.Head.TypeId == ((Literal.Map?)Create?.Payload)?.Text("type");
         if (!isOfThisObject) return false;
@@ -79,27 +81,27 @@ internal sealed class LocalPart(
     /// <param name="observe">Loads the permissions objects that are needed to validate those entries again.</param>
     public void Open(Action<IEnumerable<ContentHash>> observe)
     {
-        if (_stored.Read() is not var (found, since) || !TryBegin(found, out _)) return;
+        if (_stored.Read() is not var (found, since) || !TryOpenBase(found, out _)) return;
         observe(Object!.Replica.References);
-        Object.Replica.AssumeObserved();   // Local writes were signed with the rule set of the permissions object.
-        foreach (var (entry, isOwn) in since) Take(entry, isOwn);
+        Object.Replica.AssumeRulesOfPermissions();   // Local writes were signed with the rule set of the permissions object.
+        foreach (var (entry, isOwn) in since) ReplayEntry(entry, isOwn);
     }
 
     /// <summary>
     /// Accepts the object's create entry and computes the wanted ranges. Returns null, or the reason why this partial copy is not possible.
     /// </summary>
-    public Reject? Found(Entry create)
+    public Reject? AcceptCreateEntry(Entry create)
     {
         if (create.Hash != id || create.Payload is not Literal.Map payload) return new(RejectCode.HashMismatch, "the create entry belongs to another object");
         string typeId = payload.Text("type") ?? "";
-        if (terms.WhyNotOf(typeId) is { } unfit) return new(RejectCode.InvalidOperation, unfit);
+        if (terms.CheckType(typeId) is { } unsupported) return new(RejectCode.InvalidOperation, unsupported);
         if (!types.TryGet(typeId, out var type)) return new(RejectCode.Unsupported, $"the type '{Reject.Excerpt(typeId)}' is not known here");
         if (type.CheckCreate(payload, types, null) is { } invalid) return invalid;
         var (name, isKeyed) = PartSelection.CollectionOf(typeId)!.Value;
         var wanted = new List<WantedRange> { new(StateNames.Authority, true, StateRange.All) };
         foreach (var selection in terms.Selections)
         {
-            selection.TryWish(typeId, out var range, out _);
+            selection.TryGetRange(typeId, out var range, out _);
             wanted.Add(new(name, isKeyed, range));
         }
         (_create, Wanted) = (create, wanted);
@@ -111,19 +113,19 @@ internal sealed class LocalPart(
     /// <param name="at">The wall-clock time to store with the snapshot.</param>
     /// <param name="now">The time of the sync machine.</param>
     /// <returns>The input for the sync machine: <see cref="SyncInput.EntriesAdmitted"/> if the switch succeeded.</returns>
-    public SyncInput Move(SyncEffect.BaseMoved to, DateTimeOffset at, TimeSpan now)
+    public SyncInput SwitchBase(SyncEffect.BaseMoved to, DateTimeOffset at, TimeSpan now)
     {
         var root = to.Claim.Head.Root;
         if (_own.Any(entry => !to.Own.Contains(entry.Hash))) return new SyncInput.EntryDeferred(root, now);
         var since = Followed;
-        var next = new PartBase(Create!, to.Claim, to.Ranges, at, terms.Text) { Rules = Object?.Replica.KnownRules };
-        if (!TryBegin(next, out var why)) return new SyncInput.EntryRefused(root, why, now);
+        var next = new PartBase(Create!, to.Claim, to.Ranges, at, terms.Text) { Rules = Object?.Replica.StoredRuleSetName };
+        if (!TryOpenBase(next, out var why)) return new SyncInput.EntryRefused(root, why, now);
         bool isStored = TryStore(() =>
         {
-            _stored.Move(next with { Rules = Object!.Replica.KnownRules });
+            _stored.ReplaceBase(next with { Rules = Object!.Replica.StoredRuleSetName });
             _own.Clear();   // The snapshot contains all local writes, as checked above.
             // Reapply the entries that arrived while the snapshot was downloading.
-            foreach (var entry in since) if (Take(entry, isOwn: false)) _stored.Add(entry, isOwn: false);
+            foreach (var entry in since) if (ReplayEntry(entry, isOwn: false)) _stored.Add(entry, isOwn: false);
         }, out _);
         return isStored ? new SyncInput.EntriesAdmitted([], now) : new SyncInput.EntryDeferred(root, now);
     }
@@ -140,19 +142,19 @@ internal sealed class LocalPart(
     public ObjectProtocol.Judged Judge(IReadOnlyList<Entry> offered)
     {
         var judged = Object!.Judge(offered);
-        var here = Object.TakeUnstored().Select(entry => entry.Entry).ToHashSet();
-        if (!TryStore(() => { foreach (var entry in offered) if (here.Contains(entry.Hash)) _stored.Add(entry, isOwn: false); }, out _))
+        var admitted = Object.TakeUnstored().Select(entry => entry.Entry).ToHashSet();
+        if (!TryStore(() => { foreach (var entry in offered) if (admitted.Contains(entry.Hash)) _stored.Add(entry, isOwn: false); }, out _))
             return new([], [], [.. offered.Select(entry => entry.Hash)]);
         Object.Durable.AdvanceTo(Object.Replica.Log.Count);
-        here.UnionWith(judged.Admitted);
-        var beside = offered.Select(entry => entry.Hash).Except(here).Except(judged.Refused.Select(one => one.Entry));
-        return judged with { Admitted = [.. here], Deferred = [.. beside] };
+        admitted.UnionWith(judged.Admitted);
+        var deferred = offered.Select(entry => entry.Hash).Except(admitted).Except(judged.Refused.Select(one => one.Entry));
+        return judged with { Admitted = [.. admitted], Deferred = [.. deferred] };
     }
 
     /// <summary>Writes operations and stores their entries.</summary>
-    public LocalObject.Written Write(IReadOnlyList<IObjectCommand> commands, Stamp stamp = default)
+    public LocalObject.WriteResult Write(IReadOnlyList<IObjectCommand> commands, Stamp stamp = default)
     {
-        LocalObject.Written written = null!;
+        LocalObject.WriteResult written = null!;
         if (!TryStore(() => written = Object!.Write(commands, identity, AdmitOwn, stamp), out var why)) return new([], default, new(why));
         Object!.TakeUnstored();   // Discard the pending entries, because they are already stored in the journal's settings.
         Object.Durable.AdvanceTo(Object.Replica.Log.Count);
@@ -187,31 +189,32 @@ internal sealed class LocalPart(
         }
     }
 
-    private bool TryBegin(PartBase from, out Reject why)
+    private bool TryOpenBase(PartBase from, out Reject why)
     {
         why = default;
         var payloads = new PayloadStore(id, journal, 0);
         try
         {
             void Hold(ContentHash name, Literal.Map payload) => payloads.Hold(name, JsonText.Write(payload));
-            var replica = Replica.OpenPart(from.Create, from.Claim.Head.Tips, new(from.Ranges, from.Holds), payloads, Hold, types, foreign, random, from.Rules);
+            var replica = Replica.OpenPartialCopy(from.Create, from.Claim.Head.Tips, new(from.Ranges, from.Holds),
+                payloads, Hold, types, foreign, random, from.Rules);
             (Object, _base, _baseCount) = (new(replica, payloads) { CallFailed = CallFailed }, from, replica.Log.Count);
             Object.Durable.AdvanceTo(_baseCount);
             return true;
         }
-        catch (InvalidDataException wrong)
+        catch (InvalidDataException error)
         {
-            return Reject.Refuse(RejectCode.InvalidOperation, wrong.Message, out why);
+            return Reject.Refuse(RejectCode.InvalidOperation, error.Message, out why);
         }
     }
 
-    private bool Take(Entry entry, bool isOwn)
+    private bool ReplayEntry(Entry entry, bool isOwn)
     {
         var judged = Object!.Judge([entry]);
-        bool isHere = Object.TakeUnstored().Count > 0;
+        bool isAdmitted = Object.TakeUnstored().Count > 0;
         Object.Durable.AdvanceTo(Object.Replica.Log.Count);
         // A local entry that cannot be validated yet is still sent, because peers may be able to validate it.
         if (isOwn && judged.Refused.Count == 0) _own.Add(entry);
-        return isHere;
+        return isAdmitted;
     }
 }

@@ -11,14 +11,15 @@ namespace Hhs.Actors.Parts;
 /// <remarks>The meaning depends on the object's type, which is known only after the object has been found. Source: docs/partial-sync.md.</remarks>
 public sealed record PartSelection
 {
-    private PartSelection(string text, Kind what, string from, string upTo, int count) => (Text, What, From, UpTo, Count) = (text, what, from, upTo, count);
+    private PartSelection(string text, Kind kind, string from, string upTo, int count) =>
+        (Text, SelectionKind, From, UpTo, Count) = (text, kind, from, upTo, count);
 
     private enum Kind { All, First, Last, Names, Element, Hashes }
 
     /// <summary>The text of the selection, such as <c>last 100</c>.</summary>
     public string Text { get; }
 
-    private Kind What { get; }
+    private Kind SelectionKind { get; }
 
     private string From { get; }
 
@@ -32,22 +33,22 @@ public sealed record PartSelection
     /// <summary>Parses a selection. If the text is invalid, it returns false and an error message for the user.</summary>
     public static bool TryParse(string text, out PartSelection selection, out string why)
     {
-        string said = text.Trim();
-        string[] words = said.Split(' ', 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        string input = text.Trim();
+        string[] words = input.Split(' ', 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         string rest = words.Length == 2 ? words[1] : "";
-        var read = Read(said, words.Length == 0 ? "" : words[0].ToLowerInvariant(), rest);
+        var read = Read(input, words.Length == 0 ? "" : words[0].ToLowerInvariant(), rest);
         selection = read ?? All;
-        why = read is null ? $"'{Reject.Excerpt(said)}' is not a valid selection: expected {Examples}" : "";
+        why = read is null ? $"'{Reject.Excerpt(input)}' is not a valid selection: expected {Examples}" : "";
         return read is not null;
     }
 
     /// <summary>Computes the range to request for an object type. Returns false and the reason if the type does not support this selection.</summary>
-    internal bool TryWish(string typeId, out StateRange range, out string why)
+    internal bool TryGetRange(string typeId, out StateRange range, out string why)
     {
         range = StateRange.All;
         why = "";
         string? collection = CollectionOf(typeId)?.Name;
-        switch (What)
+        switch (SelectionKind)
         {
             case Kind.All: return true;
             case Kind.Last when collection is StateNames.Fields or StateNames.Records: range = new StateRange.Last(Count); return true;
@@ -55,8 +56,8 @@ public sealed record PartSelection
             case Kind.Names when collection is StateNames.Fields:
                 byte[] from = Encoding.UTF8.GetBytes(Count < 0 ? UpTo : From), upTo = Encoding.UTF8.GetBytes(UpTo);
                 // 'field NAME' selects exactly that name, 'item KEY' selects all fields of the item, and 'a..f' includes all names that start with f.
-                bool isOne = Count < 0 && UpTo == From;
-                range = new StateRange.Keys(from, isOne ? upTo : [.. upTo, 0xff]);
+                bool isExactName = Count < 0 && UpTo == From;
+                range = new StateRange.Keys(from, isExactName ? upTo : [.. upTo, 0xff]);
                 return true;
             case Kind.Element when collection is StateNames.Elements:
                 byte[] key = CanonicalJson.Hash(From).ToBytes();
@@ -86,16 +87,16 @@ public sealed record PartSelection
     /// <inheritdoc/>
     public override string ToString() => Text;
 
-    private static PartSelection? Read(string said, string word, string rest) => word switch
+    private static PartSelection? Read(string input, string word, string rest) => word switch
     {
         "all" when rest.Length == 0 => All,
-        "first" when TryCount(rest, out int count) => new(said, Kind.First, "", "", count),
-        "last" when TryCount(rest, out int count) => new(said, Kind.Last, "", "", count),
-        "field" when rest.Length > 0 => new(said, Kind.Names, rest, rest, -1),
-        "item" when rest.Length > 0 => new(said, Kind.Names, rest, rest + "/", -1),
-        "fields" or "items" when rest != ".." && rest.Split("..") is [var from, var upTo] => new(said, Kind.Names, from, upTo, 0),
-        "element" when rest.Length > 0 => new(said, Kind.Element, rest, "", 0),
-        "hashes" when rest.Split("..") is [var from, var upTo] && IsHex(from) && IsHex(upTo) => new(said, Kind.Hashes, from, upTo, 0),
+        "first" when TryCount(rest, out int count) => new(input, Kind.First, "", "", count),
+        "last" when TryCount(rest, out int count) => new(input, Kind.Last, "", "", count),
+        "field" when rest.Length > 0 => new(input, Kind.Names, rest, rest, -1),
+        "item" when rest.Length > 0 => new(input, Kind.Names, rest, rest + "/", -1),
+        "fields" or "items" when rest != ".." && rest.Split("..") is [var from, var upTo] => new(input, Kind.Names, from, upTo, 0),
+        "element" when rest.Length > 0 => new(input, Kind.Element, rest, "", 0),
+        "hashes" when rest.Split("..") is [var from, var upTo] && IsHex(from) && IsHex(upTo) => new(input, Kind.Hashes, from, upTo, 0),
         _ => null,
     };
 

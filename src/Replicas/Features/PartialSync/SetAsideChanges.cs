@@ -12,10 +12,11 @@ internal sealed class SetAsideChanges(IJournal journal, ContentHash id)
 {
     /// <summary>The operations, in the order in which they were written.</summary>
     public IReadOnlyList<Literal> All =>
-        [.. journal.Settings(Prefix).Select(kept => LiteralReader.TryRead(kept.Value.Span, out var operation, out _) ? operation : null).OfType<Literal>()];
+        [.. journal.Settings(Prefix).Select(setting =>
+            LiteralReader.TryRead(setting.Value.Span, out var operation, out _) ? operation : null).OfType<Literal>()];
 
     /// <summary>Stores the operations. It is safe to pass the same list again after a crash.</summary>
-    public void Keep(IEnumerable<Literal> operations)
+    public void Store(IEnumerable<Literal> operations)
     {
         foreach (var (i, operation) in operations.Index())
             journal.PutSetting(Prefix + i.ToString("d10", CultureInfo.InvariantCulture), JsonText.Write(operation));

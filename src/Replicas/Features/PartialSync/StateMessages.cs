@@ -14,9 +14,9 @@ internal static class StateMessages
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            if (target.Scope.Held is not null) return WithoutLog;
-            if (target.Scope.Outside is not null) return OfPrivate;
-            if (target.TellsState) return ObjectState.Of(target, at).Head;
+            if (target.Scope.PartialData is not null) return PartialCopyError;
+            if (target.Scope.ExternalPermissions is not null) return PrivateObjectError;
+            if (target.SupportsSnapshots) return ObjectState.Of(target, at).Head;
             string type = Reject.Excerpt(target.TypeId);
             return new Reject(RejectCode.Unsupported, $"objects of the type '{type}' do not support signed snapshots");
         }
@@ -29,9 +29,9 @@ internal static class StateMessages
         public object Answer(ReplicatedObject target, DagVersion at) => ObjectState.Of(target, at).Head.Root;
     }
 
-    private static readonly Reject WithoutLog =
+    private static readonly Reject PartialCopyError =
         new(RejectCode.Declined, "only a partial copy or a snapshot is here: computing the current state needs the object's full history");
 
-    private static readonly Reject OfPrivate =
+    private static readonly Reject PrivateObjectError =
         new(RejectCode.Unsupported, "a private object has no signed snapshots: a small state can be guessed by its hash");
 }

@@ -23,10 +23,10 @@ internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadO
     public string Text => string.Join(", ", Selections);
 
     /// <summary>Returns the reason why an object type does not support these selections, or null if it does.</summary>
-    internal string? WhyNotOf(string typeId)
+    internal string? CheckType(string typeId)
     {
         if (PartSelection.CollectionOf(typeId) is null) return $"a {Reject.Excerpt(typeId)} does not support partial sync: get a full copy";
-        foreach (var selection in Selections) if (!selection.TryWish(typeId, out _, out string why)) return why;
+        foreach (var selection in Selections) if (!selection.TryGetRange(typeId, out _, out string why)) return why;
         return null;
     }
 }
@@ -37,9 +37,9 @@ internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadO
 /// <param name="Ranges">The locally held ranges of the state.</param>
 /// <param name="At">The time at which the snapshot was accepted.</param>
 /// <param name="Holds">The selections of this base, as text for users. A different selection may have been requested since.</param>
-internal sealed record PartBase(Entry Create, StateClaim Claim, IReadOnlyList<HeldRange> Ranges, DateTimeOffset At, string Holds)
+internal sealed record PartBase(Entry Create, StateClaim Claim, IReadOnlyList<SnapshotRange> Ranges, DateTimeOffset At, string Holds)
 {
-    /// <summary>The object's rule set as far as it is known. See <see cref="Replica.KnownRules"/>.</summary>
+    /// <summary>The object's rule set as far as it is known. See <see cref="Replica.StoredRuleSetName"/>.</summary>
     public string? Rules { get; init; }
 }
 
@@ -52,7 +52,7 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     private int _next;
 
     /// <summary>Called with the object's id after data was stored that may refer to attachments.</summary>
-    public Action<ContentHash>? MayName { get; set; }
+    public Action<ContentHash>? OnAttachmentReference { get; set; }
 
     /// <summary>Returns the ids of the objects that have a partial copy in the journal.</summary>
     public static IReadOnlyList<ContentHash> All(IJournal journal) => [.. journal.SettingsById(StoreKeys.Part).Select(part => part.Id)];
@@ -87,17 +87,17 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     /// <summary>Stores an entry that follows the base.</summary>
     public void Add(Entry entry, bool isOwn)
     {
-        var kept = new List<Literal> { entry.Payload, entry.Header.PrevEntryHashes.ToLiteral(), isOwn };
-        if (entry.IsRespelled) kept.Add(true);
-        byte[] text = JsonText.Write(new Literal.Array([.. kept]));
-        Put(EntryPrefix + _next++.ToString("d10", CultureInfo.InvariantCulture), text, NamingMarks.AreCalledFor(text));
+        var fields = new List<Literal> { entry.Payload, entry.Header.PrevEntryHashes.ToLiteral(), isOwn };
+        if (entry.IsRespelled) fields.Add(true);
+        byte[] text = JsonText.Write(new Literal.Array([.. fields]));
+        Put(EntryPrefix + _next++.ToString("d10", CultureInfo.InvariantCulture), text, ReferenceMarkers.MayContainReference(text));
     }
 
     /// <summary>Stores a new base, and deletes the entries that followed the previous base.</summary>
-    public void Move(PartBase to)
+    public void ReplaceBase(PartBase to)
     {
-        Put(StoreKeys.PartBase + id, Pack(to), to.Ranges.Any(range => range.Items.Any(item => NamingMarks.AreCalledFor(item.Value.Span))));
-        Forget(EntryPrefix);
+        Put(StoreKeys.PartBase + id, Pack(to), to.Ranges.Any(range => range.Items.Any(item => ReferenceMarkers.MayContainReference(item.Value.Span))));
+        DeleteSettings(EntryPrefix);
     }
 
     /// <summary>Deletes the partial copy.</summary>
@@ -105,17 +105,17 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     {
         journal.PutSetting(StoreKeys.Part + id, null);
         journal.PutSetting(StoreKeys.PartBase + id, null);
-        Forget(EntryPrefix);
+        DeleteSettings(EntryPrefix);
     }
 
-    private void Put(string name, byte[] value, bool mayName)
+    private void Put(string name, byte[] value, bool mayReferToAttachments)
     {
-        if (mayName) NamingMarks.Set(journal, id);
+        if (mayReferToAttachments) ReferenceMarkers.Set(journal, id);
         journal.PutSetting(name, value);
-        if (mayName) MayName?.Invoke(id);
+        if (mayReferToAttachments) OnAttachmentReference?.Invoke(id);
     }
 
-    private void Forget(string prefix)
+    private void DeleteSettings(string prefix)
     {
         foreach (var (name, _) in journal.Settings(prefix)) journal.PutSetting(name, null);
     }
@@ -139,24 +139,24 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     private static byte[] Pack(PartBase part)
     {
         var bytes = new JsonBuffer();
-        bytes.AddCounted(JsonText.Write(part.Create.Payload));
-        bytes.AddCounted(JsonText.Write(part.Claim.ToLiteral()));
-        bytes.AddCounted(System.Text.Encoding.ASCII.GetBytes(part.At.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)));
-        bytes.AddCounted(System.Text.Encoding.UTF8.GetBytes(part.Holds));
+        bytes.AddLengthPrefixed(JsonText.Write(part.Create.Payload));
+        bytes.AddLengthPrefixed(JsonText.Write(part.Claim.ToLiteral()));
+        bytes.AddLengthPrefixed(System.Text.Encoding.ASCII.GetBytes(part.At.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)));
+        bytes.AddLengthPrefixed(System.Text.Encoding.UTF8.GetBytes(part.Holds));
         Varint.Write(part.Ranges.Count, bytes);
         foreach (var range in part.Ranges)
         {
-            bytes.AddCounted(System.Text.Encoding.UTF8.GetBytes(range.Collection));
+            bytes.AddLengthPrefixed(System.Text.Encoding.UTF8.GetBytes(range.Collection));
             range.Range.WriteTo(bytes);
             foreach (int number in (ReadOnlySpan<int>)[range.Before, range.Size, range.Items.Count]) Varint.Write(number, bytes);
             foreach (var item in range.Items)
             {
-                bytes.AddCounted(item.Key.Span);
+                bytes.AddLengthPrefixed(item.Key.Span);
                 Varint.Write(item.Size, bytes);
-                bytes.AddCounted(item.Value.Span);
+                bytes.AddLengthPrefixed(item.Value.Span);
             }
         }
-        bytes.AddCounted(System.Text.Encoding.UTF8.GetBytes(part.Rules ?? ""));
+        bytes.AddLengthPrefixed(System.Text.Encoding.UTF8.GetBytes(part.Rules ?? ""));
         var packed = new JsonBuffer();
         Varint.Write(bytes.Length, packed);
         packed.Add(Deflate.Compress(bytes.Written));
@@ -167,33 +167,33 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     {
         part = null!;
         var head = packed.Span;
-        if (!Varint.TryTake(ref head, out int length) || !Deflate.TryExpand(packed[^head.Length..], length, out byte[] bytes)) return false;
+        if (!Varint.TryTake(ref head, out int length) || !Deflate.TryDecompress(packed[^head.Length..], length, out byte[] bytes)) return false;
         ReadOnlyMemory<byte> rest = bytes;
-        if (!BinaryFields.TryTake(ref rest, out var create) || !LiteralReader.TryRead(create.Span, out var payload, out _)) return false;
-        if (!BinaryFields.TryTake(ref rest, out var text) || !LiteralReader.TryRead(text.Span, out var claimed, out _)) return false;
+        if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var create) || !LiteralReader.TryRead(create.Span, out var payload, out _)) return false;
+        if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var text) || !LiteralReader.TryRead(text.Span, out var claimed, out _)) return false;
         if (!StateClaim.TryRead(claimed, out var claim, out _)) return false;
-        if (!BinaryFields.TryTake(ref rest, out var at) || !long.TryParse(at.Span, CultureInfo.InvariantCulture, out long seconds)) return false;
+        if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var at) || !long.TryParse(at.Span, CultureInfo.InvariantCulture, out long seconds)) return false;
         if (seconds is < 0 or > SecondsMax) return false;
-        if (!BinaryFields.TryTake(ref rest, out var holds) || !RangeProof.TryTakeCount(ref rest, out int count)) return false;
-        var ranges = new List<HeldRange>();
+        if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var holds) || !RangeProof.TryTakeCount(ref rest, out int count)) return false;
+        var ranges = new List<SnapshotRange>();
         for (; count > 0 && !isHeadOnly; count--)
         {
-            if (!BinaryFields.TryTake(ref rest, out var name) || !StateRange.TryTake(ref rest, out var wanted)) return false;
+            if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var name) || !StateRange.TryTake(ref rest, out var wanted)) return false;
             if (!RangeProof.TryTakeCount(ref rest, out int before)) return false;
             if (!RangeProof.TryTakeCount(ref rest, out int size)) return false;
             if (!RangeProof.TryTakeCount(ref rest, out int items)) return false;
             var held = new List<StateItem>();
             for (; items > 0; items--)
             {
-                if (!BinaryFields.TryTake(ref rest, out var key) || !RangeProof.TryTakeCount(ref rest, out int elements)) return false;
-                if (!BinaryFields.TryTake(ref rest, out var value)) return false;
+                if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var key) || !RangeProof.TryTakeCount(ref rest, out int elements)) return false;
+                if (!BinaryFields.TryReadLengthPrefixed(ref rest, out var value)) return false;
                 held.Add(new(key, value, elements));
             }
             ranges.Add(new(System.Text.Encoding.UTF8.GetString(name.Span), wanted, held, before, size));
         }
-        if (Entry.First(payload, id) is not { } first) return false;
+        if (Entry.RebuildFirst(payload, id) is not { } first) return false;
         // Releases that supported only one rule set did not store its name. The rule set has no effect on this library's own types.
-        string? rules = BinaryFields.TryTake(ref rest, out var known) ? System.Text.Encoding.UTF8.GetString(known.Span) : RuleSet.D3c0937.Name;
+        string? rules = BinaryFields.TryReadLengthPrefixed(ref rest, out var known) ? System.Text.Encoding.UTF8.GetString(known.Span) : RuleSet.D3c0937.Name;
         if (rules.Length == 0 || isHeadOnly) rules = null;
         part = new(first, claim, ranges, DateTimeOffset.FromUnixTimeSeconds(seconds), System.Text.Encoding.UTF8.GetString(holds.Span)) { Rules = rules };
         return true;

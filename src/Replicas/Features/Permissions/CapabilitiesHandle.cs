@@ -27,7 +27,7 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
             throw new InvalidOperationException(
                 "the capabilities of a space apply only to that space: set the requirements when you create the space or add a member");
         }
-        var required = operations.ToDictionary(o => o.Operation, o => Given.NotNull(o.Capability), StringComparer.Ordinal);
+        var required = operations.ToDictionary(o => o.Operation, o => ArgumentChecks.NotNull(o.Capability), StringComparer.Ordinal);
         return new(Id.ToString(), required, [], RefAdvanceCreators: true);
     }
 
@@ -36,7 +36,7 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
 
     /// <summary>Enrolls an identity. Only creators and holders of the enroll permission may do this.</summary>
     public Task<ContentHash> AddIdentityAsync(PublicKey key, CancellationToken cancel = default) =>
-        handle.ApplyAsync(new CapabilityMessages.AddIdentity(Given.NotNull(key)), cancel);
+        handle.ApplyAsync(new CapabilityMessages.AddIdentity(ArgumentChecks.NotNull(key)), cancel);
 
     /// <summary>
     /// Creates a permission. Only creators may do this. Holders of the permissions in <paramref name="managedBy"/> may grant and revoke it.
@@ -46,27 +46,27 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
 
     /// <inheritdoc cref="CreateCapabilityAsync(string, IReadOnlyList{string})"/>
     public Task<ContentHash> CreateCapabilityAsync(string name, IReadOnlyList<string> managedBy, CancellationToken cancel) =>
-        handle.ApplyAsync(new CapabilityMessages.CreateCap(Given.NotNull(name), Given.Items(managedBy)), cancel);
+        handle.ApplyAsync(new CapabilityMessages.CreateCap(ArgumentChecks.NotNull(name), ArgumentChecks.CopyNotNull(managedBy)), cancel);
 
     /// <summary>Deletes a permission, which revokes it from all holders. Only creators may do this.</summary>
     public Task<ContentHash> DeleteCapabilityAsync(string name, CancellationToken cancel = default) =>
-        handle.ApplyAsync(new CapabilityMessages.DeleteCap(Given.NotNull(name)), cancel);
+        handle.ApplyAsync(new CapabilityMessages.DeleteCap(ArgumentChecks.NotNull(name)), cancel);
 
     /// <summary>
     /// Grants a permission to an enrolled identity. Writes that the identity made while the permission was revoked take effect if they
     /// arrive after the grant.
     /// </summary>
     public Task<ContentHash> GrantAsync(KeyId to, string capability, CancellationToken cancel = default) =>
-        handle.ApplyAsync(new CapabilityMessages.Grant(to, Given.NotNull(capability)), cancel);
+        handle.ApplyAsync(new CapabilityMessages.Grant(to, ArgumentChecks.NotNull(capability)), cancel);
 
     /// <summary>Revokes a permission from an identity. The identity's earlier writes remain, but writes concurrent with the revocation are ignored.</summary>
     /// <exception cref="HhsException">The key is not enrolled, or belongs to a creator. Creators always hold every permission.</exception>
     public Task<ContentHash> RevokeAsync(KeyId from, string capability, CancellationToken cancel = default) =>
-        handle.ApplyAsync(new CapabilityMessages.RevokeKnown(from, Given.NotNull(capability)), cancel);
+        handle.ApplyAsync(new CapabilityMessages.RevokeKnown(from, ArgumentChecks.NotNull(capability)), cancel);
 
     /// <summary>Returns whether an identity holds a permission, according to the local copy.</summary>
     public Task<bool> HasAsync(KeyId who, string capability, CancellationToken cancel = default) =>
-        handle.AskAsync<bool>(new CapabilityMessages.HasCapability(who, Given.NotNull(capability)), null, cancel);
+        handle.AskAsync<bool>(new CapabilityMessages.HasCapability(who, ArgumentChecks.NotNull(capability)), null, cancel);
 
     /// <summary>Waits until the object's first entry has arrived. It completes at once if the object was stored locally when you opened it.</summary>
     /// <param name="cancel">Cancels the wait. The node still fetches the object.</param>

@@ -27,7 +27,7 @@ public static class CapabilityMessages
     public sealed record DeleteCap(string CapName) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) =>
-            CapabilityPayloads.DeleteCap(CapName, OriginsIfOurs(caps, at, CapName));
+            CapabilityPayloads.DeleteCap(CapName, OriginsIfNative(caps, at, CapName));
     }
 
     /// <summary>Grants a permission to an identity.</summary>
@@ -41,7 +41,7 @@ public static class CapabilityMessages
     public sealed record Revoke(KeyId Grantee, string CapName) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) =>
-            CapabilityPayloads.Revoke(Grantee.ToString(), CapName, OriginsIfOurs(caps, at, CapName));
+            CapabilityPayloads.Revoke(Grantee.ToString(), CapName, OriginsIfNative(caps, at, CapName));
     }
 
     /// <summary>
@@ -68,9 +68,9 @@ public static class CapabilityMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (target.References is not [var reference])
-                return ObjectTypes.Refuse($"object {target.Id} has no capability object", out why);
+                return CommandHelpers.Refuse($"object {target.Id} has no capability object", out why);
             if (!target.Scope.Foreign.TryGet(reference, out var caps))
-                return ObjectTypes.Refuse($"capability object {reference} is not here yet", out why);
+                return CommandHelpers.Refuse($"capability object {reference} is not here yet", out why);
             var version = caps.Scope.Log.Frontier;
             if (version.Count > Limits.PrevEntryHashesMax)
             {
@@ -81,7 +81,7 @@ public static class CapabilityMessages
             }
             why = default;
             var payload = CapabilityPayloads.RefAdvance(reference, version);
-            return ObjectTypes.Sign(target, payload, at, author);
+            return CommandHelpers.Sign(target, payload, at, author);
         }
     }
 
@@ -122,7 +122,7 @@ public static class CapabilityMessages
         internal abstract Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at);
     }
 
-    private static IReadOnlyList<ContentHash>? OriginsIfOurs(ReplicatedCapabilities caps, DagVersion at, string cap) =>
+    private static IReadOnlyList<ContentHash>? OriginsIfNative(ReplicatedCapabilities caps, DagVersion at, string cap) =>
         caps.Type.IsOurs ? caps.View(at).SurvivingOrigins(cap) : null;
 
     private static ReplicatedCapabilities? AsCapabilities(ReplicatedObject target, out Reject why)

@@ -9,11 +9,11 @@ internal interface IPresenceHost
     string? OwnName { get; }
 
     /// <summary>The tokens that end all presence subscriptions when any one of them is cancelled.</summary>
-    CancellationToken[] PresenceEnds { get; }
+    CancellationToken[] PresenceStopTokens { get; }
 
     /// <summary>Throws if the host does not support presence, or has stopped.</summary>
     void RequirePresence();
 
     /// <summary>Queues a request after all earlier requests. It never throws: a stopped host drops the request.</summary>
-    void Tell(PresenceRequest request);
+    void Post(PresenceRequest request);
 }

@@ -15,15 +15,15 @@ public sealed class ObjectPresence
 {
     private readonly ObjectHandle _object;
     private readonly IPresenceHost _host;
-    private readonly PresenceSession _speaker;
+    private readonly PresenceSession _session;
     private readonly PresenceKeyTracker _keyTracker;
     private readonly Lock _lock = new();
     private Literal.Map? _value;
-    private long _asked, _told;   // The sequence numbers of the latest call and of the latest call that was sent to the host.
-    private CancellationTokenSource? _following;
+    private long _lastRequested, _lastSent;   // The sequence numbers of the latest call and of the latest call that was sent to the host.
+    private CancellationTokenSource? _keyTracking;
 
-    internal ObjectPresence(ObjectHandle handle, PresenceSession speaker) =>
-        (_object, _host, _speaker, _keyTracker) = (handle, handle.Host, speaker, new PresenceKeyTracker(handle));
+    internal ObjectPresence(ObjectHandle handle, PresenceSession session) =>
+        (_object, _host, _session, _keyTracker) = (handle, handle.Host, session, new PresenceKeyTracker(handle));
 
     /// <summary>Publishes your presence with these fields, merged with the fields that you set before. The first call also adds the node's name.</summary>
     /// <remarks>
@@ -33,7 +33,7 @@ public sealed class ObjectPresence
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The fields exceed 1,024 bytes of JSON in total, or the node is part of a cluster.</exception>
     public Task SetAsync(Literal.Map? fields, CancellationToken cancel = default) =>
-        ChangeAsync(before => fields is null ? null : Merged(before ?? Named, fields), cancel);
+        ChangeAsync(before => fields is null ? null : Merge(before ?? InitialValue, fields), cancel);
 
     /// <summary>Removes one field from your presence.</summary>
     /// <param name="field">The name of the field.</param>
@@ -54,17 +54,17 @@ public sealed class ObjectPresence
         await foreach (var people in WatchAsync(cancel).ConfigureAwait(false)) yield return [.. people.Select(PersonOf)];
     }
 
-    internal PresentPerson PersonOf(Present one) => new(one.Session.ToString(), one.Speaker == _speaker, one.Value);
+    internal PresentPerson PersonOf(PresentSession present) => new(present.Session.ToString(), present.Speaker == _session, present.Value);
 
-    internal async IAsyncEnumerable<IReadOnlyList<Present>> WatchAsync([EnumeratorCancellation] CancellationToken cancel)
+    internal async IAsyncEnumerable<IReadOnlyList<PresentSession>> WatchAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         _host.RequirePresence();
         var keys = await _keyTracker.KeysAsync(cancel).ConfigureAwait(false);
         var watcher = new Watcher();
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(_host.PresenceEnds);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(_host.PresenceStopTokens);
         using var ended = end.Token.Register(() => watcher.Latest.Writer.TryComplete());
-        _host.Tell(new PresenceRequest.Watch(_object.Root, watcher, keys));
-        if (keys is not null) _ = _keyTracker.FollowKeysAsync(isSpeaker: false, why => watcher.Latest.Writer.TryComplete(why), end.Token);
+        _host.Post(new PresenceRequest.Watch(_object.Root, watcher, keys));
+        if (keys is not null) _ = _keyTracker.TrackKeysAsync(isPublisher: false, why => watcher.Latest.Writer.TryComplete(why), end.Token);
         try
         {
             await foreach (var people in watcher.Latest.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return people;
@@ -72,7 +72,7 @@ public sealed class ObjectPresence
         }
         finally
         {
-            _host.Tell(new PresenceRequest.Unwatch(_object.Root, watcher));
+            _host.Post(new PresenceRequest.Unwatch(_object.Root, watcher));
             end.Cancel();
         }
     }
@@ -92,18 +92,18 @@ public sealed class ObjectPresence
                 Leave();
                 return;
             }
-            (_value, number) = (Checked(value), ++_asked);
+            (_value, number) = (Validate(value), ++_lastRequested);
         }
         // Read the keys after setting the value, so that a member who was removed before this call cannot decrypt it.
         var keys = await _keyTracker.KeysAsync(cancel).ConfigureAwait(false);
         lock (_lock)
         {
-            if (number < _told) return;   // A later call has already been sent.
-            _told = number;
-            _host.Tell(new PresenceRequest.Say(_object.Root, _speaker, value, keys));
-            if (keys is null || _following is not null) return;
-            _following = CancellationTokenSource.CreateLinkedTokenSource(_host.PresenceEnds);
-            _ = _keyTracker.FollowKeysAsync(isSpeaker: true, _ => Leave(), _following.Token);
+            if (number < _lastSent) return;   // A later call has already been sent.
+            _lastSent = number;
+            _host.Post(new PresenceRequest.Publish(_object.Root, _session, value, keys));
+            if (keys is null || _keyTracking is not null) return;
+            _keyTracking = CancellationTokenSource.CreateLinkedTokenSource(_host.PresenceStopTokens);
+            _ = _keyTracker.TrackKeysAsync(isPublisher: true, _ => Leave(), _keyTracking.Token);
         }
     }
 
@@ -112,24 +112,24 @@ public sealed class ObjectPresence
     {
         lock (_lock)
         {
-            (_value, _told) = (null, ++_asked);
-            _host.Tell(new PresenceRequest.Leave(_object.Root, _speaker));
-            using var following = _following;
-            _following = null;
-            following?.Cancel();
+            (_value, _lastSent) = (null, ++_lastRequested);
+            _host.Post(new PresenceRequest.Leave(_object.Root, _session));
+            using var keyTracking = _keyTracking;
+            _keyTracking = null;
+            keyTracking?.Cancel();
         }
     }
 
-    private Literal.Map Named => Stamp.Clean(_host.OwnName) is { Length: > 0 } name ? Literal.Map.Of(("name", name)) : Literal.Map.Empty;
+    private Literal.Map InitialValue => Stamp.NormalizeName(_host.OwnName) is { Length: > 0 } name ? Literal.Map.Of(("name", name)) : Literal.Map.Empty;
 
-    private static Literal.Map Merged(Literal.Map value, Literal.Map fields)
+    private static Literal.Map Merge(Literal.Map value, Literal.Map fields)
     {
         foreach (var (name, field) in fields.Entries) value = value.With(name, field);
         return value;
     }
 
     // Validates the value with the same limits and parser that the receivers use.
-    private static Literal.Map Checked(Literal.Map value)
+    private static Literal.Map Validate(Literal.Map value)
     {
         byte[] json = JsonText.Write(value);
         if (json.Length > PresenceLimits.JsonBytesMax)
@@ -139,9 +139,9 @@ public sealed class ObjectPresence
 
     private sealed class Watcher : IPresenceWatcher
     {
-        public Channel<IReadOnlyList<Present>> Latest { get; } =
-            Channel.CreateBounded<IReadOnlyList<Present>>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
+        public Channel<IReadOnlyList<PresentSession>> Latest { get; } =
+            Channel.CreateBounded<IReadOnlyList<PresentSession>>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
 
-        public void Show(IReadOnlyList<Present> people) => Latest.Writer.TryWrite(people);
+        public void Show(IReadOnlyList<PresentSession> people) => Latest.Writer.TryWrite(people);
     }
 }

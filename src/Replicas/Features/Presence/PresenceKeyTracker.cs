@@ -25,39 +25,39 @@ internal sealed class PresenceKeyTracker(ObjectHandle handle)
 
     // Refreshes the keys after each entry, because any entry can add a key or remove a member.
     // Only a session that publishes presence distributes keys, so that watching never writes.
-    public async Task FollowKeysAsync(bool isSpeaker, Action<Exception> failed, CancellationToken cancel)
+    public async Task TrackKeysAsync(bool isPublisher, Action<Exception> onError, CancellationToken cancel)
     {
-        var (news, root) = (new ObjectMessages.Something(), handle.RootHandle);
-        var handOut = isSpeaker ? new KeyHandOut(root, cancel) : null;
+        var (anyChange, root) = (new ObjectMessages.Something(), handle.RootHandle);
+        var handOut = isPublisher ? new KeyHandOut(root, cancel) : null;
         try
         {
             while (!cancel.IsCancellationRequested)
             {
                 try
                 {
-                    var changes = root.SubscribeAsync<object>(news, new ObjectMessages.Since(news, Position.Empty), cancel);
+                    var changes = root.SubscribeAsync<object>(anyChange, new ObjectMessages.Since(anyChange, Position.Empty), cancel);
                     await foreach (object _ in changes.ConfigureAwait(false)) await RekeyAsync().ConfigureAwait(false);
                     return;
                 }
                 catch (HhsException)   // The object is restarting or was dropped. If it was dropped, the next query fails too.
                 {
-                    await Task.Delay(SubscribeAgainAfter, cancel).ConfigureAwait(false);
+                    await Task.Delay(ResubscribeDelay, cancel).ConfigureAwait(false);
                     await RekeyAsync().ConfigureAwait(false);
                 }
             }
         }
         catch (Exception failure)   // No caller awaits this task, so report the error through the callback.
         {
-            if (!cancel.IsCancellationRequested) failed(failure);
+            if (!cancel.IsCancellationRequested) onError(failure);
         }
 
         async Task RekeyAsync()
         {
             var keys = (await KeysAsync(cancel).ConfigureAwait(false))!;
-            handle.Host.Tell(new PresenceRequest.Rekey(root.Id, keys));
-            if (keys.AreOwed) handOut?.Soon();
+            handle.Host.Post(new PresenceRequest.Rekey(root.Id, keys));
+            if (keys.AreOwed) handOut?.Request();
         }
     }
 
-    private static readonly TimeSpan SubscribeAgainAfter = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ResubscribeDelay = TimeSpan.FromMilliseconds(200);
 }

@@ -17,8 +17,8 @@ internal static class PresenceMessages
         /// <summary>
         /// Returns this device's keys with a process-wide sequence number, which orders results even if the object was reloaded between them.
         /// </summary>
-        public static PresenceKeys Of(MemberSide? members) => (members?.KeysOfPresence() ?? new([])) with { Number = Interlocked.Increment(ref _answers) };
+        public static PresenceKeys Of(MemberView? members) => (members?.KeysOfPresence() ?? new([])) with { Number = Interlocked.Increment(ref _sequence) };
 
-        private static long _answers;
+        private static long _sequence;
     }
 }

@@ -54,16 +54,16 @@ internal static class TableMessages
             foreach (var command in Following)
             {
                 if (command.Build(target, at, author, out why) is not Literal.Map payload) return null;
-                if (WhyNot(target, payload, at) is { } refusal) return ObjectTypes.Refuse(refusal, out why);
+                if (Validate(target, payload, at) is { } refusal) return CommandHelpers.Refuse(refusal, out why);
             }
             return Command.Build(target, at, author, out why);
         }
 
-        private static Reject? WhyNot(ReplicatedObject target, Literal.Map payload, DagVersion at)
+        private static Reject? Validate(ReplicatedObject target, Literal.Map payload, DagVersion at)
         {
             if (JsonText.Write(payload).Length > Limits.PayloadBytesMax - GuardedObject.NonceUnitsMax) return TooLong;
             if (target.Check(payload, at) is Verdict.Refused(var why)) return why;
-            return target.Scope.Held?.WhyNotWritten(target, payload) ?? target.WhyNotAllowed(payload, target.Scope.Log.FrontierVersion);
+            return target.Scope.PartialData?.CheckWritable(target, payload) ?? target.CheckPermission(payload, target.Scope.Log.FrontierVersion);
         }
     }
 
@@ -78,7 +78,7 @@ internal static class TableMessages
             var view = target.View(at);
             return (IReadOnlyList<StoredItem>)[.. from key in Keys
                 let fields = ItemFields.Of(target, view, key)
-                where fields.WasThere
+                where fields.MayHaveExisted
                 select new StoredItem(key, fields.Itself, Literal.Map.Empty)];
         }
     }

@@ -19,15 +19,17 @@ internal static class EqualValues
     /// <summary>
     /// Returns the condition, annotated to compare by value wherever the pattern has a marker. Without a pattern, the condition is unchanged.
     /// </summary>
-    public static Requirement Note(Requirement condition, Literal? pattern) =>
+    public static Requirement Annotate(Requirement condition, Literal? pattern) =>
         pattern is null ? condition : condition with { ByValue = new(Literal.Map.Of(("condition", condition.Literal), ("pattern", pattern))) };
 
     /// <summary>Returns the condition to write into an entry, with equal values in the representation that the space stores.</summary>
-    public static Literal Spelled(Requirement requirement, Settlement now) =>
-        requirement.ByValue is { } notes ? Spelled(requirement.Literal, [.. notes.Items.ToArray().Cast<Literal.Map>()], now) : requirement.Literal;
+    public static Literal WithStoredValues(Requirement requirement, Settlement state) =>
+        requirement.ByValue is { } annotations
+            ? WithStoredValues(requirement.Literal, [.. annotations.Items.ToArray().Cast<Literal.Map>()], state)
+            : requirement.Literal;
 
     /// <summary>Returns whether two literals have the same value, according to the pattern of the first literal.</summary>
-    public static bool Are(Literal wanted, Literal? pattern, Literal? stored)
+    public static bool AreEqual(Literal wanted, Literal? pattern, Literal? stored)
     {
         if (wanted.Equals(stored)) return true;
         if (stored is null || wanted.Equals(pattern)) return false;
@@ -36,28 +38,28 @@ internal static class EqualValues
             (_, Literal.String { Value: NumberMark }, _) => NumberIn(wanted) is { } number && number == NumberIn(stored),
             (_, Literal.String { Value: MomentMark }, _) => MomentIn(wanted) is { } moment && moment == MomentIn(stored),
             (Literal.Map own, Literal.Map marks, Literal.Map other) =>
-                own.Count == other.Count && own.Entries.ToArray().All(entry => Are(entry.Value, marks[entry.Key], other[entry.Key])),
+                own.Count == other.Count && own.Entries.ToArray().All(entry => AreEqual(entry.Value, marks[entry.Key], other[entry.Key])),
             (Literal.Array own, Literal.Array marks, Literal.Array other) =>
                 own.Items.Length == other.Items.Length && own.Items.Length == marks.Items.Length
-                && Enumerable.Range(0, own.Items.Length).All(i => Are(own.Items[i], marks.Items[i], other.Items[i])),
+                && Enumerable.Range(0, own.Items.Length).All(i => AreEqual(own.Items[i], marks.Items[i], other.Items[i])),
             _ => false,
         };
     }
 
-    private static Literal Spelled(Literal condition, Literal.Map[] notes, Settlement now)
+    private static Literal WithStoredValues(Literal condition, Literal.Map[] annotations, Settlement state)
     {
         if (condition is not Literal.Map map) return condition;
-        var note = Array.Find(notes, each => map.Equals(each["condition"]));
-        if (note?["item"] is Literal.Map item) return SameItem.Spelled(item, now) ?? map;
+        var annotation = Array.Find(annotations, each => map.Equals(each["condition"]));
+        if (annotation?["item"] is Literal.Map item) return UnchangedItemCondition.WithStoredValues(item, state) ?? map;
         if (map.Entries is [{ Key: "allOf" or "anyOf", Value: Literal.Array parts } only])
-            return Literal.Map.Of((only.Key, new Literal.Array([.. parts.Items.ToArray().Select(part => Spelled(part, notes, now))])));
-        if (note?["pattern"] is not { } pattern) return map;
-        return now.Member(ContentHash.Parse(map.Text("member")!)) switch
+            return Literal.Map.Of((only.Key, new Literal.Array([.. parts.Items.ToArray().Select(part => WithStoredValues(part, annotations, state))])));
+        if (annotation?["pattern"] is not { } pattern) return map;
+        return state.Member(ContentHash.Parse(map.Text("member")!)) switch
         {
             RecordState record when map["equals"] is Literal.Map { Entries: [var field] } fields
-                && record.Value(field.Key) is { } stored && Are(field.Value, pattern, stored) => map.With("equals", fields.With(field.Key, stored)),
+                && record.Value(field.Key) is { } stored && AreEqual(field.Value, pattern, stored) => map.With("equals", fields.With(field.Key, stored)),
             ReplayedState list when map["elementAt"] is Literal.Map element
-                && ItemOf(list, element) is { } stored && Are(element["value"]!, pattern, stored) => map.With("elementAt", element.With("value", stored)),
+                && ItemOf(list, element) is { } stored && AreEqual(element["value"]!, pattern, stored) => map.With("elementAt", element.With("value", stored)),
             _ => map,
         };
     }
@@ -70,12 +72,12 @@ internal static class EqualValues
     }
 
     private static decimal? NumberIn(Literal value) =>
-        decimal.TryParse(SpelledIn(value), NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number) ? number : null;
+        decimal.TryParse(TextOf(value), NumberStyles.Float, CultureInfo.InvariantCulture, out decimal number) ? number : null;
 
     private static DateTimeOffset? MomentIn(Literal value) =>
-        DateTimeOffset.TryParse(SpelledIn(value), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var moment) ? moment : null;
+        DateTimeOffset.TryParse(TextOf(value), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var moment) ? moment : null;
 
-    private static string SpelledIn(Literal value) => value is Literal.String text ? text.Value : value.ToString();
+    private static string TextOf(Literal value) => value is Literal.String text ? text.Value : value.ToString();
 
     /// <summary>The marker for a <see cref="decimal"/> in a pattern.</summary>
     public const string NumberMark = "number";

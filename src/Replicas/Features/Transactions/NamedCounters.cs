@@ -24,11 +24,11 @@ internal static class NamedCounters
         var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
         string[] missing = [.. names.Where(name => members.Find<CounterMember>(name) is null)];
         if (missing.Length == 0) return WithIds(transaction, members);
-        var foresee = new NamedMemberMessages.Foresee([.. WithIds(transaction, members).Requirements]);
-        if (await space.Object.AskAsync<object>(foresee, null, cancel).ConfigureAwait(false) is SpaceRefusal refusal)
+        var dryRun = new NamedMemberMessages.Foresee([.. WithIds(transaction, members).Requirements]);
+        if (await space.Object.AskAsync<object>(dryRun, null, cancel).ConfigureAwait(false) is SpaceRefusal refusal)
             throw new TransactionRefusedException(RejectCode.InvalidOperation, refusal);
-        int room = Math.Max(0, NamedMemberMessages.CountersMax - members.All.OfType<CounterMember>().Count());
-        if (missing.Length > room) throw new HhsException(NamedMemberMessages.NoRoomFor(missing[room]));
+        int freeSlots = Math.Max(0, NamedMemberMessages.CountersMax - members.All.OfType<CounterMember>().Count());
+        if (missing.Length > freeSlots) throw new HhsException(NamedMemberMessages.CounterLimitError(missing[freeSlots]));
         var added = await members.AddAsync(space, [.. missing.Select(name => (name, CounterPayloads.Create(name)))], Advice, cancel).ConfigureAwait(false);
         return WithIds(transaction, added);
     }
@@ -45,10 +45,10 @@ internal static class NamedCounters
     private static List<string> NamesIn(Transaction transaction)
     {
         List<string> names = [.. transaction.Operations.Select(operation => operation.Change).OfType<OnCounter>().Select(edit => edit.Name)];
-        foreach (var requirement in transaction.Requirements) Replace(requirement.Literal, Note);
+        foreach (var requirement in transaction.Requirements) Replace(requirement.Literal, Collect);
         return [.. names.Distinct(StringComparer.Ordinal)];
 
-        string? Note(string name)
+        string? Collect(string name)
         {
             names.Add(name);
             return null;

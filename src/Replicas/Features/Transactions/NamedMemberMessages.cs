@@ -13,22 +13,22 @@ namespace Hhs.Actors.Spaces;
 /// <summary>Commands and queries for space members that an app identifies by name, and that are added on first use.</summary>
 internal static class NamedMemberMessages
 {
-    /// <summary>Adds a member, or fails with <see cref="IsThere"/> or <see cref="NoCreator"/>. So two simultaneous calls add only one member.</summary>
+    /// <summary>Adds a member, or fails with <see cref="AlreadyExists"/> or <see cref="NotCreator"/>. So two simultaneous calls add only one member.</summary>
     public sealed record AddOnce(string Name, Literal.Map Create) : IObjectCommand
     {
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             var space = target as ReplicatedSpace;
-            why = space is null ? ObjectTypes.Mismatch<ReplicatedSpace>(target) : WhyNot(space, space.Settle(at).Members, author.KeyId);
+            why = space is null ? CommandHelpers.Mismatch<ReplicatedSpace>(target) : Validate(space, space.Settle(at).Members, author.KeyId);
             return why == default ? space!.Sign(SpacePayloads.Member(Name, Create), at, author) : null;
         }
 
-        private Reject WhyNot(ReplicatedSpace space, IReadOnlyList<MemberDefinition> members, KeyId author)
+        private Reject Validate(ReplicatedSpace space, IReadOnlyList<MemberDefinition> members, KeyId author)
         {
-            if (members.Any(member => member.Name == Name)) return IsThere;
-            if (!space.Create.IsCreator(author.ToString())) return NoCreator;
+            if (members.Any(member => member.Name == Name)) return AlreadyExists;
+            if (!space.Create.IsCreator(author.ToString())) return NotCreator;
             bool isFull = Create.Text("type") == CounterType.Id && members.Count(member => member.Type.TypeId == CounterType.Id) >= CountersMax;
-            return isFull ? NoRoomFor(Name) : default;
+            return isFull ? CounterLimitError(Name) : default;
         }
     }
 
@@ -42,8 +42,8 @@ internal static class NamedMemberMessages
             var now = target.Settle(at);
             for (int index = 0; index < Require.Count; index++)
             {
-                var condition = EqualValues.Spelled(Require[index], now);
-                if (Look(condition, now) is not (false, var seen)) continue;
+                var condition = EqualValues.WithStoredValues(Require[index], now);
+                if (Evaluate(condition, now) is not (false, var seen)) continue;
                 var named = NamedCounters.Replace(condition, name => name);
                 string text = SpaceText.Condition(named, id => now.Members.FirstOrDefault(member => member.Id.ToString() == id)?.Name ?? id);
                 string message = $"condition {index} does not hold: {text}; seen: {SpaceText.Seen(seen)}";
@@ -53,14 +53,14 @@ internal static class NamedMemberMessages
         }
 
         // Conditions on permissions and malformed conditions pass, because the real transaction is validated afterwards.
-        private static (bool Holds, Literal Seen) Look(Literal condition, Settlement now)
+        private static (bool Holds, Literal Seen) Evaluate(Literal condition, Settlement now)
         {
             if (condition is not Literal.Map map) return (true, true);
             if (map.Entries is [{ Key: "allOf" or "anyOf", Value: Literal.Array parts } only])
             {
-                (bool Holds, Literal Seen)[] looks = [.. parts.Items.ToArray().Select(part => Look(part, now))];
-                bool holds = only.Key == "allOf" ? looks.All(look => look.Holds) : looks.Any(look => look.Holds);
-                return (holds, new Literal.Array([.. looks.Select(look => look.Seen)]));
+                (bool Holds, Literal Seen)[] results = [.. parts.Items.ToArray().Select(part => Evaluate(part, now))];
+                bool holds = only.Key == "allOf" ? results.All(result => result.Holds) : results.Any(result => result.Holds);
+                return (holds, new Literal.Array([.. results.Select(result => result.Seen)]));
             }
             var state = ContentHash.TryParse(map.Text("member") ?? "", out var id) ? now.Member(id) : null;
             if (map.Has(NamedCounters.Field)) state = new CounterState(0);
@@ -76,12 +76,12 @@ internal static class NamedMemberMessages
             target.Scope.Log.EntriesBetween(DagVersion.Empty, at, TagFilter.OfKeys(ReplicatedSpace.MemberKey)).Count;
     }
 
-    public static Reject NoRoomFor(string counter) =>
+    public static Reject CounterLimitError(string counter) =>
         new(RejectCode.OverLimit, $"a space has at most {CountersMax} counters, and no room for '{counter}': keep further keys in another space");
 
-    public static readonly Reject IsThere = new(RejectCode.InvalidOperation, "the space has a member of that name");
+    public static readonly Reject AlreadyExists = new(RejectCode.InvalidOperation, "the space has a member of that name");
 
-    public static readonly Reject NoCreator = new(RejectCode.Declined, "a member is not here yet, and only the node that created the space adds it");
+    public static readonly Reject NotCreator = new(RejectCode.Declined, "a member is not here yet, and only the node that created the space adds it");
 
     /// <summary>The maximum number of counters in a space. The other 24 member slots stay free for later versions of an app.</summary>
     public const int CountersMax = 1000;

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Spaces;
 /// <summary>Looks up the members of a space by name. If two members have the same name, the first in the settled order wins.</summary>
 internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
 {
-    private readonly Dictionary<string, SpaceMember> _first =
+    private readonly Dictionary<string, SpaceMember> _byName =
         members.DistinctBy(member => member.Name, StringComparer.Ordinal).ToDictionary(member => member.Name, StringComparer.Ordinal);
 
     /// <summary>All members, including any that are hidden by an earlier member with the same name.</summary>
@@ -24,37 +24,37 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
     /// <param name="missing">The names and create payloads.</param>
     /// <param name="advice">The text that ends the error message on a node that is not a creator.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="HhsException">This node did not create the space: <see cref="NamedMemberMessages.NoCreator"/>.</exception>
+    /// <exception cref="HhsException">This node did not create the space: <see cref="NamedMemberMessages.NotCreator"/>.</exception>
     public async Task<NamedMembers> AddAsync(
         SpaceHandle space, IReadOnlyList<(string Name, Literal.Map Create)> missing, string advice, CancellationToken cancel)
     {
         await CatchUpAsync(space.Object, cancel).ConfigureAwait(false);
         while (true)
         {
-            bool[] areThere = await Task.WhenAll(missing.Select(each => TryAddAsync(space.Object, new(each.Name, each.Create), cancel))).ConfigureAwait(false);
-            if (areThere.Contains(false)) throw Lacking([.. missing.Where((_, i) => !areThere[i]).Select(member => member.Name)], advice);
+            bool[] exist = await Task.WhenAll(missing.Select(each => TryAddAsync(space.Object, new(each.Name, each.Create), cancel))).ConfigureAwait(false);
+            if (exist.Contains(false)) throw MissingMembersError([.. missing.Where((_, i) => !exist[i]).Select(member => member.Name)], advice);
             var now = await OfAsync(space, cancel).ConfigureAwait(false);
             missing = [.. missing.Where(member => !now.Has(member.Name))];
             if (missing.Count == 0) return now;
             // Another call added the member first. The member becomes visible once it is stored.
-            await Task.Delay(BetweenLooks, cancel).ConfigureAwait(false);
+            await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
         }
     }
 
-    public bool Has(string name) => _first.ContainsKey(name);
+    public bool Has(string name) => _byName.ContainsKey(name);
 
     /// <summary>Returns the member with a name, or null if there is none.</summary>
     /// <exception cref="HhsException">The member has a different type.</exception>
-    public TMember? Find<TMember>(string name) where TMember : SpaceMember => _first.GetValueOrDefault(name) switch
+    public TMember? Find<TMember>(string name) where TMember : SpaceMember => _byName.GetValueOrDefault(name) switch
     {
         null => null,
-        TMember fitting => fitting,
+        TMember match => match,
         var other => throw new HhsException(new(
             RejectCode.InvalidOperation, $"the space's member '{name}' is a {Reject.Excerpt(other.TypeId)}, not a {typeof(TMember).Name}: take another name")),
     };
 
     /// <summary>Returns the counters whose names start with a prefix, keyed by the rest of the name.</summary>
-    public Dictionary<string, CounterMember> CountersBelow(string prefix) => _first.Values.OfType<CounterMember>()
+    public Dictionary<string, CounterMember> CountersWithPrefix(string prefix) => _byName.Values.OfType<CounterMember>()
         .Where(counter => counter.Name.StartsWith(prefix, StringComparison.Ordinal))
         .ToDictionary(counter => counter.Name[prefix.Length..], StringComparer.Ordinal);
 
@@ -63,9 +63,10 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
     private Task<bool> CatchUpAsync(ObjectHandle space, CancellationToken cancel)
     {
         // A newly joined space counts its peers only shortly after its first entry arrives.
-        bool mayJustHaveCome = space.Followed is not null && members.Count == 0;
-        var alone = mayJustHaveCome ? PeersJoinWithin : TimeSpan.Zero;
-        return new SyncWait(SyncGoal.WeHaveTheirs) { Patience = CatchUpWithin, PatienceAlone = alone, Settle = TimeSpan.Zero }.ForAsync(space, cancel);
+        bool mayBeNewlyJoined = space.ExpectedTypeId is not null && members.Count == 0;
+        var timeoutWithoutPeers = mayBeNewlyJoined ? PeerJoinTimeout : TimeSpan.Zero;
+        return new SyncWait(SyncGoal.WeHaveTheirs) { Timeout = CatchUpTimeout, TimeoutWithoutPeers = timeoutWithoutPeers,
+            ConfirmDelay = TimeSpan.Zero }.WaitAsync(space, cancel);
     }
 
     private static async Task<bool> TryAddAsync(ObjectHandle space, NamedMemberMessages.AddOnce member, CancellationToken cancel)
@@ -75,21 +76,21 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
             await space.ApplyAsync(member, cancel).ConfigureAwait(false);
             return true;
         }
-        catch (HhsException refused) when (refused.Why == NamedMemberMessages.IsThere || refused.Why == NamedMemberMessages.NoCreator)
+        catch (HhsException refused) when (refused.Why == NamedMemberMessages.AlreadyExists || refused.Why == NamedMemberMessages.NotCreator)
         {
-            return refused.Why == NamedMemberMessages.IsThere;
+            return refused.Why == NamedMemberMessages.AlreadyExists;
         }
     }
 
-    private static HhsException Lacking(string[] names, string advice)
+    private static HhsException MissingMembersError(string[] names, string advice)
     {
         string shown = string.Join(", ", names.Take(NamesShown).Select(name => $"'{name}'"));
         string more = names.Length > NamesShown ? $" and {names.Length - NamesShown} more" : "";
-        return new(NamedMemberMessages.NoCreator, $"the space lacks {shown}{more} here. Only the node that created it adds members: {advice}");
+        return new(NamedMemberMessages.NotCreator, $"the space lacks {shown}{more} here. Only the node that created it adds members: {advice}");
     }
 
     private const int NamesShown = 24;
-    private static readonly TimeSpan PeersJoinWithin = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PeerJoinTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 }

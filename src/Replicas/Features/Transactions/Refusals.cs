@@ -7,11 +7,11 @@ namespace Hhs.Actors.Spaces;
 internal static class Refusals
 {
     /// <param name="refused">The refusal.</param>
-    /// <param name="asked">The id of the object that received the request; null if the request was not for an object.</param>
-    public static HhsException ExceptionOf(ObjectProtocol.Refused refused, ContentHash? asked)
+    /// <param name="objectId">The id of the object that received the request; null if the request was not for an object.</param>
+    public static HhsException ExceptionOf(ObjectProtocol.Refused refused, ContentHash? objectId)
     {
         if (refused.More is SpaceRefusal more) return new TransactionRefusedException(refused.Why.Code, more);
-        if (asked is { } id && refused.Why == ObjectProtocol.NotHere(id).Why) return new ObjectNotHereException(id);
+        if (objectId is { } id && refused.Why == ObjectProtocol.NotHere(id).Why) return new ObjectNotHereException(id);
         return new HhsException(refused.Why) { Written = refused.Entries };
     }
 }

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Spaces;
 /// <param name="Literal">The condition in the format of the space's entries (docs/protocol/types.md).</param>
 public sealed record Requirement(Literal Literal)
 {
-    /// <summary>Annotations from <see cref="EqualValues.Note"/> for the parts whose values have several representations; null if there are none.</summary>
+    /// <summary>Annotations from <see cref="EqualValues.Annotate"/> for the parts whose values have several representations; null if there are none.</summary>
     internal Literal.Array? ByValue { get; init; }
 
     /// <summary>Returns the condition that all given conditions hold.</summary>
@@ -27,7 +27,7 @@ public sealed record Requirement(Literal Literal)
 
     private static Requirement Composed(string kind, IReadOnlyList<Requirement> parts)
     {
-        var whole = new Requirement(Literal.Map.Of((kind, new Literal.Array([.. Given.Items(parts).Select(part => part.Literal)]))));
+        var whole = new Requirement(Literal.Map.Of((kind, new Literal.Array([.. ArgumentChecks.CopyNotNull(parts).Select(part => part.Literal)]))));
         Literal[] notes = [.. parts.SelectMany(part => part.ByValue?.Items.ToArray() ?? [])];
         return notes.Length == 0 ? whole : whole with { ByValue = new(notes) };
     }

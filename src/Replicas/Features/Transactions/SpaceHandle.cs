@@ -70,13 +70,13 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         [Optional] IReadOnlyDictionary<string, string>? requires,
         CancellationToken cancel)
     {
-        string typeId = Given.NotNull(create).Text("type") ?? "";
+        string typeId = ArgumentChecks.NotNull(create).Text("type") ?? "";
         // Check the action names, because the log accepts any name. A misspelled action would leave the member unprotected.
-        if (requires is not null && TypeRegistry.BuiltIn.TryGet(typeId == SetType.Id ? NativeSetType.Id : typeId, out var type) && type is NativeType ours)
-            requires = AuthorityRules.CheckNames("requires", requires.Keys.Except([AuthorityRules.All]), ours.Operations) is { } why
-                ? throw new HhsException(why) : AuthorityRules.SpelledOut(requires, ours.Operations);
+        if (requires is not null && TypeRegistry.BuiltIn.TryGet(typeId == SetType.Id ? NativeSetType.Id : typeId, out var type) && type is NativeType native)
+            requires = AuthorityRules.CheckNames("requires", requires.Keys.Except([AuthorityRules.All]), native.Operations) is { } why
+                ? throw new HhsException(why) : AuthorityRules.ExpandAll(requires, native.Operations);
         else if (requires?.ContainsKey(AuthorityRules.All) == true) throw new ArgumentException("a custom type needs each operation listed", nameof(requires));
-        return SpaceMember.Of(await WriteAsync(SpacePayloads.Member(NameOf(name), create, requires), cancel).ConfigureAwait(false), name, typeId);
+        return SpaceMember.Of(await WriteAsync(SpacePayloads.Member(CheckName(name), create, requires), cancel).ConfigureAwait(false), name, typeId);
     }
 
     /// <summary>Adds a counter. Its action in <paramref name="requires"/> is <c>add</c>.</summary>
@@ -148,9 +148,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public async Task<T> MemberAsync<T>(string name, CancellationToken cancel = default) where T : SpaceMember
     {
         ArgumentNullException.ThrowIfNull(name);
-        T[] fitting = [.. (await MembersAsync(cancel).ConfigureAwait(false)).OfType<T>().Where(member => member.Name == name)];
-        if (fitting is [var only]) return only;
-        string why = fitting.Length == 0 ? $"the space has no such member '{name}' here" : $"{fitting.Length} members are called '{name}': use an id";
+        T[] matches = [.. (await MembersAsync(cancel).ConfigureAwait(false)).OfType<T>().Where(member => member.Name == name)];
+        if (matches is [var only]) return only;
+        string why = matches.Length == 0 ? $"the space has no such member '{name}' here" : $"{matches.Length} members are called '{name}': use an id";
         throw new HhsException(new(RejectCode.InvalidOperation, why));
     }
 
@@ -174,7 +174,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel)
     {
         var transaction = new Transaction();
-        Given.NotNull(build)(transaction);
+        ArgumentChecks.NotNull(build)(transaction);
         return TransactAsync(transaction, onConflict, cancel);
     }
 
@@ -185,7 +185,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        await LearnCreateAsync(cancel).ConfigureAwait(false);
+        await LoadCreateAsync(cancel).ConfigureAwait(false);
         transaction = await NamedCounters.ResolveAsync(this, transaction, cancel).ConfigureAwait(false);
         var command = new SpaceMessages.Transact([.. transaction.Requirements], [.. transaction.Operations], onConflict);
         var entry = await Object.ApplyAsync(command, cancel).ConfigureAwait(false);
@@ -197,7 +197,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// Writes one plain operation, without conditions, to a member. It merges with concurrent operations by the rules of the member's type.
     /// </summary>
     public Task<ContentHash> ApplyAsync(SpaceMember member, Literal.Map payload, CancellationToken cancel = default) =>
-        WriteAsync(SpacePayloads.Op(Given.NotNull(member).Id.ToString(), Given.NotNull(payload)), cancel);
+        WriteAsync(SpacePayloads.Op(ArgumentChecks.NotNull(member).Id.ToString(), ArgumentChecks.NotNull(payload)), cancel);
 
     // Reading
 
@@ -217,7 +217,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// Returns a snapshot of members at an earlier version. A null version means the latest local version, and an empty list selects all members.
     /// </summary>
     public Task<SpaceSnapshot> ReadAtAsync(Position? at, IReadOnlyList<SpaceMember> members, CancellationToken cancel) =>
-        Object.AskAsync<SpaceSnapshot>(new SpaceMessages.Read(Given.Items(members)), at, cancel);
+        Object.AskAsync<SpaceSnapshot>(new SpaceMessages.Read(ArgumentChecks.CopyNotNull(members)), at, cancel);
 
     // Outcomes, conflicts and finality
 
@@ -277,11 +277,11 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <param name="cancel">Ends the stream.</param>
     public async IAsyncEnumerable<TransactionFate> FatesAsync(Explanation since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var last = Given.NotNull(since);
-        var accounts = Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), new SpaceMessages.Explain(since.Entry), cancel);
-        await foreach (object told in accounts.ConfigureAwait(false))
+        var last = ArgumentChecks.NotNull(since);
+        var explanations = Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), new SpaceMessages.Explain(since.Entry), cancel);
+        await foreach (object item in explanations.ConfigureAwait(false))
         {
-            if (told is not Explanation now) throw new HhsException((Model.Reject)told);
+            if (item is not Explanation now) throw new HhsException((Model.Reject)item);
             foreach (var fate in TransactionFate.Between(last, now)) yield return fate;
             last = now;
         }
@@ -290,12 +290,12 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     // Helpers
 
     /// <summary>Loads <see cref="Create"/> from the space, unless it is already cached.</summary>
-    internal async ValueTask LearnCreateAsync(CancellationToken cancel) =>
+    internal async ValueTask LoadCreateAsync(CancellationToken cancel) =>
         _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false);
 
     private Task<ContentHash> WriteAsync(Literal.Map payload, CancellationToken cancel) => Object.ApplyAsync(new SpaceMessages.Write(payload), cancel);
 
-    private static string NameOf(string name) => Given.NotNull(name).Length is > 0 and <= SpaceFormats.NameUnitsMax ? name
+    private static string CheckName(string name) => ArgumentChecks.NotNull(name).Length is > 0 and <= SpaceFormats.NameUnitsMax ? name
         : throw new HhsException(new(RejectCode.InvalidOperation, $"the name of a member has 1 to {SpaceFormats.NameUnitsMax} characters"));
 
     private async Task<T> AddAsync<T>(

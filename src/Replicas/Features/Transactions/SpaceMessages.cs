@@ -39,7 +39,7 @@ public static class SpaceMessages
                 }
             }
             if (operations.Count == 0) throw new ArgumentException("the transaction does nothing: give it at least one operation");
-            return SpacePayloads.Transact(Require.Select(r => EqualValues.Spelled(r, now)), operations, OnConflict == OnConflict.Review);
+            return SpacePayloads.Transact(Require.Select(r => EqualValues.WithStoredValues(r, now)), operations, OnConflict == OnConflict.Review);
         }
     }
 
@@ -118,7 +118,7 @@ public static class SpaceMessages
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            why = target is ReplicatedSpace ? default : ObjectTypes.Mismatch<ReplicatedSpace>(target);
+            why = target is ReplicatedSpace ? default : CommandHelpers.Mismatch<ReplicatedSpace>(target);
             return target is ReplicatedSpace space ? space.Sign(PayloadFor(space, at), at, author) : null;
         }
 

@@ -24,7 +24,7 @@ public sealed class SpaceOperation
     internal static SpaceOperation Of(ContentHash member, Literal.Map payload) => new(member, new FixedPayload(payload));
 
     /// <summary>Creates an operation that takes indices. The indices refer to the state before the transaction.</summary>
-    internal static SpaceOperation OnPlaces(ContentHash member, string word, params Literal[] arguments) => new(member, new InWords(word, arguments));
+    internal static SpaceOperation WithIndices(ContentHash member, string word, params Literal[] arguments) => new(member, new InWords(word, arguments));
 
     internal abstract record Edit
     {

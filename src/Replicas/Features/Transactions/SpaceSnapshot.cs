@@ -87,15 +87,15 @@ public sealed class SpaceSnapshot
 
     internal static SpaceSnapshot Of(Settlement settled, IReadOnlyList<SpaceMember> members, Position version)
     {
-        SpaceMember[] there = [.. members.Where(member => settled.Member(member.Id) is not null).Distinct()];
-        return new(there, there.ToDictionary(member => member.Id, member => ValueFrom(settled.Member(member.Id)!)), version, settled.OpenCount);
+        SpaceMember[] existing = [.. members.Where(member => settled.Member(member.Id) is not null).Distinct()];
+        return new(existing, existing.ToDictionary(member => member.Id, member => ValueFrom(settled.Member(member.Id)!)), version, settled.OpenCount);
     }
 
     /// <summary>Returns a member's contents as plain data that can be sent to another node; null for a type that has no plain value.</summary>
     internal object? PlainOf(SpaceMember member) => _values.GetValueOrDefault(member.Id) switch
     {
         GrowSetState set => (IReadOnlyList<Literal>)[.. set.Elements()],
-        RecordState record => (IReadOnlyList<RecordField>)[.. record.Held().Select(field => new RecordField(field.Key, field.Value))],
+        RecordState record => (IReadOnlyList<RecordField>)[.. record.FieldsWithValues().Select(field => new RecordField(field.Key, field.Value))],
         var plain => plain,
     };
 

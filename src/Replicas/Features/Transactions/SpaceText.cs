@@ -13,12 +13,12 @@ public static class SpaceText
     /// <param name="nameOf">Returns the name of the member with an id.</param>
     public static string Condition(Literal condition, Func<string, string> nameOf)
     {
-        if (condition is not Literal.Map map) return Short(condition.ToString());
-        if (map["allOf"] is Literal.Array all) return Composed(all, " and ", nameOf);
-        if (map["anyOf"] is Literal.Array any) return Composed(any, " or ", nameOf);
+        if (condition is not Literal.Map map) return Truncate(condition.ToString());
+        if (map["allOf"] is Literal.Array all) return Join(all, " and ", nameOf);
+        if (map["anyOf"] is Literal.Array any) return Join(any, " or ", nameOf);
         string member = map.Text("member") ?? "";
         var (kind, argument) = map.Without("member").Entries is [var only, ..] ? only : new("", Literal.Map.Empty);
-        return Short($"{nameOf(member)} {kind}{(argument is Literal.Boolean ? "" : " " + Argument(argument))}");
+        return Truncate($"{nameOf(member)} {kind}{(argument is Literal.Boolean ? "" : " " + Argument(argument))}");
     }
 
     /// <summary>Formats an operation on a member.</summary>
@@ -27,25 +27,25 @@ public static class SpaceText
     public static string Operation(string name, Literal.Map payload)
     {
         var rest = payload.Without("action").Without("nonce");
-        string says = rest.Count switch
+        string argumentText = rest.Count switch
         {
             0 => "",
             1 => " " + Argument(rest.Entries[0].Value),
             _ => " " + rest,
         };
-        return Short($"{name} {payload.Text("action")}{says}");
+        return Truncate($"{name} {payload.Text("action")}{argumentText}");
     }
 
     /// <summary>Formats the value that a condition found, such as <c>12: ann</c>.</summary>
-    public static string Seen(Literal seen) => Short(Look(seen));
+    public static string Seen(Literal seen) => Truncate(FormatFound(seen));
 
     /// <summary>Returns the reason why an entry was rolled back, or an empty string if the entry is in effect.</summary>
-    /// <param name="account">The explanation of the entry's verdict.</param>
+    /// <param name="explanation">The explanation of the entry's verdict.</param>
     /// <param name="nameOf">Returns the name of the member with an id.</param>
-    internal static string Reason(Explanation account, Func<string, string> nameOf) => account.Verdict.Reason switch
+    internal static string Reason(Explanation explanation, Func<string, string> nameOf) => explanation.Verdict.Reason switch
     {
         null => "",
-        SettledReason.ConditionFails(var index, var seen) => $"{Condition(account.Require[index], nameOf)} does not hold; seen: {Seen(seen)}",
+        SettledReason.ConditionFails(var index, var seen) => $"{Condition(explanation.Require[index], nameOf)} does not hold; seen: {Seen(seen)}",
         SettledReason.NotAllowed("") => "only the transaction's author and creators may resolve it",
         SettledReason.NotAllowed(var capability) => $"its author does not have capability '{capability}'",
         SettledReason.MemberVoid(var member) => $"member {nameOf(member.ToString())} is void",
@@ -77,20 +77,20 @@ public static class SpaceText
     };
 
     // Each type reports the found value in its own shape. Conflict candidates are maps with an optional "value" field.
-    private static string Look(Literal seen) => seen switch
+    private static string FormatFound(Literal seen) => seen switch
     {
         Literal.Map { Count: 0 } => "(nothing)",
         Literal.Map { Count: 1 } map when map["value"] is { } value => Argument(value),
-        Literal.Map map => string.Join(", ", map.Entries.ToArray().Select(pair => $"{pair.Key}: {Look(pair.Value)}")),
+        Literal.Map map => string.Join(", ", map.Entries.ToArray().Select(pair => $"{pair.Key}: {FormatFound(pair.Value)}")),
         Literal.Array { Items.Length: 0 } => "(nothing)",
-        Literal.Array array => string.Join(", ", array.Items.ToArray().Select(Look)),
+        Literal.Array array => string.Join(", ", array.Items.ToArray().Select(FormatFound)),
         _ => Argument(seen),
     };
 
-    private static string Composed(Literal.Array parts, string between, Func<string, string> nameOf) =>
+    private static string Join(Literal.Array parts, string between, Func<string, string> nameOf) =>
         $"({string.Join(between, parts.Items.ToArray().Select(part => Condition(part, nameOf)))})";
 
-    private static string Short(string text) => text.Length <= UnitsMax ? text : text[..UnitsMax] + "...";
+    private static string Truncate(string text) => text.Length <= LengthMax ? text : text[..LengthMax] + "...";
 
-    private const int UnitsMax = 256;
+    private const int LengthMax = 256;
 }

@@ -34,7 +34,7 @@ public sealed class Transaction
     /// <summary>Adds conditions that must hold for the transaction to take effect.</summary>
     public Transaction Require(params IReadOnlyList<Requirement> conditions)
     {
-        _require.AddRange(Given.Items(conditions));
+        _require.AddRange(ArgumentChecks.CopyNotNull(conditions));
         return this;
     }
 
@@ -60,29 +60,29 @@ public sealed class Transaction
     public Transaction Add(SetMember set, Literal element) => Do(set, SetPayloads.Add(element));
 
     /// <summary>Removes an element from a set.</summary>
-    public Transaction Remove(SetMember set, Literal element) => Do(set, SetPayloads.Delete(CanonicalJson.Hash(Given.NotNull(element))));
+    public Transaction Remove(SetMember set, Literal element) => Do(set, SetPayloads.Delete(CanonicalJson.Hash(ArgumentChecks.NotNull(element))));
 
     /// <summary>Adds elements to a grow-only set.</summary>
-    public Transaction Add(GrowSetMember set, params IReadOnlyList<Literal> elements) => Do(set, GrowSetPayloads.Add(Given.Items(elements)));
+    public Transaction Add(GrowSetMember set, params IReadOnlyList<Literal> elements) => Do(set, GrowSetPayloads.Add(ArgumentChecks.CopyNotNull(elements)));
 
     /// <summary>Appends a record to a log.</summary>
     public Transaction Append(LogMember log, Literal value) => Do(log, LogPayloads.Append(value));
 
     /// <summary>Inserts into a text. The index refers to the text before the transaction, and -1 means the end.</summary>
-    public Transaction Insert(TextMember text, int index, string inserted) => Do(OnPlaces(text, "insert", index, inserted));
+    public Transaction Insert(TextMember text, int index, string inserted) => Do(WithIndices(text, "insert", index, inserted));
 
     /// <summary>Deletes a range of a text. The index refers to the text before the transaction.</summary>
-    public Transaction Delete(TextMember text, int index, int count) => Do(OnPlaces(text, "delete", index, count));
+    public Transaction Delete(TextMember text, int index, int count) => Do(WithIndices(text, "delete", index, count));
 
     /// <summary>Inserts into a list. The index refers to the list before the transaction, and -1 means the end.</summary>
     public Transaction Insert(ListMember list, int index, params IReadOnlyList<Literal> items) =>
-        Do(OnPlaces(list, "insert", [index, .. Given.Items(items)]));
+        Do(WithIndices(list, "insert", [index, .. ArgumentChecks.CopyNotNull(items)]));
 
     /// <summary>Deletes a range of a list. The index refers to the list before the transaction.</summary>
-    public Transaction Delete(ListMember list, int index, int count) => Do(OnPlaces(list, "delete", index, count));
+    public Transaction Delete(ListMember list, int index, int count) => Do(WithIndices(list, "delete", index, count));
 
     /// <summary>Adds any operation on a member, given as a raw payload of the member's type.</summary>
-    public Transaction Do(SpaceMember member, Literal.Map payload) => Do(SpaceOperation.Of(Given.NotNull(member).Id, Given.NotNull(payload)));
+    public Transaction Do(SpaceMember member, Literal.Map payload) => Do(SpaceOperation.Of(ArgumentChecks.NotNull(member).Id, ArgumentChecks.NotNull(payload)));
 
     /// <summary>Adds an operation on a member, given as one of the named operations of the member's type.</summary>
     /// <param name="member">The member.</param>
@@ -90,8 +90,8 @@ public sealed class Transaction
     /// <param name="arguments">The operation's arguments.</param>
     /// <exception cref="ArgumentException">The arguments do not fit the operation.</exception>
     public Transaction Do(SpaceMember member, TypeOperation operation, params Literal[] arguments) =>
-        Given.NotNull(operation).IsOnPlaces ? Do(OnPlaces(member, operation.Word, arguments))
-            : operation.Make(Given.Items(arguments)).Aggregate(this, (all, payload) => all.Do(member, payload));
+        ArgumentChecks.NotNull(operation).TakesIndexes ? Do(WithIndices(member, operation.Word, arguments))
+            : operation.Make(ArgumentChecks.CopyNotNull(arguments)).Aggregate(this, (all, payload) => all.Do(member, payload));
 
     internal Transaction Do(SpaceOperation operation)
     {
@@ -99,6 +99,6 @@ public sealed class Transaction
         return this;
     }
 
-    private static SpaceOperation OnPlaces(SpaceMember member, string word, params Literal[] arguments) =>
-        SpaceOperation.OnPlaces(Given.NotNull(member).Id, word, Given.Items(arguments));
+    private static SpaceOperation WithIndices(SpaceMember member, string word, params Literal[] arguments) =>
+        SpaceOperation.WithIndices(ArgumentChecks.NotNull(member).Id, word, ArgumentChecks.CopyNotNull(arguments));
 }

@@ -23,20 +23,20 @@ internal static class EditMessages
         internal override object AnswerFor(ReplicatedText target, DagVersion at)
         {
             var view = target.View(at);
-            var splices = Joined(view);
+            var splices = MergeAdjacent(view);
             // Insert from the last splice to the first, and delete afterwards, because the chunks of a long insert are placed by index.
             var inserts = Enumerable.Reverse(splices).Where(splice => splice.Inserted.Length > 0).SelectMany(splice => Inserts(view, splice));
             var deletes = splices.Where(splice => splice.Removed > 0).SelectMany(splice => TextPayloads.Delete(view, splice.Index, splice.Removed));
-            IObjectCommand[] all = [.. inserts, .. SequencePayloads.Together(deletes).Select(delete => new PatchMessages.Planned(delete))];
+            IObjectCommand[] all = [.. inserts, .. SequencePayloads.MergeDeletes(deletes).Select(delete => new PatchMessages.Planned(delete))];
             // A peer may copy the mark into its own entries. Such entries follow ours in the log, so take only the first matches.
-            ContentHash[] found = Mark is null ? [] : [.. Marked(target, at).Take(all.Length)];
+            ContentHash[] found = Mark is null ? [] : [.. MarkedEntries(target, at).Take(all.Length)];
             return new Planned(found, all[found.Length..]);
         }
 
         // Merges adjacent splices. Otherwise two inserts at the same index would be ordered by their hashes.
-        private List<TextSplice> Joined(TextView view)
+        private List<TextSplice> MergeAdjacent(TextView view)
         {
-            var joined = new List<TextSplice>();
+            var merged = new List<TextSplice>();
             int end = 0;
             foreach (var splice in Typed)
             {
@@ -44,11 +44,11 @@ internal static class EditMessages
                 if (index < 0 || removed < 0 || removed > view.Count - index)
                     throw new ArgumentException($"a splice at {index} that removes {removed} is outside the text, which has {view.Count} units");
                 if (index < end) throw new ArgumentException($"the splice at {index} begins before the end of the one before it");
-                if (joined is [.., var last] && index == end) joined[^1] = new(last.Index, last.Removed + removed, last.Inserted + inserted);
-                else joined.Add(splice);
+                if (merged is [.., var last] && index == end) merged[^1] = new(last.Index, last.Removed + removed, last.Inserted + inserted);
+                else merged.Add(splice);
                 end = index + removed;
             }
-            return joined;
+            return merged;
         }
 
         private static IEnumerable<IObjectCommand> Inserts(TextView view, TextSplice splice)
@@ -56,14 +56,14 @@ internal static class EditMessages
             // Insert a replacement inside the replaced range, so that concurrent text before or after the range stays on its side.
             int first = splice.Removed > 0 && char.IsHighSurrogate(view[splice.Index]) ? 2 : 1;
             int start = splice.Removed > first ? splice.Index + first : splice.Index, index = start;
-            foreach (string part in TextPayloads.PartsOf(splice.Inserted))
+            foreach (string part in TextPayloads.SplitIntoInserts(splice.Inserted))
             {
                 yield return index == start ? new PatchMessages.Planned(TextPayloads.Insert(view, index, part)) : new TextMessages.Insert(index, part);
                 index += part.Length;
             }
         }
 
-        private IEnumerable<ContentHash> Marked(ReplicatedText target, DagVersion at)
+        private IEnumerable<ContentHash> MarkedEntries(ReplicatedText target, DagVersion at)
         {
             var log = target.Scope.Log;
             var since = log.EntriesBetween(at, log.FrontierVersion, target.OperationFilter).Order();
@@ -85,7 +85,7 @@ internal static class EditMessages
 
         private static int IndexOf(TextView view, SequenceCursor cursor)
         {
-            if (cursor.Element is { } element && !(view.State.TryPlace(element, out int place) && view.Knows(place))) return -1;
+            if (cursor.Element is { } element && !(view.State.TryFindPlace(element, out int place) && view.ContainsPlace(place))) return -1;
             int index = view.IndexOf(cursor);
             return index < view.Count && char.IsLowSurrogate(view[index]) ? index - 1 : index;
         }

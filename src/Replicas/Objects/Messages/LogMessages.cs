@@ -24,7 +24,7 @@ public static class LogMessages
     {
         internal override object AnswerFor(ReplicatedLog target, DagVersion at)
         {
-            int before = target.Scope.Held?.RecordsBefore ?? 0;
+            int before = target.Scope.PartialData?.RecordsBefore ?? 0;
             return new HeldRecords(before, [.. target.View(at).Page(before, int.MaxValue)]);
         }
     }

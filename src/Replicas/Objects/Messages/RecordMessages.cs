@@ -31,7 +31,7 @@ public static class RecordMessages
     /// <summary>Queries all fields that hold a value or a nested object. Returns a list of <see cref="RecordField"/>.</summary>
     public sealed record GetFields : ObjectQuery<ReplicatedRecord>
     {
-        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => Among(target.FieldsEver, target.View(at));
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => Among(target.AllFieldNames, target.View(at));
 
         internal static IReadOnlyList<RecordField> Among(IEnumerable<string> names, RecordView view) =>
         [
@@ -42,7 +42,7 @@ public static class RecordMessages
 
         private static RecordField FieldOf(string name, RecordView view)
         {
-            var candidates = view.Summed(name);
+            var candidates = view.SummedCandidates(name);
             return new(name, candidates) { HasEqualChanges = candidates.Count > 1 && view.ConflictAmong(name, candidates) is { Hint: not null } };
         }
     }
@@ -57,10 +57,10 @@ public static class RecordMessages
 public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> Candidates)
 {
     /// <summary>The value; null if the field holds a nested object.</summary>
-    public Literal? Value => Shown.Value;
+    public Literal? Value => Winner.Value;
 
     /// <summary>The nested object's id; null if the field holds a value.</summary>
-    public Model.Hashing.ContentHash? Child => Shown.Child;
+    public Model.Hashing.ContentHash? Child => Winner.Child;
 
     /// <summary>True if concurrent writes to the field conflict.</summary>
     public bool IsDisputed => HasEqualChanges || Conflict.IsAmong(Candidates);
@@ -69,5 +69,5 @@ public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> C
     internal bool HasEqualChanges { get; init; }
 
     /// <summary>The winner among the concurrent writes, whose value the field shows.</summary>
-    internal ConflictCandidate Shown => Candidates[ConflictWinner.Index];
+    internal ConflictCandidate Winner => Candidates[ConflictWinner.Index];
 }

@@ -20,8 +20,8 @@ public static class SetMessages
         {
             if (AsSet(target, out why) is not { } set) return null;
             // Omit the field if the set has no barriers. If the caller asks for one anyway, the set refuses the operation.
-            bool isSaid = Barrier || set.Create.SupportBarrierAdd;
-            return ObjectTypes.Sign(target, SetPayloads.Add(Element, isSaid ? Barrier : null), at, author);
+            bool hasBarrierField = Barrier || set.Create.SupportBarrierAdd;
+            return CommandHelpers.Sign(target, SetPayloads.Add(Element, hasBarrierField ? Barrier : null), at, author);
         }
     }
 
@@ -32,7 +32,7 @@ public static class SetMessages
     {
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-            AsSet(target, out why) is { } set ? ObjectTypes.Sign(target, set.DeleteOf(ElementHash, Barrier), at, author) : null;
+            AsSet(target, out why) is { } set ? CommandHelpers.Sign(target, set.CreateDelete(ElementHash, Barrier), at, author) : null;
     }
 
     /// <summary>Returns the command that removes an element.</summary>
@@ -95,7 +95,7 @@ public static class SetMessages
         public object Answer(ReplicatedObject target, DagVersion at)
         {
             if (AsSet(target, out var why) is not { } set) return why;
-            if (set.Scope.Held is { } held) throw held.Missing("the content of a nested object");
+            if (set.Scope.PartialData is { } held) throw held.NotHeldError("the content of a nested object");
             if (set.TryGetChild(Child, out var child)) return Query.Answer(child, at);
             return new Reject(RejectCode.Declined, $"the set has no nested object {Child}");
         }
@@ -113,7 +113,7 @@ public static class SetMessages
             SetView was = set.View(before), now = set.View(after);
             return new SetChange([.. delta.Added.Select(e => now.ElementOf(e)!)], [.. delta.Removed.Select(e => was.ElementOf(e)!)])
             {
-                Version = ObjectMessages.Changes.Told(target, after),
+                Version = ObjectMessages.Changes.BoundedPosition(target, after),
             };
         }
     }

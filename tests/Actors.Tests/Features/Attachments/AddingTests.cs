@@ -24,7 +24,7 @@ public sealed class AddingTests : IDisposable
     [Fact(Timeout = Hang.Test)]
     public async Task A_file_is_stored_as_encrypted_bytes_and_is_there_after_a_restart()
     {
-        byte[] bytes = Bytes((20 * Pieces.Bytes) + 1);
+        byte[] bytes = Bytes((20 * PieceCodec.Bytes) + 1);
         await File.WriteAllBytesAsync(_store.Beside("Fern.JPG"), bytes);
         var settings = new HhsSettings { DataDirectory = _store.Beside("") };
         var told = new List<long>();
@@ -48,7 +48,7 @@ public sealed class AddingTests : IDisposable
     public async Task Streams_of_every_kind_and_size_come_back()
     {
         await using var node = await HhsNode.StartAsync(new());
-        int[] sizes = [0, 0, 1, 32, Pieces.Bytes - 1, Pieces.Bytes, Pieces.Bytes + 1];
+        int[] sizes = [0, 0, 1, 32, PieceCodec.Bytes - 1, PieceCodec.Bytes, PieceCodec.Bytes + 1];
         var all = await Task.WhenAll(sizes.Select(size => node.Attachments.AddAsync(new MemoryStream(Bytes(size)), "a")));
         foreach (var one in all) Assert.Equal(Bytes((int)one.Size), await node.ReadAsync(one));
 
@@ -73,9 +73,9 @@ public sealed class AddingTests : IDisposable
         await using var node = await HhsNode.StartAsync(new HhsSettings { Store = disk });
         using var cancel = new CancellationTokenSource();
         var content = new MemoryStream();
-        content.Write(Bytes(3 * Pieces.Bytes));
+        content.Write(Bytes(3 * PieceCodec.Bytes));
         content.Position = 0;
-        var writer = new AttachmentWriter(node, SystemRandom.Instance) { PiecesAtOnce = 1 };
+        var writer = new AttachmentWriter(node, SystemRandom.Instance) { PiecesPerCommit = 1 };
         var failure = await Record.ExceptionAsync(() => writer.AddAsync(content, "a.wav", null, null, new Told(AfterFirstPieceIsStored), cancel.Token));
         if (code is null) Assert.IsAssignableFrom<OperationCanceledException>(failure);
         else Assert.Equal(code, Assert.IsType<HhsException>(failure).Why.Code);
@@ -85,7 +85,7 @@ public sealed class AddingTests : IDisposable
 
         void AfterFirstPieceIsStored(long done)
         {
-            if (done != 2 * Pieces.Bytes) return;
+            if (done != 2 * PieceCodec.Bytes) return;
             Assert.Equal(2, disk.Objects.Single().EntryCount);
             switch (mishap)
             {
@@ -123,7 +123,7 @@ public sealed class AddingTests : IDisposable
         var local = new LocalObject(Replica.Empty(entries[0].Hash, payloads, TypeRegistry.BuiltIn), payloads);
         local.Judge(entries);
 
-        IReadOnlyList<ContentHash> first = local.Stored(local.TakeNextUnstored()), second = local.Stored(local.TakeNextUnstored());
+        IReadOnlyList<ContentHash> first = local.MarkStored(local.TakeNextUnstored()), second = local.MarkStored(local.TakeNextUnstored());
 
         Assert.Equal(16, first.Count);
         Assert.Equal(entries.Select(entry => entry.Hash), [.. first, .. second]);
@@ -132,6 +132,6 @@ public sealed class AddingTests : IDisposable
 
     private sealed class Overlong : MemoryStream
     {
-        public override long Length => Pieces.FileBytesMax + 1;
+        public override long Length => PieceCodec.FileBytesMax + 1;
     }
 }

@@ -25,7 +25,7 @@ public sealed class PieceCostTests
             Assert.Equal(AttachmentPayloads.IsPiece(plain), AttachmentPayloads.IsPiece(held));
             Assert.Equal(JsonText.Write(plain), AttachmentPayloads.TextOf(held).ToArray());
             Assert.Equal(AttachmentPayloads.IsPiece(plain), AttachmentPayloads.TryReadPiece(PieceJson.Of(box), out _));
-            Assert.Null(PieceJson.BoxOf(PieceJson.Of(box)[1..]));
+            Assert.Null(PieceJson.CiphertextOf(PieceJson.Of(box)[1..]));
         }
     }
 
@@ -56,7 +56,7 @@ public sealed class PieceCostTests
         foreach (string text in ends.Concat(anyLast).SelectMany(end => new[] { end, new string('x', 40) + end, end + "AAAA" }))
         {
             bool isCanonical = Convert.TryFromBase64String(text, bytes, out int length) && Convert.ToBase64String(bytes, 0, length) == text;
-            Assert.True((isCanonical ? length : (int?)null) == AttachmentPayloads.BytesIn(text), text);
+            Assert.True((isCanonical ? length : (int?)null) == AttachmentPayloads.DecodedLength(text), text);
         }
     }
 
@@ -71,7 +71,7 @@ public sealed class PieceCostTests
     [Fact]
     public void A_piece_is_received_stored_and_sent_on_without_its_text()
     {
-        byte[][] boxes = [.. SampleFiles.Bytes(8 * Pieces.SealedBytes).Chunk(Pieces.SealedBytes)];
+        byte[][] boxes = [.. SampleFiles.Bytes(8 * PieceCodec.EncryptedBytes).Chunk(PieceCodec.EncryptedBytes)];
         byte[] hashes = [.. boxes.SelectMany(box => CanonicalJson.Hash(Plain(box)).ToBytes())];
         var last = Entry.Make(AttachmentPayloads.Create(hashes), Position.Empty);
         var id = last.Hash;
@@ -90,20 +90,20 @@ public sealed class PieceCostTests
             long before = GC.GetAllocatedBytesForCurrentThread();
             Assert.True(message.TryRead(out var entries, out _, out _));
             Store(last = entries[0].Entry);
-            Assert.True(payloads.TryReadNext(last.Hash, number, out var json));
-            EntriesWriter.Answer(Request, 0, [new(last.Header, json)], buffer);
+            Assert.True(payloads.TryReadUncached(last.Hash, number, out var json));
+            EntriesWriter.WriteResponse(Request, 0, [new(last.Header, json)], buffer);
             least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
             Assert.Equal(received, buffer.Written.ToArray());
         }
         // Five copies of the bytes. One text would add more than another.
-        Assert.InRange(least, Pieces.Bytes, 6 * Pieces.Bytes);
+        Assert.InRange(least, PieceCodec.Bytes, 6 * PieceCodec.Bytes);
 
         void Store(Entry entry)
         {
             Assert.Empty(local.Judge([entry]).Refused);
             var unstored = local.TakeNextUnstored();
             journal.Append([new(id, unstored)]);
-            local.Stored(unstored);
+            local.MarkStored(unstored);
         }
     }
 
@@ -111,7 +111,7 @@ public sealed class PieceCostTests
     private static IEnumerable<byte[]> Boxes()
     {
         var random = new Random(1);
-        foreach (int length in Enumerable.Range(0, 70).Concat([Pieces.SealedBytes - 1, Pieces.SealedBytes, Pieces.SealedBytes + 1]))
+        foreach (int length in Enumerable.Range(0, 70).Concat([PieceCodec.EncryptedBytes - 1, PieceCodec.EncryptedBytes, PieceCodec.EncryptedBytes + 1]))
         {
             byte[] box = new byte[length];
             random.NextBytes(box);
@@ -133,14 +133,14 @@ public sealed class PieceCostTests
     {
         List<byte[]> texts = [];
         if (!TextUnpacker.TryOpen(packed, bytesMax, out var unpacker, out _)) return texts;
-        while (unpacker.TryNext(out var json, out _)) texts.Add(json.ToArray());
+        while (unpacker.TryReadNext(out var json, out _)) texts.Add(json.ToArray());
         return texts;
     }
 
     private static EntriesMessage Message(EntryText entry, JsonBuffer buffer)
     {
         buffer.Clear();
-        EntriesWriter.Answer(Request, 0, [entry], buffer);
+        EntriesWriter.WriteResponse(Request, 0, [entry], buffer);
         Assert.True(EntriesMessage.TryOpen(buffer.Written.ToArray(), out var message, out _));
         return message;
     }

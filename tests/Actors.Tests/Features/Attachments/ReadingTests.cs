@@ -12,7 +12,7 @@ namespace Hhs.Actors.Tests.Attachments;
 
 public sealed class ReadingTests : IAsyncLifetime
 {
-    private static readonly byte[] Content = Bytes((2 * Pieces.Bytes) + 100);
+    private static readonly byte[] Content = Bytes((2 * PieceCodec.Bytes) + 100);
     private readonly ScratchStore _folder = new();
     private HhsNode _ann = null!;
     private Attachment _file = null!;
@@ -39,7 +39,7 @@ public sealed class ReadingTests : IAsyncLifetime
         var opening = bob.Attachments.OpenAsync(_file);
         await bob.TakeAsync(_file.Id, _entries[..2], null, default);
         await using var stream = await opening;
-        Assert.Equal(Pieces.Bytes, (await bob.Attachments.StatusAsync(_file)).Here);
+        Assert.Equal(PieceCodec.Bytes, (await bob.Attachments.StatusAsync(_file)).Here);
 
         var bytes = new byte[200];
         Assert.Equal(Content.Length - 200, stream.Seek(-200, SeekOrigin.End));
@@ -73,7 +73,7 @@ public sealed class ReadingTests : IAsyncLifetime
         (string Field, Literal Value)[] wrong =
         [
             ("key", Convert.ToBase64String(new byte[32])), ("attachment", (await _ann.CreateLogAsync()).Id.ToString()),
-            ("size", Pieces.Bytes), ("size", Content.Length - 50), ("size", Content.Length + 10_000),
+            ("size", PieceCodec.Bytes), ("size", Content.Length - 50), ("size", Content.Length + 10_000),
         ];
         foreach (var (field, value) in wrong)
             Assert.Equal(RejectCode.BadCiphertext, (await Assert.ThrowsAsync<HhsException>(() => _ann.ReadAsync(With(field, value)))).Why.Code);

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Tests.Attachments;
 public sealed partial class ReferenceTests
 {
     private static readonly Attachment Small = Named("small.jpg");
-    private static readonly Attachment Photo = Attachment.Of(ContentHash.Of([2]), ContentHash.Of([3]).ToBytes(), "fern.jpg", 2_483_120, "image/jpeg", Small);
+    private static readonly Attachment Photo = Attachment.Create(ContentHash.Of([2]), ContentHash.Of([3]).ToBytes(), "fern.jpg", 2_483_120, "image/jpeg", Small);
 
     private sealed record Plant(string Name, Attachment? Photo = null, List<Attachment>? More = null);
 
@@ -55,7 +55,7 @@ public sealed partial class ReferenceTests
     {
         var value = Literal.Map.Of(("a", new Literal.Array(1, Literal.Map.Of(("b", Photo.ToLiteral())))), ("attachment", "none"));
         Assert.Equal([Photo, Small], Attachment.FindIn(value));
-        Assert.True(Actors.Journal.NamingMarks.AreCalledFor(JsonText.Write(Photo.ToLiteral())));
+        Assert.True(Actors.Journal.ReferenceMarkers.MayContainReference(JsonText.Write(Photo.ToLiteral())));
         Assert.Empty(Attachment.FindIn(Photo.ToLiteral().ToString()));
     }
 
@@ -96,5 +96,5 @@ public sealed partial class ReferenceTests
             Assert.Contains("make it a property", (await Assert.ThrowsAnyAsync<HhsException>(write)).Message, StringComparison.Ordinal);
     }
 
-    private static Attachment Named(string name, string? type = null) => Attachment.Of(ContentHash.Of([1]), new byte[32], name, 1, type, null);
+    private static Attachment Named(string name, string? type = null) => Attachment.Create(ContentHash.Of([1]), new byte[32], name, 1, type, null);
 }

@@ -26,7 +26,7 @@ public sealed class ItemTurnsTests : TwoNodes
     [Fact(Timeout = Hang.Test)]
     public async Task A_cancelled_change_lets_no_later_one_pass_an_earlier_one_and_nothing_is_kept_afterwards()
     {
-        var (turns, first, begun) = (new ItemTurns(), new TaskCompletionSource<string>(), new List<string>());
+        var (turns, first, begun) = (new ItemCallQueue(), new TaskCompletionSource<string>(), new List<string>());
         using var cancel = new CancellationTokenSource();
         var slow = turns.ChangeAsync("pen", () => first.Task, default);
         var cancelled = turns.ChangeAsync("pen", () => Begin("cancelled"), cancel.Token);

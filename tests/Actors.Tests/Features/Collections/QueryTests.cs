@@ -78,9 +78,9 @@ public sealed partial class QueryTests : TwoNodes
             x => x.Text == "\ud83d", x => x.Doubled == 2, x => x.Clamped == 2, x => x.Lower == "a", x => x.Cents == 1, x => x.Version == "", x => x.Ignored == 1,
         ];
         var format = new ItemSerializer<Ticket>();
-        Assert.All(judged, condition => Assert.Single(new QueryConditions<Ticket>([condition], format).Judged));
-        Assert.All(tried, condition => Assert.Empty(new QueryConditions<Ticket>([condition], format).Judged));
-        Assert.Equal(2, new QueryConditions<Todo>([x => x.Owner == "ann" && !x.Done], new(SnakeCaseTodos.Default.Todo)).Judged.Length);
+        Assert.All(judged, condition => Assert.Single(new QueryConditions<Ticket>([condition], format).Indexed));
+        Assert.All(tried, condition => Assert.Empty(new QueryConditions<Ticket>([condition], format).Indexed));
+        Assert.Equal(2, new QueryConditions<Todo>([x => x.Owner == "ann" && !x.Done], new(SnakeCaseTodos.Default.Todo)).Indexed.Length);
     }
 
     [Theory]
@@ -96,7 +96,7 @@ public sealed partial class QueryTests : TwoNodes
             ("IsTagged", x => x.IsTagged),
         ];
         byte[] text = System.Text.Encoding.UTF8.GetBytes(item);
-        var sure = all.Where(each => new QueryConditions<Ticket>([each.Condition], format).Judged[0].Field.TryAdd(text, new()));
+        var sure = all.Where(each => new QueryConditions<Ticket>([each.Condition], format).Indexed[0].Field.TryAdd(text, new()));
         Assert.Equal(certain, string.Join(' ', sure.Select(each => each.Name)));
     }
 

@@ -40,7 +40,7 @@ internal sealed class Devices : IAsyncDisposable
     /// <summary>Gives a device the entries of some objects, or of all.</summary>
     public static async Task CarryAsync(HhsNode from, HhsNode to, params ContentHash[] ids)
     {
-        await from.Keeper.CompleteAsync();
+        await from.PrivateIndex.UpdateAsync();
         foreach (var id in ids.Length > 0 ? ids : PrivateObjects.In(from.Journal))
             await to.TakeAsync(id, await (await from.OpenAsync(id, Cancel)).LogAsync(Cancel).ToListAsync(Cancel), null, Cancel);
     }
@@ -49,7 +49,7 @@ internal sealed class Devices : IAsyncDisposable
     {
         var made = await node.CreatePrivateTextAsync(Cancel);
         await made.InsertAsync(0, text);
-        new LocalNames(node.Journal).Give(name, made.Id);
+        new LocalNames(node.Journal).Assign(name, made.Id);
         return made.Id;
     }
 
@@ -67,7 +67,7 @@ internal sealed class Devices : IAsyncDisposable
         return words;
     }
 
-    public static KeyId PersonOf(HhsNode node) => new OwnPerson(node.Journal, node.Identity).Ensure().Card.Person.KeyId;
+    public static KeyId PersonOf(HhsNode node) => new DeviceUser(node.Journal, node.Identity).GetOrCreate().Card.Person.KeyId;
 
     public static ContentHash Named(HhsNode node, string name) => new LocalNames(node.Journal).All.Single(one => one.Name == name).Id;
 

@@ -18,7 +18,7 @@ public sealed class EarlierVersionTests
     public EarlierVersionTests()
     {
         var owner = SecretKey.Generate(SystemRandom.Instance);
-        var create = Entry.Make(new OwnPerson(new MemoryJournal(), owner).Seal(TextPayloads.Create("notes")), Position.Empty);
+        var create = Entry.Make(new DeviceUser(new MemoryJournal(), owner).Seal(TextPayloads.Create("notes")), Position.Empty);
         _ann = new(create, owner);
         (_bob, _carol, _dave) = (Other(), Other(), Other());
         foreach (var other in (Writer[])[_bob, _carol, _dave]) _ann.Write(new MemberMessages.LetIn(other.Card, other == _bob ? Right.Write : Right.Manage));
@@ -58,9 +58,9 @@ public sealed class EarlierVersionTests
         {
             var journal = new MemoryJournal();
             var payloads = new PayloadStore(create.Hash, journal, 1 << 20);
-            (_identity, Card) = (identity, new OwnPerson(journal, identity).Ensure().Card);
-            Object = new(StoredReplica.Read(create.Hash, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance), payloads) { AnswersAhead = true, Reader = identity };
-            Object.Take([create]);
+            (_identity, Card) = (identity, new DeviceUser(journal, identity).GetOrCreate().Card);
+            Object = new(ReplicaStorage.Load(create.Hash, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance), payloads) { ReadsUnstored = true, DecryptionKey = identity };
+            Object.Import([create]);
         }
 
         public LocalObject Object { get; }
@@ -69,15 +69,15 @@ public sealed class EarlierVersionTests
 
         public string Person => Card.Person.KeyId.ToString();
 
-        public Entry[] Log => [.. Object.Log(new ObjectProtocol.GetLog(0, 1_000)).Entries];
+        public Entry[] Log => [.. Object.ReadLog(new ObjectProtocol.GetLog(0, 1_000)).Entries];
 
-        public string Text => Object.ShownAt(Object.Replica.Log.FrontierVersion) is var (said, at) ? ((ReplicatedText)said).View(at).Text : "(shut)";
+        public string Text => Object.ContentsAt(Object.Replica.Log.FrontierVersion) is var (said, at) ? ((ReplicatedText)said).View(at).Text : "(shut)";
 
         public void Write(IObjectCommand command) => Assert.Null(Object.Write([command], _identity).Refused);
 
         public void Hear(IEnumerable<Entry> entries)
         {
-            foreach (var entry in entries) Object.Take([entry]);
+            foreach (var entry in entries) Object.Import([entry]);
         }
     }
 }

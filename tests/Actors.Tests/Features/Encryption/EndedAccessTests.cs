@@ -24,7 +24,7 @@ public sealed class EndedAccessTests
     public EndedAccessTests()
     {
         var (journal, owner) = (new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance));
-        _create = Entry.Make(new OwnPerson(journal, owner).Seal(TextPayloads.Create("notes")), Position.Empty);
+        _create = Entry.Make(new DeviceUser(journal, owner).Seal(TextPayloads.Create("notes")), Position.Empty);
         _ann = new(_create, owner, journal);
         _bob = New();
         _ann.Write(new MemberMessages.LetIn(_bob.Card, Right.Write));
@@ -49,7 +49,7 @@ public sealed class EndedAccessTests
         Assert.Equal(("Ann. Bob.", "Ann. Later."), (_bob.Text, _ann.Text));
         Assert.Equal((MemberAccess.Ended, _ann.Person, 1), (_bob.Status.Access, _bob.Status.EndedBy, _bob.Status.OnlyHere));
         Assert.Equal("Ann.", _bob.TextOf(new AccessMessages.AsMembersSee(new ObjectMessages.GetValue())));
-        IObjectCommand[] writes = [new TextMessages.Insert(0, "no"), new MemberMessages.Decide(new Change.Gives($"{New().Person}", Right.Read))];
+        IObjectCommand[] writes = [new TextMessages.Insert(0, "no"), new MemberMessages.Decide(new Change.GrantRight($"{New().Person}", Right.Read))];
         foreach (var command in writes)
             Assert.EndsWith($"you were removed, by {$"{_ann.Person}"[..8]}", _bob.WhyNot(command)?.Detail, StringComparison.Ordinal);
     }
@@ -69,7 +69,7 @@ public sealed class EndedAccessTests
         string shown = _bob.Text;
         var subscribers = new Subscribers<int>(NoForeignObjects.Instance, (_, change) => shown = Applied(shown, change));
         subscribers.Add(0, new ObjectMessages.Changes(), _bob.Object);
-        _bob.Stored = () => subscribers.Tell(_bob.Object);
+        _bob.Stored = () => subscribers.Notify(_bob.Object);
         RemoveBobWhileBobWrites();
         Assert.Equal("Ann. Bob.", shown);
         var then = _bob.Status.Frontier;
@@ -99,7 +99,7 @@ public sealed class EndedAccessTests
     {
         var removal = RemoveBobWhileBobWrites();
         Assert.Equal(1, _bob.Status.OnlyHere);
-        _ann.Write(new MemberMessages.Decide(new Change.Undoes(removal), new Change.Takes(_bob.Person.ToString(), Right.Read)));
+        _ann.Write(new MemberMessages.Decide(new Change.UndoEntry(removal), new Change.Takes(_bob.Person.ToString(), Right.Read)));
         _bob.Hear(_ann);
         Assert.Equal((MemberAccess.Ended, 0, "Ann. Bob."), (_bob.Status.Access, _bob.Status.OnlyHere, _bob.Text));
     }
@@ -108,7 +108,7 @@ public sealed class EndedAccessTests
     public void A_removed_device_is_told_that_its_own_person_has_removed_it()
     {
         var person = new MemberSecret(_bob.Phrase);
-        _ann.Write(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Make(person, _bob.Card.Device.KeyId.ToString()))) { By = person });
+        _ann.Write(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(person, _bob.Card.Device.KeyId.ToString()))) { By = person });
         _bob.Write(new TextMessages.Insert(4, " Bob."));
         _bob.Hear(_ann);
         Assert.Equal(new AccessEnd(AccessEnd.Causes.DeviceRemoved, _bob.Person, 1), _bob.Status.End);
@@ -120,8 +120,8 @@ public sealed class EndedAccessTests
     {
         var (guest, link, seed) = (New(), SecretKey.Generate(SystemRandom.Instance), new byte[SecretKey.SeedBytes]);
         link.CopySeedTo(seed);
-        string byLink = Statement.Sign(Change.OpeningText(_create.Hash, Right.Write, 1), Change.OpeningProtocol, link);
-        _ann.Write(new MemberMessages.Decide(new Change.Opens(link.PublicKey, new MemberSecret(link).Boxes, Right.Write, 1, byLink)));
+        string byLink = SignedStatement.Sign(Change.OpeningStatement(_create.Hash, Right.Write, 1), Change.OpeningProtocol, link);
+        _ann.Write(new MemberMessages.Decide(new Change.OpenLink(link.PublicKey, new MemberSecret(link).Boxes, Right.Write, 1, byLink)));
         guest.Hear(_ann);
         _ann.Write(new MemberMessages.Decide(new Change.Closes(link.KeyId.ToString())));
         guest.Write(new LinkMessages.ComeIn(seed, guest.Card));
@@ -180,12 +180,12 @@ public sealed class EndedAccessTests
         public Device(Entry create, SecretKey identity, MemoryJournal journal)
         {
             var payloads = new PayloadStore(create.Hash, journal, 1 << 20);
-            (_identity, _journal, Card) = (identity, journal, new OwnPerson(journal, identity).Ensure().Card);
-            Object = new(StoredReplica.Read(create.Hash, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance), payloads)
+            (_identity, _journal, Card) = (identity, journal, new DeviceUser(journal, identity).GetOrCreate().Card);
+            Object = new(ReplicaStorage.Load(create.Hash, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance), payloads)
             {
-                Reader = identity,
+                DecryptionKey = identity,
             };
-            Object.Take([create]);
+            Object.Import([create]);
             Store();
         }
 
@@ -197,7 +197,7 @@ public sealed class EndedAccessTests
 
         public KeyId Person => Card.Person.KeyId;
 
-        public SecretKey Phrase => new OwnPerson(_journal, _identity).Secret!;
+        public SecretKey Phrase => new DeviceUser(_journal, _identity).Secret!;
 
         public ObjectProtocol.Status Status => (ObjectProtocol.Status)Object.Status;
 
@@ -221,9 +221,9 @@ public sealed class EndedAccessTests
 
         public void Hear(Device other)
         {
-            foreach (var entry in other.Object.Log(new(0, 1_000)).Entries)
+            foreach (var entry in other.Object.ReadLog(new(0, 1_000)).Entries)
             {
-                Object.Take([entry]);
+                Object.Import([entry]);
                 Store();
             }
         }

@@ -23,12 +23,12 @@ public sealed class HomeTests
     public void The_words_alone_lead_to_the_home_that_the_page_shows()
     {
         var person = SecretKey.FromSeed([.. Enumerable.Range(1, 32).Select(i => (byte)i)]);
-        var create = HomeBeginning.Create(new(person));
+        var create = HomeFirstEntries.Create(new(person));
         using var vector = JsonDocument.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Vectors", "private.json")));
         Assert.Equal(vector.RootElement.GetProperty("home").GetRawText(), create.Payload.ToString());
         Assert.Equal("KgkEGag2GOU668p4u/GZEIKB48JfE05UqgCSph3nQ84=", create.Hash.ToString());
         var journal = new MemoryJournal();
-        new OwnPerson(journal, SecretKey.Generate(SystemRandom.Instance)).Take(person);
+        new DeviceUser(journal, SecretKey.Generate(SystemRandom.Instance)).SwitchTo(person);
         Assert.Equal(create.Hash, PrivateObjects.HomeIn(journal));
     }
 
@@ -44,16 +44,16 @@ public sealed class HomeTests
             (diary, notes) = (await MakeAsync(laptop, "diary", "zebras"), await MakeAsync(laptop, "notes", "lions"));
             words = (await laptop.WordsAsync(Cancel))!;
             await laptop.ForgetWordsAsync(Cancel);
-            await laptop.HandOverAsync([diary, notes]);
+            await laptop.FlushToPeersAsync([diary, notes]);
             // Another device has given the same name to another object.
             await using var tablet = await HhsNode.StartAsync(connected);
             Assert.Equal(Sorted(diary, notes), Sorted([.. await tablet.AddDeviceAsync(words, Cancel)]));
             Assert.Equal(["diary", "notes"], NamesAt(tablet));
             others = await MakeAsync(tablet, "notes 2", "tigers");
             var names = new LocalNames(tablet.Journal);
-            names.Give("notes", others);
-            names.Take("notes 2");
-            await tablet.HandOverAsync([others]);
+            names.Assign("notes", others);
+            names.Remove("notes 2");
+            await tablet.FlushToPeersAsync([others]);
         }
 
         await using var phone = await HhsNode.StartAsync(connected);
@@ -63,11 +63,11 @@ public sealed class HomeTests
             Assert.Equal(text, await (await phone.OpenTextAsync(id, Cancel)).TextAsync());
 
         // Once more does no harm. A device that is gone had something that nobody else has.
-        var home = await phone.OpenRecordAsync(phone.Keeper.Home.Id!.Value, Cancel);
+        var home = await phone.OpenRecordAsync(phone.PrivateIndex.Home.Id!.Value, Cancel);
         await home.SetAsync($"{relay.KeyId} {relay.KeyId}", Literal.Map.Of(("name", "draft")), Cancel);
         var impatient = new Impatient(phone);
-        var again = await new OwnDevices(impatient, new(impatient)).AddAsync(OwnDevices.Read(words)).ToListAsync(Cancel);
-        Assert.Equal(["draft"], again.Where(one => one.WhyNot == HomeFetch.Nobody).Select(one => one.Object.Name));
+        var again = await new OwnDevices(impatient, new(impatient)).AddAsync(OwnDevices.ParsePhrase(words)).ToListAsync(Cancel);
+        Assert.Equal(["draft"], again.Where(one => one.WhyNot == HomeFetch.NoPeerHasIt).Select(one => one.Object.Name));
         Assert.Equal(3, again.Count(one => one.WhyNot is null));
         Assert.Equal(["diary", "notes", "notes-2"], NamesAt(phone));
     }
@@ -84,17 +84,17 @@ public sealed class HomeTests
         await phone.AddDeviceAsync(words, Cancel);
         await phone.DropAsync(diary, Cancel);
         // Whoever has it writes into home that the laptop knows all there is to know.
-        var home = await stolen.OpenRecordAsync(stolen.Keeper.Home.Id!.Value, Cancel);
+        var home = await stolen.OpenRecordAsync(stolen.PrivateIndex.Home.Id!.Value, Cancel);
         await home.SetAsync($"{diary} {laptop.KeyId}", Literal.Map.Of(("name", "diary"), ("devices", 99)), Cancel);
-        await stolen.HandOverAsync([]);
+        await stolen.FlushToPeersAsync([]);
 
         Assert.Empty(await phone.RemoveDeviceAsync(words, stolen.KeyId, Cancel));
         Assert.Empty(await phone.RemoveDeviceAsync(words, stolen.KeyId, Cancel));   // twice does no harm
-        await phone.HandOverAsync([]);
+        await phone.FlushToPeersAsync([]);
         var hers = await laptop.OpenTextAsync(diary, Cancel);
         await Eventually.Holds(async () =>
         {
-            await laptop.Keeper.CompleteAsync();
+            await laptop.PrivateIndex.UpdateAsync();
             return !(await hers.Object.MembersAsync(Cancel))[0].Devices.Contains(stolen.KeyId);
         }, "the laptop has heard of it, and said it in the diary");
         await hers.InsertAsync(0, "no ");
@@ -109,10 +109,10 @@ public sealed class HomeTests
         await using var node = await HhsNode.StartAsync(new());
         await node.CreateTextAsync();
         await node.CardAsync(Cancel);
-        await node.Keeper.CompleteAsync();
+        await node.PrivateIndex.UpdateAsync();
         Assert.Single(await node.ObjectsAsync(Cancel));
         await node.CreatePrivateTextAsync(Cancel);
-        await node.Keeper.CompleteAsync();
+        await node.PrivateIndex.UpdateAsync();
         Assert.Equal(3, (await node.ObjectsAsync(Cancel)).Count);
     }
 
@@ -124,7 +124,7 @@ public sealed class HomeTests
 
         public string DeviceName => node.DeviceName;
 
-        public TimeSpan Patience => TimeSpan.FromMilliseconds(100);
+        public TimeSpan PeerTimeout => TimeSpan.FromMilliseconds(100);
 
         public Task<bool> HasPeersAsync() => node.HasPeersAsync();
 
@@ -134,7 +134,7 @@ public sealed class HomeTests
 
         public void Unfollow(ContentHash id) => node.Unfollow(id);
 
-        public Task TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => node.TakeAsync(id, entries);
+        public Task ImportAsync(ContentHash id, IReadOnlyList<Entry> entries) => node.ImportAsync(id, entries);
 
         public Task NameAsync(string name, ContentHash id) => node.NameAsync(name, id);
 
@@ -147,7 +147,7 @@ public sealed class HomeTests
     {
         var made = await node.CreatePrivateTextAsync(Cancel);
         await made.InsertAsync(0, text);
-        new LocalNames(node.Journal).Give(name, made.Id);
+        new LocalNames(node.Journal).Assign(name, made.Id);
         return made.Id;
     }
 

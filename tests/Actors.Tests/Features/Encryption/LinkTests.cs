@@ -128,7 +128,7 @@ public sealed class LinkTests
         await using var bob = await HhsNode.StartAsync(new());
         var shared = (await (await ann.PrivateMapAsync<string>("notes", cancel: Cancel)).RecordAsync(Cancel)).Object;
         string closed = await shared.InviteAsync(MemberRight.Write, cancel: Cancel);
-        await shared.CloseLinkAsync(KeyId.Parse((await shared.AllLinksAsync(Cancel)).Links.Single().Link), Cancel);
+        await shared.CloseLinkAsync(KeyId.Parse((await shared.AllInvitationsAsync(Cancel)).Links.Single().Link), Cancel);
         var notes = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
         await notes.JoinAsync(closed, Cancel);
         await Eventually.Holds(() => bob.Device.Entrance.Pending.Count == 0, "the link is refused");
@@ -145,17 +145,17 @@ public sealed class LinkTests
         var hers = (await ann.CreatePrivateSetAsync(Cancel)).Object;
         await hers.InviteAsync(MemberRight.Write, expires: TimeSpan.FromDays(7), cancel: Cancel);
         var times = new AccessInvitationTimes(ann.Journal);
-        var ends = new AccessInvitationExpiry(ann.Journal, hers.Host, ann.Owed.Notes);
+        var ends = new AccessInvitationExpiry(ann.Journal, hers.Host, ann.KeyUpkeep.Notes);
         var later = DateTimeOffset.UtcNow + TimeSpan.FromDays(8);
-        await ends.SeeToAsync(later, TimeSpan.Zero, Cancel);
+        await ends.CheckAsync(later, TimeSpan.Zero, Cancel);
         Assert.Single(await hers.LinksAsync(Cancel));   // somebody may have come in time, and nobody was there to say so
         await using var relay = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
         await (await relay.FollowAsync(hers.Id, Cancel)).WhenSyncedAsync(Cancel);
         await hers.WhenSyncedAsync(Cancel);
-        await ends.SeeToAsync(DateTimeOffset.UtcNow, TimeSpan.Zero, Cancel);
+        await ends.CheckAsync(DateTimeOffset.UtcNow, TimeSpan.Zero, Cancel);
         KeyId link = Assert.Single(await hers.LinksAsync(Cancel)).Link;
         Assert.NotNull(times.Of(hers.Id, link));
-        await ends.SeeToAsync(later, Hang.Wait, Cancel);
+        await ends.CheckAsync(later, Hang.Wait, Cancel);
         Assert.Empty(await hers.LinksAsync(Cancel));
         Assert.Null(times.Of(hers.Id, link));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => hers.InviteAsync(MemberRight.Manage, cancel: Cancel));

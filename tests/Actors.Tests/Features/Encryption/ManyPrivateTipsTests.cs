@@ -19,27 +19,27 @@ public sealed class ManyPrivateTipsTests
     [Fact]
     public void Whoever_writes_names_some_and_soon_all_are_together()
     {
-        var create = Entry.Make(new OwnPerson(new MemoryJournal(), Identity).Seal(CounterPayloads.Create("c")), Position.Empty);
+        var create = Entry.Make(new DeviceUser(new MemoryJournal(), Identity).Seal(CounterPayloads.Create("c")), Position.Empty);
         var together = Copy(create);
         foreach (int _ in Enumerable.Range(0, 10))
         {
             var apart = Copy(create);
             Assert.Null(apart.Write([new CounterMessages.Increment(1)], Identity).Refused);
-            together.Take(Log(apart)[1..]);
+            together.Import(Log(apart)[1..]);
         }
         Assert.Equal(10, together.Replica.Log.Frontier.Count);
         int writes = 0;
         for (; together.Replica.Log.Frontier.Count > 1; writes++) Assert.Null(together.Write([new CounterMessages.Increment(1)], Identity).Refused);
         Assert.InRange(writes, 2, 10);
         Assert.All(Log(together), entry => Assert.InRange(entry.Header.PrevEntryHashes.Count, 0, TipsMax));
-        var (said, at) = together.ShownAt(together.Replica.Log.FrontierVersion)!.Value;
+        var (said, at) = together.ContentsAt(together.Replica.Log.FrontierVersion)!.Value;
         Assert.Equal(10 + writes, (long)((ReplicatedCounter)said).View(at).Total);
     }
 
     [Fact]
     public void Whoever_writes_names_who_was_removed_before_anything_else()
     {
-        var create = Entry.Make(new OwnPerson(new MemoryJournal(), Identity).Seal(CounterPayloads.Create("c")), Position.Empty);
+        var create = Entry.Make(new DeviceUser(new MemoryJournal(), Identity).Seal(CounterPayloads.Create("c")), Position.Empty);
         var together = Copy(create);
         for (int i = 0; i < 10; i++)
         {
@@ -47,7 +47,7 @@ public sealed class ManyPrivateTipsTests
             var taking = new Change.Takes(SecretKey.Generate(SystemRandom.Instance).KeyId.ToString(), Right.Read);
             IObjectCommand command = i == 5 ? new MemberMessages.Decide(taking) : new CounterMessages.Increment(1);
             Assert.Null(apart.Write([command], Identity).Refused);
-            together.Take(Log(apart)[1..]);
+            together.Import(Log(apart)[1..]);
         }
         var log = together.Replica.Log;
         int removal = Enumerable.Range(1, log.Count - 1).Single(entry => ((Literal.Map)Log(together)[entry].Payload).Has("change"));
@@ -59,15 +59,15 @@ public sealed class ManyPrivateTipsTests
     {
         var journal = new MemoryJournal();
         var payloads = new PayloadStore(create.Hash, journal, 1 << 20);
-        var copy = new LocalObject(StoredReplica.Read(create.Hash, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance), payloads, TipsMax)
+        var copy = new LocalObject(ReplicaStorage.Load(create.Hash, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance), payloads, TipsMax)
         {
-            AnswersAhead = true, Reader = Identity,
+            ReadsUnstored = true, DecryptionKey = Identity,
         };
-        copy.Take([create]);
+        copy.Import([create]);
         return copy;
     }
 
-    private static Entry[] Log(LocalObject of) => [.. of.Log(new ObjectProtocol.GetLog(0, 1_000)).Entries];
+    private static Entry[] Log(LocalObject of) => [.. of.ReadLog(new ObjectProtocol.GetLog(0, 1_000)).Entries];
 
     private const int TipsMax = 3;
 }

@@ -63,8 +63,8 @@ public sealed class MemberChangeTests : IAsyncLifetime
         foreach (var device in (OfflineDevice[])[_bob, phone])
             foreach (var obj in (ObjectHandle[])[_diary, other]) await obj.AddMemberAsync(device.CardText, cancel: Cancel);
         var removal = await _diary.RemoveMemberAsync(_bob.Person, Cancel);
-        var words = new MemberSecret(OwnDevices.Read((await _bob.Node.WordsAsync(Cancel))!));
-        await other.ApplyAsync(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Make(words, phone.KeyId.ToString()))), Cancel);
+        var words = new MemberSecret(OwnDevices.ParsePhrase((await _bob.Node.WordsAsync(Cancel))!));
+        await other.ApplyAsync(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(words, phone.KeyId.ToString()))), Cancel);
 
         var third = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
         await RefusedAsync("has removed. Ask for a new card", third.AddMemberAsync(phone.CardText, cancel: Cancel));
@@ -75,7 +75,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
         {
             "card" => _diary.AddMemberAsync(_bob.CardText, cancel: Cancel),
             "key" => _diary.AddKnownMemberAsync(_bob.Person, cancel: Cancel),
-            _ => (Task)undoing.UndoAsync(undoing.DecisionsOf([removal]), isMeant: true, cancel: Cancel),
+            _ => (Task)undoing.UndoAsync(undoing.DecisionsOf([removal]), commit: true, cancel: Cancel),
         });
         await _ann.WriteAsync(Id, "secret");
         foreach (var device in (OfflineDevice[])[_bob, phone]) await device.HearAsync(Id, _ann);
@@ -136,7 +136,7 @@ public sealed class MemberChangeTests : IAsyncLifetime
         foreach (var guest in (OfflineDevice[])[_bob, eve]) await guest.ComeInAsync(Id, link, _ann);
         await _ann.HearAsync(Id, _bob, eve);
         await _diary.ApplyAsync(new LinkMessages.Tend(), Cancel);
-        await _ann.Node.Owed.CloseLinksAsync(TimeSpan.Zero, Cancel);
+        await _ann.Node.KeyUpkeep.CloseLinksAsync(TimeSpan.Zero, Cancel);
         Assert.Equal([(true, null), (true, null)], (await GuestsAsync()).Select(one => (one.IsExtra, one.Name)));
         await _diary.AddKnownMemberAsync(_bob.Person, cancel: Cancel);
         Assert.Equal([eve.Person], (await GuestsAsync()).Where(one => one.IsExtra).Select(one => one.Person));
@@ -149,8 +149,8 @@ public sealed class MemberChangeTests : IAsyncLifetime
         await _ann.HearAsync(Id, _bob);
         Assert.Equal(("Bob", null), (await GuestsAsync()).Select(one => (one.Name, one.ClaimedName)).Single());
         await _diary.ApplyAsync(new LinkMessages.Tend(), Cancel);
-        await _ann.Node.Owed.CloseLinksAsync(TimeSpan.Zero, Cancel);
-        Assert.Empty(await _ann.Node.Owed.Notes.LinksAsync());
+        await _ann.Node.KeyUpkeep.CloseLinksAsync(TimeSpan.Zero, Cancel);
+        Assert.Empty(await _ann.Node.KeyUpkeep.Notes.LinksAsync());
 
         var other = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
         await other.AddMemberAsync(_bob.CardText, cancel: Cancel);

@@ -48,7 +48,7 @@ public sealed class NewWordsTests : IAsyncDisposable
             [await AccessAsync(fresh, diary), await AccessAsync(fresh, club), await AccessAsync(fresh, chat), await AccessAsync(fresh, later)]);
         Assert.Equal(diary, Named(fresh, "diary"));
         Assert.Equal("still hello", await ReadAsync(bob, chat));
-        Assert.Equal(4, ann.Keeper.Home.Objects.Count);   // neither home is among them
+        Assert.Equal(4, ann.PrivateIndex.Home.Objects.Count);   // neither home is among them
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -57,7 +57,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         var ann = await _devices.NewAsync();
         var diary = await TextAsync(ann, "diary", "zebras");
         HhsNode bob = await _devices.MemberAsync(ann, diary), eve = await _devices.MemberAsync(ann, diary, MemberRight.Read);
-        await (await ann.OpenAsync(diary, Cancel)).OpenLinkAsync(SecretKey.Generate(SystemRandom.Instance), new(MemberRight.Read, 5, null, null), Cancel);
+        await (await ann.OpenAsync(diary, Cancel)).OpenInvitationAsync(SecretKey.Generate(SystemRandom.Instance), new(MemberRight.Read, 5, null, null), Cancel);
         string old = await WriteDownAsync(ann), words = await ann.NewWordsAsync(Cancel);
 
         var moved = Assert.Single(await ann.UseNewWordsAsync(words, move: true, [PersonOf(bob)], Cancel));
@@ -101,7 +101,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         string words = await laptop.NewWordsAsync(Cancel);
         var copy = Assert.Single(await laptop.UseNewWordsAsync(words, move: true, cancel: Cancel)).MovedTo!.Value;
         await CarryAsync(laptop, phone);
-        Assert.True(Assert.Single(await new PhraseChange(phone, phone.Keeper.Home).AnnouncedAsync()).Moves);
+        Assert.True(Assert.Single(await new PhraseChange(phone, phone.PrivateIndex.Home).AnnouncedAsync()).Moves);
 
         var outcomes = (await phone.UseNewWordsAsync(words, move: true, cancel: Cancel)).ToDictionary(one => one.Id);
         Assert.Equal((copy, 1), (outcomes[diary].MovedTo, outcomes[diary].LateChanges));
@@ -118,19 +118,19 @@ public sealed class NewWordsTests : IAsyncDisposable
         var ann = await _devices.NewAsync();
         var diary = await TextAsync(ann, "diary", "zebras");
         var laptop = await _devices.MemberAsync(ann, diary);
-        new LocalNames(laptop.Journal).Give("diary", diary);
+        new LocalNames(laptop.Journal).Assign("diary", diary);
         var phone = await _devices.NewAsync(laptop, await WriteDownAsync(laptop));
-        phone.Keeper.FetchAll();
+        phone.PrivateIndex.FetchAll();
         await CarryAsync(laptop, ann, diary);
         var copy = Assert.Single(await ann.UseNewWordsAsync(await ann.NewWordsAsync(Cancel), move: true, [PersonOf(laptop)], Cancel)).MovedTo!.Value;
         await CarryAsync(ann, laptop, diary, copy);
-        await laptop.Keeper.Home.Fetch.FollowMoveAsync(diary, copy);
+        await laptop.PrivateIndex.Home.Fetch.FollowMoveAsync(diary, copy);
 
-        await CarryAsync(laptop, phone, laptop.Keeper.Home.Id!.Value, copy);
-        await phone.Keeper.CompleteAsync();
+        await CarryAsync(laptop, phone, laptop.PrivateIndex.Home.Id!.Value, copy);
+        await phone.PrivateIndex.UpdateAsync();
         Assert.Equal([("diary", diary)], new LocalNames(phone.Journal).All);
         await CarryAsync(laptop, phone, diary);
-        await phone.Keeper.CompleteAsync();
+        await phone.PrivateIndex.UpdateAsync();
         Assert.Equal([("diary", copy), ("diary-old", diary)], new LocalNames(phone.Journal).All);
     }
 
@@ -143,7 +143,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         var thief = await _devices.NewAsync(ann, old);
         var bait = await TextAsync(thief, "bait", "write here");
         var at = (await (await thief.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).Frontier;
-        await thief.Keeper.Home.WriteAsync([new HomeMove(bait, at).FieldFor(diary)]);
+        await thief.PrivateIndex.Home.WriteAsync([new HomeMove(bait, at).FieldFor(diary)]);
         await (await thief.OpenAsync(diary, Cancel)).ApplyAsync(new MoveMessages.Move(bait), Cancel);
         await thief.RemoveDeviceAsync(old, ann.KeyId, Cancel);
         await CarryAsync(thief, ann);
@@ -216,7 +216,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         await CarryAsync(laptop, phone);
         await phone.AddDeviceAsync(await WriteDownAsync(laptop), Cancel);
         await CarryAsync(phone, laptop);
-        var oldHome = laptop.Keeper.Home.Id!.Value;
+        var oldHome = laptop.PrivateIndex.Home.Id!.Value;
         string second = await laptop.NewWordsAsync(Cancel), third = await laptop.NewWordsAsync(Cancel);
         await laptop.UseNewWordsAsync(second, cancel: Cancel);
         var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.RemoveDeviceAsync(second, phone.KeyId, Cancel));
@@ -227,7 +227,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         phone.AddPeer(laptop.Address());
         await (await phone.OpenAsync(oldHome, Cancel)).WhenSyncedAsync(Cancel);
         var patient = new Failing(phone, int.MaxValue);
-        Assert.Equal(copy, Assert.Single(await new PhraseChange(patient, new(patient)).RunAsync(OwnDevices.Read(third), move: true, Cancel)).MovedTo);
+        Assert.Equal(copy, Assert.Single(await new PhraseChange(patient, new(patient)).RunAsync(OwnDevices.ParsePhrase(third), move: true, Cancel)).MovedTo);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -257,17 +257,17 @@ public sealed class NewWordsTests : IAsyncDisposable
             var bob = await devices.MemberAsync(ann, diary);
             string words = await ann.NewWordsAsync(Cancel);
             var failing = new Failing(ann, steps);
-            var run = new PhraseChange(failing, new(failing)) { LetsIn = (_, _) => true }.RunAsync(OwnDevices.Read(words), move: true, Cancel);
+            var run = new PhraseChange(failing, new(failing)) { ShouldAddMember = (_, _) => true }.RunAsync(OwnDevices.ParsePhrase(words), move: true, Cancel);
             isCut = await Record.ExceptionAsync(() => run) is IOException;
             if (!isCut) await run;
 
             var moved = Assert.Single(await ann.UseNewWordsAsync(words, move: true, [PersonOf(bob)], Cancel));
             Assert.Equal((moved.MovedTo, diary), (Named(ann, "diary"), Named(ann, "diary-old")));
-            Assert.Equal(2, ann.Keeper.Home.Objects.Count);
+            Assert.Equal(2, ann.PrivateIndex.Home.Objects.Count);
             await CarryAsync(ann, bob);
             Assert.Equal("zebras", await ReadAsync(bob, moved.MovedTo!.Value));
             Assert.Equal(MemberAccess.Read, await AccessAsync(bob, diary));
-            Assert.Null(PendingPhrase.In(ann.Journal));
+            Assert.Null(PendingPhrase.Load(ann.Journal));
         }
         Assert.True(steps > 10, $"only {steps} steps were cut off");
     }
@@ -285,7 +285,7 @@ public sealed class NewWordsTests : IAsyncDisposable
 
         public string DeviceName => node.DeviceName;
 
-        public TimeSpan Patience => Hang.Wait;
+        public TimeSpan PeerTimeout => Hang.Wait;
 
         private IPersonHost Step => _left-- > 0 ? node : throw new IOException("killed");
 
@@ -297,7 +297,7 @@ public sealed class NewWordsTests : IAsyncDisposable
 
         public void Unfollow(ContentHash id) => node.Unfollow(id);
 
-        public Task TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => Step.TakeAsync(id, entries);
+        public Task ImportAsync(ContentHash id, IReadOnlyList<Entry> entries) => Step.ImportAsync(id, entries);
 
         public Task NameAsync(string name, ContentHash id) => Step.NameAsync(name, id);
 

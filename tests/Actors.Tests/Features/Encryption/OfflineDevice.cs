@@ -22,7 +22,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
 
     public KeyId KeyId => _identity.KeyId;
 
-    public Model.Types.Sealed.Card Card => new OwnPerson(Store, _identity).Ensure().Card;
+    public Model.Types.Sealed.Card Card => new DeviceUser(Store, _identity).GetOrCreate().Card;
 
     public string CardText => Actors.Private.CardText.Write(Card);
 
@@ -34,7 +34,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     public static async Task<OfflineDevice> StartAsync(OfflineDevice? of = null)
     {
         var device = new OfflineDevice();
-        if (of is not null) new OwnPerson(device.Store, device._identity).Take(OwnDevices.Read((await of.Node.WordsAsync(Cancel))!));
+        if (of is not null) new DeviceUser(device.Store, device._identity).SwitchTo(OwnDevices.ParsePhrase((await of.Node.WordsAsync(Cancel))!));
         await device.RestartAsync(new() { IsOffline = true });
         return device;
     }
@@ -50,7 +50,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     public async Task<ObjectHandle> HearAsync(ContentHash id, params OfflineDevice[] others)
     {
         foreach (var other in others)
-            await ((IPersonHost)Node).TakeAsync(id, await (await other.Node.OpenAsync(id, Cancel)).LogAsync(Cancel).ToListAsync(Cancel));
+            await ((IPersonHost)Node).ImportAsync(id, await (await other.Node.OpenAsync(id, Cancel)).LogAsync(Cancel).ToListAsync(Cancel));
         return await Node.OpenAsync(id, Cancel);
     }
 
@@ -58,7 +58,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     public async Task<SecretKey> OpenLinkAsync(ContentHash id, AccessInvitationTerms terms)
     {
         var link = SecretKey.Generate(SystemRandom.Instance);
-        await (await Node.OpenAsync(id, Cancel)).OpenLinkAsync(link, terms, Cancel);
+        await (await Node.OpenAsync(id, Cancel)).OpenInvitationAsync(link, terms, Cancel);
         return link;
     }
 
@@ -110,7 +110,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     {
         byte[] count = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64BigEndian(count, Entries(id));
-        Store.PutSetting(StoreKeys.Tended + id, count);
+        Store.PutSetting(StoreKeys.UpkeepDone + id, count);
     }
 
     public async ValueTask DisposeAsync()

@@ -32,13 +32,13 @@ public sealed class OwedUpkeepTests
     {
         await using OfflineDevice ann = await OfflineDevice.StartAsync(), carol = await OfflineDevice.StartAsync();
         var id = await ann.OweKeyAsync(carol);
-        Assert.False(await ann.Node.Owed.TendAsync(Cancel));
-        Assert.False(ann.Store.TryGetSetting(StoreKeys.Tended + id, out _));
-        Assert.True(await ann.Node.Owed.TendAsync(Cancel));
-        Assert.True(ann.Store.TryGetSetting(StoreKeys.Tended + id, out _));
+        Assert.False(await ann.Node.KeyUpkeep.MaintainAsync(Cancel));
+        Assert.False(ann.Store.TryGetSetting(StoreKeys.UpkeepDone + id, out _));
+        Assert.True(await ann.Node.KeyUpkeep.MaintainAsync(Cancel));
+        Assert.True(ann.Store.TryGetSetting(StoreKeys.UpkeepDone + id, out _));
         await ann.Node.DropAsync(id, Cancel);
-        await ann.Node.Owed.TendAsync(Cancel);
-        Assert.False(ann.Store.TryGetSetting(StoreKeys.Tended + id, out _));
+        await ann.Node.KeyUpkeep.MaintainAsync(Cancel);
+        Assert.False(ann.Store.TryGetSetting(StoreKeys.UpkeepDone + id, out _));
         Assert.False(ann.Store.Contains(id, id));
     }
 
@@ -59,7 +59,7 @@ public sealed class OwedUpkeepTests
         string? said = null;
         while (said?.Contains("more people", StringComparison.Ordinal) != true) said = ((Warning)await inbox.ReceiveAsync(Hang.Wait)).Message.ToString();
         Assert.All([bob.Person, eve.Person], person => Assert.Contains(person.ToString(), said, StringComparison.Ordinal));
-        await Eventually.Holds(async () => !(await diary.AllLinksAsync(Cancel)).Find(link.KeyId)!.IsOpen, "it is closed");
+        await Eventually.Holds(async () => !(await diary.AllInvitationsAsync(Cancel)).Find(link.KeyId)!.IsOpen, "it is closed");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -70,8 +70,8 @@ public sealed class OwedUpkeepTests
         var diary = (await laptop.Node.CreatePrivateTextAsync(Cancel)).Object;
         await diary.AddMemberAsync(phone.CardText, cancel: Cancel);
         var link = await laptop.OpenLinkAsync(diary.Id, new(MemberRight.Write, 1, TimeSpan.FromDays(7), null));
-        await (await laptop.Node.OpenAsync(laptop.Node.Keeper.Home.Id!.Value, Cancel)).AddMemberAsync(phone.CardText, cancel: Cancel);
-        await phone.HearAsync(laptop.Node.Keeper.Home.Id!.Value, laptop);
+        await (await laptop.Node.OpenAsync(laptop.Node.PrivateIndex.Home.Id!.Value, Cancel)).AddMemberAsync(phone.CardText, cancel: Cancel);
+        await phone.HearAsync(laptop.Node.PrivateIndex.Home.Id!.Value, laptop);
         foreach (var device in (OfflineDevice[])[phone, peer]) await device.HearAsync(diary.Id, laptop);
 
         long before = peer.Entries(diary.Id);
@@ -80,8 +80,8 @@ public sealed class OwedUpkeepTests
         await phone.RestartAsync(new() { Peers = [peer.Node.Address()], Clock = new Later(TimeSpan.FromDays(8)) });
         await Eventually.Holds(() => peer.Entries(diary.Id) > before, "the phone has written");   // nothing here wakes the object before
         var copy = await peer.Node.OpenAsync(diary.Id, Cancel);
-        await Eventually.Holds(async () => !(await copy.AllLinksAsync(Cancel)).Find(link.KeyId)!.IsOpen, "the peer has heard of the closing");
-        await Eventually.Holds(async () => (await phone.Node.Owed.Notes.LinksAsync()).Count == 0, "the note has gone from home");
+        await Eventually.Holds(async () => !(await copy.AllInvitationsAsync(Cancel)).Find(link.KeyId)!.IsOpen, "the peer has heard of the closing");
+        await Eventually.Holds(async () => (await phone.Node.KeyUpkeep.Notes.LinksAsync()).Count == 0, "the note has gone from home");
     }
 
     private sealed class Later(TimeSpan by) : TimeProvider

@@ -29,7 +29,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         await RefusedAsync(words, PersonOf(bob), "is a person in diary");
         await RefusedAsync(words, bob.KeyId, $"remove {PersonOf(bob)}");
         await RefusedAsync(words, SecretKey.Generate(SystemRandom.Instance).KeyId, "none of your devices");
-        await RefusedAsync(PersonWords.New(), laptop.KeyId, "nothing on this device belongs to this recovery phrase");
+        await RefusedAsync(RecoveryPhraseWords.New(), laptop.KeyId, "nothing on this device belongs to this recovery phrase");
         Assert.Equal(entries, (await (await laptop.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).Entries);
 
         async Task RefusedAsync(string phrase, KeyId key, string why)
@@ -46,13 +46,13 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var diary = await TextAsync(laptop, "diary", "zebras");
         string words = await WriteDownAsync(laptop);
         var link = SecretKey.Generate(SystemRandom.Instance);
-        await (await laptop.OpenAsync(diary, Cancel)).OpenLinkAsync(link, new(MemberRight.Write, 1, null, null), Cancel);
+        await (await laptop.OpenAsync(diary, Cancel)).OpenInvitationAsync(link, new(MemberRight.Write, 1, null, null), Cancel);
         await CarryAsync(laptop, phone);
         var seed = new byte[SecretKey.SeedBytes];
         link.CopySeedTo(seed);
-        var card = new OwnPerson(phone.Journal, phone.Identity).Ensure().Card;
+        var card = new DeviceUser(phone.Journal, phone.Identity).GetOrCreate().Card;
         await (await phone.OpenAsync(diary, Cancel)).ApplyAsync(new Hhs.Actors.Objects.LinkMessages.ComeIn(seed, card), Cancel);
-        await phone.Keeper.CompleteAsync();   // makes the guest's own home, which the laptop gets, too
+        await phone.PrivateIndex.UpdateAsync();   // makes the guest's own home, which the laptop gets, too
         await WriteDownAsync(phone);
         await phone.AddDeviceAsync(words, Cancel);
         Assert.Equal(MemberAccess.Own, await AccessAsync(phone, diary));
@@ -113,8 +113,8 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var diary = await TextAsync(laptop, "diary", "zebras");
         string words = await WriteDownAsync(laptop);
         var stolen = await _devices.NewAsync(laptop, words);
-        var (_, said) = SameDevice.Make(stolen.Identity, SecretKey.Generate(SystemRandom.Instance));
-        await stolen.Keeper.Home.WriteAsync([($"{SameDevice.Kind} {laptop.KeyId}", said.With("member", laptop.PublicKey.ToBase64()))]);
+        var (_, said) = SameDevice.CreateField(stolen.Identity, SecretKey.Generate(SystemRandom.Instance));
+        await stolen.PrivateIndex.Home.WriteAsync([($"{SameDevice.Kind} {laptop.KeyId}", said.With("member", laptop.PublicKey.ToBase64()))]);
         await CarryAsync(stolen, laptop);
 
         await laptop.RemoveDeviceAsync(words, stolen.KeyId, Cancel);
@@ -181,30 +181,30 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         await laptop.DropAsync(diary, Cancel);
         // The thief writes the field in the phone's name.
         var bait = await TextAsync(stolen, "bait", "write here");
-        await stolen.Keeper.Home.WriteAsync([($"{bait} {phone.KeyId}", Literal.Map.Of(("name", "bait")))]);
-        await CarryAsync(stolen, phone, stolen.Keeper.Home.Id!.Value);
-        await new DeviceRemoval(laptop, laptop.Keeper.Home, OwnDevices.Read(words)).RunAsync(await HeardOfAsync(), Cancel);
+        await stolen.PrivateIndex.Home.WriteAsync([($"{bait} {phone.KeyId}", Literal.Map.Of(("name", "bait")))]);
+        await CarryAsync(stolen, phone, stolen.PrivateIndex.Home.Id!.Value);
+        await new DeviceRemoval(laptop, laptop.PrivateIndex.Home, OwnDevices.ParsePhrase(words)).RunAsync(await HeardOfAsync(), Cancel);
         await CarryAsync(laptop, phone);
         await using var holder = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         await CarryAsync(stolen, holder, bait);
 
         var presents = await TextAsync(phone, "presents", "scarf");
-        laptop.Keeper.Home.FetchesAll = true;
+        laptop.PrivateIndex.Home.FetchesAll = true;
         laptop.AddPeer(holder.Address());
         laptop.AddPeer(phone.Address());
         await Eventually.Holds(async () =>
         {
-            await phone.Keeper.CompleteAsync();
-            await laptop.Keeper.CompleteAsync();
+            await phone.PrivateIndex.UpdateAsync();
+            await laptop.PrivateIndex.UpdateAsync();
             return new LocalNames(laptop.Journal).TryFind("presents", out _) && await AccessAsync(laptop, presents) == MemberAccess.Own;
         }, "the laptop has the new object, under its name");
-        var home = await laptop.Keeper.Home.ReadAsync();
-        Assert.Equal([presents], home.Objects.Where(laptop.Keeper.Home.Fetch.IsWanted).Select(one => one.Id));
-        Assert.Equal([presents], laptop.Keeper.Home.Objects);
+        var home = await laptop.PrivateIndex.Home.ReadAsync();
+        Assert.Equal([presents], home.Objects.Where(laptop.PrivateIndex.Home.Fetch.ShouldFetch).Select(one => one.Id));
+        Assert.Equal([presents], laptop.PrivateIndex.Home.Objects);
 
         async Task<KeyId> HeardOfAsync()
         {
-            await CarryAsync(phone, laptop, phone.Keeper.Home.Id!.Value);
+            await CarryAsync(phone, laptop, phone.PrivateIndex.Home.Id!.Value);
             return stolen.KeyId;
         }
     }
@@ -216,7 +216,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         await TextAsync(phone, "diary", "zebras");
         var laptop = await _devices.NewAsync(phone, await WriteDownAsync(phone));
         await (await phone.PrivateMapAsync<Note>("notes", cancel: Cancel)).PutAsync("a", new("milk"), Cancel);
-        await CarryAsync(phone, laptop, phone.Keeper.Home.Id!.Value);
+        await CarryAsync(phone, laptop, phone.PrivateIndex.Home.Id!.Value);
 
         var notes = await laptop.PrivateMapAsync<Note>("notes", cancel: Cancel);
         Assert.Equal(Named(phone, "notes"), Named(laptop, "notes"));

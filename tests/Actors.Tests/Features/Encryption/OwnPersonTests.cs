@@ -13,39 +13,39 @@ public sealed class OwnPersonTests
     [Fact]
     public void The_words_are_24_and_lead_back_to_the_person()
     {
-        var words = PersonWords.Write(Person);
+        var words = RecoveryPhraseWords.Write(Person);
         Assert.Equal(24, words.Count);
-        Assert.True(PersonWords.TryRead(string.Join("\n", words).ToUpperInvariant(), out var read, out _));
+        Assert.True(RecoveryPhraseWords.TryRead(string.Join("\n", words).ToUpperInvariant(), out var read, out _));
         Assert.Equal(Person.PublicKey, read.PublicKey);
     }
 
     [Fact]
     public void Mistyped_words_are_told_and_never_another_person()
     {
-        string[] words = [.. PersonWords.Write(Person)];
+        string[] words = [.. RecoveryPhraseWords.Write(Person)];
         Assert.Contains("word 3", Why([words[0], words[1], "xxxx", .. words[3..]]), StringComparison.Ordinal);
         Assert.Contains("checksum", Why([words[1], words[0], .. words[2..]]), StringComparison.Ordinal);
         Assert.Contains("22 words", Why(words[2..]), StringComparison.Ordinal);
         Assert.NotEqual("", Why([]));
 
-        static string Why(string[] typed) => PersonWords.TryRead(string.Join(' ', typed), out _, out var why) ? "" : why.Detail;
+        static string Why(string[] typed) => RecoveryPhraseWords.TryRead(string.Join(' ', typed), out _, out var why) ? "" : why.Detail;
     }
 
     [Fact]
     public void The_words_are_on_the_device_until_somebody_has_written_them_down()
     {
         var journal = new MemoryJournal();
-        var own = new OwnPerson(journal, SecretKey.Generate(SystemRandom.Instance));
+        var own = new DeviceUser(journal, SecretKey.Generate(SystemRandom.Instance));
         Assert.Null(own.Secret);
-        var card = own.Ensure().Card;
+        var card = own.GetOrCreate().Card;
         Assert.Equal(card.Person, own.Secret!.PublicKey);
         Assert.True(journal.TryGetSetting(StoreKeys.Person, out var kept));
         var seed = new byte[SecretKey.SeedBytes];
         own.Secret!.CopySeedTo(seed);
         Assert.DoesNotContain(Convert.ToBase64String(seed), Encoding.UTF8.GetString(kept.Span), StringComparison.Ordinal);
-        Assert.Null(new OwnPerson(journal, Person).Secret);   // whoever has the store alone
-        own.Forget();
+        Assert.Null(new DeviceUser(journal, Person).Secret);   // whoever has the store alone
+        own.ErasePhrase();
         Assert.Null(own.Secret);
-        Assert.Equal(card.Person, own.Ensure().Card.Person);
+        Assert.Equal(card.Person, own.GetOrCreate().Card.Person);
     }
 }

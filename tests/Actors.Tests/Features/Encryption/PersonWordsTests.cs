@@ -6,7 +6,7 @@ namespace Hhs.Actors.Tests.Private;
 public sealed class PersonWordsTests
 {
     private static readonly SecretKey Person = SecretKey.FromSeed([.. Enumerable.Range(0, 32).Select(i => (byte)i)]);
-    private static readonly string[] Words = [.. PersonWords.Write(Person)];
+    private static readonly string[] Words = [.. RecoveryPhraseWords.Write(Person)];
 
     [Theory]
     [InlineData("{0}.{1}", " ")]
@@ -49,12 +49,12 @@ public sealed class PersonWordsTests
         Assert.Equal("these are 25 words, and a recovery phrase has 24", Why(string.Join(' ', [.. Words, Words[0]])));
         Assert.Equal("this text is too long: a recovery phrase has 24 words", Why(new string('a', 5000)));
 
-        static string Why(string text) => PersonWords.TryRead(text, out _, out var why) ? "" : why.Detail;
+        static string Why(string text) => RecoveryPhraseWords.TryRead(text, out _, out var why) ? "" : why.Detail;
     }
 
     private static void AssertRead(string text)
     {
-        Assert.True(PersonWords.TryRead(text, out var read, out var why), why.Detail);
+        Assert.True(RecoveryPhraseWords.TryRead(text, out var read, out var why), why.Detail);
         Assert.Equal(Person.PublicKey, read.PublicKey);
     }
 }

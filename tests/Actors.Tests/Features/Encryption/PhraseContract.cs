@@ -10,11 +10,11 @@ namespace Hhs.Actors.Tests.Private;
 public abstract class PhraseContract : IDisposable
 {
     private readonly KeyInMemory _key = new();
-    private IKeepsPhrase? _store;
+    private IRecoveryPhraseStore? _store;
 
     private protected SecretKey Identity { get; } = SecretKey.Generate(SystemRandom.Instance);
 
-    private protected IKeepsPhrase Store => _store ??= With(_key);
+    private protected IRecoveryPhraseStore Store => _store ??= With(_key);
 
     /// <summary>Opens the test's store, or the same store once more.</summary>
     protected abstract IJournal Open();
@@ -34,17 +34,17 @@ public abstract class PhraseContract : IDisposable
     [Fact]
     public void A_new_phrase_is_in_two_halves_until_it_is_written_down()
     {
-        var own = new OwnPerson(Store, Identity);
-        var person = own.Ensure().Card.Person;
+        var own = new DeviceUser(Store, Identity);
+        var person = own.GetOrCreate().Card.Person;
         var traces = new PhraseTraces(own.Secret!, Identity);
-        Assert.Equal((PhrasePlace.Here, 32), (own.Phrase, _key.Bytes.Length));
+        Assert.Equal((PhraseLocation.Here, 32), (own.Phrase, _key.Bytes.Length));
         Assert.Empty(traces.In([.. Files(), _key.Bytes]));
 
-        own.Forget();
-        Assert.Equal((PhrasePlace.OnPaper, false, null), (own.Phrase, own.IsCleaningOwed, own.Secret));
+        own.ErasePhrase();
+        Assert.Equal((PhraseLocation.OnPaper, false, null), (own.Phrase, own.IsErasePending, own.Secret));
         Assert.Empty(_key.Bytes);
         Assert.Empty(traces.In(Files()));
-        Assert.Equal(person, own.Ensure().Card.Person);
+        Assert.Equal(person, own.GetOrCreate().Card.Person);
         Assert.NotNull(own.Home);
     }
 
@@ -65,8 +65,8 @@ public abstract class PhraseContract : IDisposable
 
             bool hasEnded = Run(stop, journal =>
             {
-                new PersonSetting(journal).Tidy(null);
-                new OwnPerson(journal, Identity).Forget();
+                new UserSetting(journal).Recover(null);
+                new DeviceUser(journal, Identity).ErasePhrase();
             });
             AssertGoneOrWhole(person, traces);
             if (!hasEnded) continue;
@@ -81,10 +81,10 @@ public abstract class PhraseContract : IDisposable
         for (var stop = new Stop(0); ; stop = new(stop.Writes + 1))
         {
             Store.PutSetting(StoreKeys.Person, null);
-            var own = new OwnPerson(Store, Identity);
-            own.Ensure();
+            var own = new DeviceUser(Store, Identity);
+            own.GetOrCreate();
             var person = own.Secret!;
-            bool hasEnded = Run(stop, journal => new OwnPerson(journal, Identity).Forget());
+            bool hasEnded = Run(stop, journal => new DeviceUser(journal, Identity).ErasePhrase());
             AssertGoneOrWhole(person, new(person, Identity));
             if (!hasEnded) continue;
             Assert.True(stop.Writes >= 3);   // the setting, the zeros, the deletion
@@ -97,27 +97,27 @@ public abstract class PhraseContract : IDisposable
     {
         var otherKey = new KeyInMemory();
         using var other = With(otherKey);
-        var second = new OwnPerson(other, Identity);
+        var second = new DeviceUser(other, Identity);
         _key.BeforeWrite = () =>
         {
             _key.BeforeWrite = null;
-            second.Ensure();
+            second.GetOrCreate();
         };
-        var first = new OwnPerson(Store, Identity);
-        var person = first.Ensure().Card.Person;
+        var first = new DeviceUser(Store, Identity);
+        var person = first.GetOrCreate().Card.Person;
         Assert.Equal(person, second.Secret?.PublicKey);
-        Assert.Equal(PhrasePlace.KeyMissing, first.Phrase);
+        Assert.Equal(PhraseLocation.KeyMissing, first.Phrase);
         Assert.Empty(_key.Bytes);
         Assert.NotNull(first.Home);
 
-        first.Forget();   // a page of the app has shown the phrase by one node, and has it confirmed by the other
-        new PersonSetting(other).Tidy(null);
+        first.ErasePhrase();   // a page of the app has shown the phrase by one node, and has it confirmed by the other
+        new UserSetting(other).Recover(null);
         Assert.Empty(otherKey.Bytes);
     }
 
-    private IKeepsPhrase With(IKeyFile key)
+    private IRecoveryPhraseStore With(IKeyFile key)
     {
-        var store = (IKeepsPhrase)Open();
+        var store = (IRecoveryPhraseStore)Open();
         store.RecoveryKey = key;
         return store;
     }
@@ -125,15 +125,15 @@ public abstract class PhraseContract : IDisposable
     // After the next opening the phrase can still be shown, or nothing is left of it. Either way it goes when it is typed back.
     private void AssertGoneOrWhole(SecretKey person, PhraseTraces traces)
     {
-        var own = new OwnPerson(Store, Identity);
+        var own = new DeviceUser(Store, Identity);
         Tidy();
-        if (own.Phrase == PhrasePlace.Here)
+        if (own.Phrase == PhraseLocation.Here)
         {
             Assert.Equal(person.PublicKey, own.Secret!.PublicKey);
-            own.Forget();
+            own.ErasePhrase();
             if (OpeningsMax > 1) Tidy();
         }
-        Assert.Equal((PhrasePlace.OnPaper, false), (own.Phrase, own.IsCleaningOwed));
+        Assert.Equal((PhraseLocation.OnPaper, false), (own.Phrase, own.IsErasePending));
         Assert.Equal(person.PublicKey, own.Known!.Value.Card.Person);
         Assert.Empty(_key.Bytes);
         Assert.Empty(traces.In(Files()));
@@ -141,15 +141,15 @@ public abstract class PhraseContract : IDisposable
 
     private void Tidy()
     {
-        var setting = new PersonSetting(Store);
+        var setting = new UserSetting(Store);
         int openings = 0;
-        do setting.Tidy(null);
-        while (setting.IsCleaningOwed && ++openings < OpeningsMax);
+        do setting.Recover(null);
+        while (setting.IsErasePending && ++openings < OpeningsMax);
     }
 
     private bool Run(Stop stop, Action<IJournal> work)
     {
-        var journal = DispatchProxy.Create<IKeepsPhrase, Stopping>();
+        var journal = DispatchProxy.Create<IRecoveryPhraseStore, Stopping>();
         (((Stopping)journal).Store, ((Stopping)journal).BeforeWrite, _key.BeforeWrite) = (Store, stop.Count, stop.Count);
         try
         {
@@ -180,7 +180,7 @@ public abstract class PhraseContract : IDisposable
     private class Stopping : DispatchProxy
 #pragma warning restore CA1852
     {
-        public IKeepsPhrase? Store { get; set; }
+        public IRecoveryPhraseStore? Store { get; set; }
 
         public Action? BeforeWrite { get; set; }
 

@@ -20,14 +20,14 @@ internal sealed class PhraseTraces(SecretKey person, SecretKey identity)
         }
     }
 
-    private byte[] Hidden => Derivation.Xor(Seed, new MemberSecret(identity).Derive("words", person.PublicKey.KeyId.Hash.ToBytes()));
+    private byte[] Hidden => KeyDerivation.Xor(Seed, new MemberSecret(identity).Derive("words", person.PublicKey.KeyId.Hash.ToBytes()));
 
     /// <summary>The forms that are in these bytes. Half of one counts, since a database can spread a value over pages.</summary>
     public string[] In(params IEnumerable<byte[]> files)
     {
         (string Name, byte[] Bytes)[] forms =
         [
-            ("words", Encoding.ASCII.GetBytes(string.Join(' ', PersonWords.Write(person)))), ("seed", Seed), ("hidden", Hidden),
+            ("words", Encoding.ASCII.GetBytes(string.Join(' ', RecoveryPhraseWords.Write(person)))), ("seed", Seed), ("hidden", Hidden),
             ("seed in Base64", Encoding.ASCII.GetBytes(Convert.ToBase64String(Seed))), (AsReleased, Encoding.ASCII.GetBytes(Convert.ToBase64String(Hidden))),
         ];
         var all = files.ToList();
@@ -41,7 +41,7 @@ internal sealed class PhraseTraces(SecretKey person, SecretKey identity)
     /// <param name="isForgotten">Whether the phrase was typed back there, too.</param>
     public void WriteAsReleased(IJournal journal, bool isForgotten)
     {
-        var kept = Literal.Map.Of(("card", Card.Make(new(person), new(identity)).Map), ("owner", Owner.Make(new(person))));
+        var kept = Literal.Map.Of(("card", Card.Create(new(person), new(identity)).Map), ("owner", Owner.Create(new(person))));
         journal.PutSetting(StoreKeys.Person, JsonText.Write(kept.With("secret", Convert.ToBase64String(Hidden))));
         if (isForgotten) journal.PutSetting(StoreKeys.Person, JsonText.Write(kept));
     }

@@ -38,9 +38,9 @@ public sealed class PostgresPhraseTests(SharedPostgres shared) : PhraseContract
         using var older = new NpgsqlCommand("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", connection);
         older.ExecuteNonQuery();
         traces.WriteAsReleased(Store, isForgotten: true);
-        new PersonSetting(Store).Tidy(null);
+        new UserSetting(Store).Recover(null);
         Assert.Contains(PhraseTraces.AsReleased, traces.In(Files()));
-        Assert.True(new PersonSetting(Store).IsCleaningOwed);
+        Assert.True(new UserSetting(Store).IsErasePending);
     }
 
     [Theory(Timeout = Hang.Test)]

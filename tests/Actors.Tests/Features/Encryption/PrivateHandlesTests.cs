@@ -141,7 +141,7 @@ public sealed class PrivateHandlesTests
     public async Task Words_that_nobody_has_written_down_are_not_lost_with_another_persons()
     {
         await using var node = await HhsNode.StartAsync(new());
-        string other = string.Join(' ', Actors.Private.PersonWords.Write(SecretKey.Generate(SystemRandom.Instance)));
+        string other = string.Join(' ', Actors.Private.RecoveryPhraseWords.Write(SecretKey.Generate(SystemRandom.Instance)));
         await node.CardAsync(Cancel);
         Assert.Empty(await node.AddDeviceAsync(other, Cancel));   // nothing is lost with the first person
         await using var second = await HhsNode.StartAsync(new());

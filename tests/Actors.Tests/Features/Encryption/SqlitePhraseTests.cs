@@ -36,7 +36,7 @@ public sealed class SqlitePhraseTests : PhraseContract
         var settings = new HhsSettings { DataDirectory = Folder, Identity = Identity, Store = isOpenedByTheHost ? Open() : null };
         await using var node = await HhsNode.StartAsync(settings);
         Assert.Empty(traces.In(Files()));
-        Assert.Equal(string.Join(' ', PersonWords.Write(_person)), await node.WordsAsync(TestContext.Current.CancellationToken));
+        Assert.Equal(string.Join(' ', RecoveryPhraseWords.Write(_person)), await node.WordsAsync(TestContext.Current.CancellationToken));
         if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Key));
 
         using var blocks = new FileStream(Key, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
@@ -58,12 +58,12 @@ public sealed class SqlitePhraseTests : PhraseContract
             using var reading = new SqliteCommand("BEGIN; SELECT COUNT(*) FROM setting", reader);
             reading.ExecuteNonQuery();
             var told = new List<string>();
-            new PersonSetting(journal).Tidy(told.Add);
+            new UserSetting(journal).Recover(told.Add);
             Assert.Contains("may still be readable", Assert.Single(told), StringComparison.Ordinal);
-            Assert.True(new OwnPerson(journal, Identity).IsCleaningOwed);
+            Assert.True(new DeviceUser(journal, Identity).IsErasePending);
         }
         using var again = JournalStore.Open(new(), Folder);
-        Assert.False(new OwnPerson(again, Identity).IsCleaningOwed);
+        Assert.False(new DeviceUser(again, Identity).IsErasePending);
         Assert.Empty(traces.In(Files()));
     }
 
@@ -75,7 +75,7 @@ public sealed class SqlitePhraseTests : PhraseContract
         Assert.Equal((true, false), (report.IsPhraseUnwritten, report.HasWholePhrase));
         Assert.Empty(traces.In(File.ReadAllBytes(_scratch.Beside("copy.db"))));
         using var copy = SqliteJournal.Open(_scratch.Beside("copy.db"));
-        Assert.Equal(PhrasePlace.KeyMissing, new OwnPerson(copy, Identity).Phrase);
+        Assert.Equal(PhraseLocation.KeyMissing, new DeviceUser(copy, Identity).Phrase);
     }
 
     [Theory]
@@ -86,19 +86,19 @@ public sealed class SqlitePhraseTests : PhraseContract
     public void A_damaged_key_file_costs_the_phrase_and_nothing_else(int length)
     {
         using var journal = Open();
-        var own = new OwnPerson(journal, Identity);
-        var card = own.Ensure().Card;
+        var own = new DeviceUser(journal, Identity);
+        var card = own.GetOrCreate().Card;
         var person = own.Secret!;
         byte[] key = File.ReadAllBytes(Key);
         key[0] ^= 1;
         Array.Resize(ref key, length);
         File.WriteAllBytes(Key, key);
-        Assert.Equal((PhrasePlace.KeyMissing, null), (own.Phrase, own.Secret));
-        Assert.Equal(card.Map, own.Ensure().Card.Map);
+        Assert.Equal((PhraseLocation.KeyMissing, null), (own.Phrase, own.Secret));
+        Assert.Equal(card.Map, own.GetOrCreate().Card.Map);
         Assert.NotNull(own.Home);
 
-        own.Take(person);   // it was on paper
-        Assert.Equal((PhrasePlace.OnPaper, false, false), (own.Phrase, own.IsCleaningOwed, File.Exists(Key)));
+        own.SwitchTo(person);   // it was on paper
+        Assert.Equal((PhraseLocation.OnPaper, false, false), (own.Phrase, own.IsErasePending, File.Exists(Key)));
     }
 
     [Fact]
@@ -106,16 +106,16 @@ public sealed class SqlitePhraseTests : PhraseContract
     {
         using var journal = Open();
         var next = SecretKey.Generate(SystemRandom.Instance);
-        OwnPerson old = new(journal, Identity), fresh = new(journal, next);
-        var (card, home) = (old.Ensure().Card, old.Home![0].Hash);
-        old.Forget();
+        DeviceUser old = new(journal, Identity), fresh = new(journal, next);
+        var (card, home) = (old.GetOrCreate().Card, old.Home![0].Hash);
+        old.ErasePhrase();
 
-        Assert.Equal((null, PhrasePlace.None), (fresh.Known, fresh.Phrase));
-        Assert.Equal(next.PublicKey, fresh.Ensure().Card.Device);
+        Assert.Equal((null, PhraseLocation.None), (fresh.Known, fresh.Phrase));
+        Assert.Equal(next.PublicKey, fresh.GetOrCreate().Card.Device);
         Assert.Equal(fresh.Known!.Value.Card.Person, fresh.Secret!.PublicKey);
         Assert.NotEqual(home, fresh.Home![0].Hash);
 
-        Assert.Equal(card.Map, old.Ensure().Card.Map);
+        Assert.Equal(card.Map, old.GetOrCreate().Card.Map);
         Assert.Equal(home, old.Home![0].Hash);
         Assert.Equal(home, PrivateObjects.HomeIn(journal));
     }

@@ -66,5 +66,5 @@ public sealed class UndoTests
         Assert.Contains(carol.Person.KeyId, (await guests.Object.MembersAsync(Cancel)).Select(one => one.Person));
     }
 
-    private static Hhs.Model.Types.Sealed.Card Person() => new OwnPerson(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)).Ensure().Card;
+    private static Hhs.Model.Types.Sealed.Card Person() => new DeviceUser(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)).GetOrCreate().Card;
 }

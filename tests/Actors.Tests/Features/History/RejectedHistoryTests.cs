@@ -70,7 +70,7 @@ public sealed class RejectedHistoryTests : TwoNodes
         Assert.Equal(["Ann"], await NamesAsync(jobs, null));
         // A later page of the history is asked for at a version that may lack the loss of the right.
         Assert.Equal(["Ann"], await NamesAsync(jobs, Position.Of(hers)));
-        var authors = await jobs.AskOfHistoryAsync<IReadOnlyDictionary<string, Authorship>>(now => new HistoryMessages.MapAuthors(now), null, default);
+        var authors = await jobs.QueryHistoryAsync<IReadOnlyDictionary<string, Authorship>>(now => new HistoryMessages.MapAuthors(now), null, default);
         Assert.Equal([("job", "Ann")], authors.Select(item => (item.Key, item.Value.Name)));
     }
 

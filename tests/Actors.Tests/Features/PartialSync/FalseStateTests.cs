@@ -52,7 +52,7 @@ public sealed class FalseStateTests : IDisposable
         var stored = new StoredPart(offline.Journal, set.Id);
         var honest = stored.Read()!.Value.Base;
         var claim = StateClaim.Make(honest.Claim.Head with { Tips = status.Frontier, Entries = status.Entries }, Mesh.MeshNet.NewKey());
-        stored.Move(honest with { Claim = claim });
+        stored.ReplaceBase(honest with { Claim = claim });
         stored.Terms = stored.Terms! with { ThenWhole = true };
     }
 

@@ -17,7 +17,7 @@ namespace Hhs.Actors.Tests.Parts;
 public sealed class PartMachineTests
 {
     private readonly Entry _create = TypeRegistry.BuiltIn.CreateEntry(LogPayloads.Create("log"), null);
-    private readonly ReplicaSetup _setup = new(NoForeignObjects.Instance, SecretKey.Generate(SystemRandom.Instance), SystemRandom.Instance, () => Now);
+    private readonly ObjectMachineSetup _setup = new(NoForeignObjects.Instance, SecretKey.Generate(SystemRandom.Instance), SystemRandom.Instance, () => Now);
     private readonly EffectLog _effects = new();
     private readonly Queue<Action> _underWay = [];
     private readonly ObjectMachine _whole;
@@ -26,9 +26,9 @@ public sealed class PartMachineTests
     public PartMachineTests()
     {
         var payloads = new PayloadStore(_create.Hash, new MemoryJournal(), 1 << 20);
-        var local = new LocalObject(StoredReplica.Read(_create.Hash, payloads.Journal, payloads, TypeRegistry.BuiltIn), payloads);
+        var local = new LocalObject(ReplicaStorage.Load(_create.Hash, payloads.Journal, payloads, TypeRegistry.BuiltIn), payloads);
         local.Judge([_create]);
-        local.Stored(local.TakeUnstored());
+        local.MarkStored(local.TakeUnstored());
         (_whole, _topic) = (new(local, _setup, CarryOutOfWhole), new(local.Durable, SystemRandom.Instance, SyncSettings.Default));
     }
 
@@ -36,9 +36,9 @@ public sealed class PartMachineTests
     public void Questions_wait_for_a_state_and_are_asked_again_once_the_part_stands_on_it()
     {
         Begin("all");
-        Part.Say(ObjectProtocol.Open.Instance, "ann");
-        Part.Say(Append, "bob");
-        Part.Say(ObjectProtocol.GetStatus.Instance, "cy");
+        Part.Submit(ObjectProtocol.Open.Instance, "ann");
+        Part.Submit(Append, "bob");
+        Part.Submit(ObjectProtocol.GetStatus.Instance, "cy");
         Assert.Equal([ObjectProtocol.NotHere(_create.Hash).Why], _effects.Refusals);
         Assert.Equal(["Refused to cy"], _effects.Take());
 
@@ -52,9 +52,9 @@ public sealed class PartMachineTests
     {
         Begin("all");
         Connect();
-        Part.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        Part.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
         _effects.Take();
-        Part.Say(Append, "ann");
+        Part.Submit(Append, "ann");
         Assert.Equal(["Wrote", "Send", "Applied to ann", "Tell reader"], _effects.Take().Distinct());
     }
 
@@ -64,8 +64,8 @@ public sealed class PartMachineTests
         Begin("all");
         Connect();
         _effects.Take();
-        Part.AreWritesHeld = true;
-        Part.Say(Append, "ann");
+        Part.AreWritesPaused = true;
+        Part.Submit(Append, "ann");
         Assert.Empty(_effects.Take());
         Assert.Equal((Append, "ann"), Assert.Single(Part.TakeWaiting()));
     }
@@ -74,7 +74,7 @@ public sealed class PartMachineTests
     public void A_part_that_the_type_does_not_have_is_given_up_and_its_askers_hear_why()
     {
         Begin("field name");
-        Part.Say(ObjectProtocol.Open.Instance, "ann");
+        Part.Submit(ObjectProtocol.Open.Instance, "ann");
         Connect();
         Assert.Equal(RejectCode.InvalidOperation, Assert.Single(_effects.Refusals).Code);
         Assert.Equal(["Warn", "Refused to ann", "GiveUp"], _effects.Take().Where(name => name != "Send"));
@@ -109,7 +109,7 @@ public sealed class PartMachineTests
 
     private void CarryOutOfWhole(ObjectEffect effect)
     {
-        if (effect is ObjectEffect.TellPart(var peer, var message, _)) ToTopic(new SyncInput.PartTold(peer, message, Now));
+        if (effect is ObjectEffect.SendToPartialCopy(var peer, var message, _)) ToTopic(new SyncInput.PartResponse(peer, message, Now));
         if (effect is ObjectEffect.ArmTimer(var timer, _)) _underWay.Enqueue(() => _whole.TimerFired(timer));
     }
 
@@ -118,7 +118,7 @@ public sealed class PartMachineTests
         foreach (var effect in _topic.Advance(input))
         {
             if (effect is SyncEffect.Send(_, var message)) Part.Advance(new SyncInput.MessageArrived(Peer, message, Now));
-            if (effect is SyncEffect.PartAsked(var from, var asked)) _whole.PartAsked(from, asked);
+            if (effect is SyncEffect.PartRequested(var from, var asked)) _whole.OnPartMessage(from, asked);
         }
     });
 

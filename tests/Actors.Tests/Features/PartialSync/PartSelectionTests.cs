@@ -10,8 +10,8 @@ public sealed class PartSelectionTests
     public void Every_built_in_type_has_a_part_but_those_that_say_who_may_do_what()
     {
         var whole = new PartTerms([PartSelection.All], []);
-        foreach (string typeId in (string[])["counter", "growset", "log", "record", "register", "sequence", "set", "text"]) Assert.Null(whole.WhyNotOf($"hhs-actors/{typeId}_v1"));
-        foreach (string typeId in (string[])["hhs-actors/cap_v1", "hhs-actors/space_v1", ScoresType.Id]) Assert.Contains("get a full copy", whole.WhyNotOf(typeId), StringComparison.Ordinal);
+        foreach (string typeId in (string[])["counter", "growset", "log", "record", "register", "sequence", "set", "text"]) Assert.Null(whole.CheckType($"hhs-actors/{typeId}_v1"));
+        foreach (string typeId in (string[])["hhs-actors/cap_v1", "hhs-actors/space_v1", ScoresType.Id]) Assert.Contains("get a full copy", whole.CheckType(typeId), StringComparison.Ordinal);
     }
 
     [Fact]

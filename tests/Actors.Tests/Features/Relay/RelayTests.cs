@@ -212,8 +212,8 @@ public sealed class RelayTests : IAsyncLifetime
         await using (var lost = await Client(relay, "lost"))
         {
             diary = (await lost.CreatePrivateTextAsync()).Id;
-            await lost.Keeper.CompleteAsync();
-            home = lost.Keeper.Home.Id!.Value;
+            await lost.PrivateIndex.UpdateAsync();
+            home = lost.PrivateIndex.Home.Id!.Value;
             await Eventually.Holds(async () => await MeshNet.Has(relay, diary) && await MeshNet.Has(relay, home), "both are hosted");
         }
         await Eventually.Holds(async () => (await relay.HostedAsync()).All(o => o.Users == 0), "the device has gone");
@@ -270,8 +270,8 @@ public sealed class RelayTests : IAsyncLifetime
         {
             var text = await offline.CreatePrivateTextAsync();
             for (int i = 0; i < 8; i++) await text.InsertAsync(0, "a");
-            await offline.Keeper.CompleteAsync();
-            (diary, home) = (text.Id, offline.Keeper.Home.Id!.Value);
+            await offline.PrivateIndex.UpdateAsync();
+            (diary, home) = (text.Id, offline.PrivateIndex.Home.Id!.Value);
             foreach (int elements in new[] { 4, 5, 0, 6, 1, 3 })
             {
                 var set = await MeshNet.NewSet(offline, $"of {elements}");

@@ -116,7 +116,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
         Assert.Contains("does not answer", told.Take(TestContext.Current.CancellationToken), StringComparison.Ordinal);
 
         Assert.False(writing.IsCompleted);
-        Assert.Contains("does not answer", ((ILookedAfter)journal).WhyAway, StringComparison.Ordinal);
+        Assert.Contains("does not answer", ((IMonitoredJournal)journal).OutageReason, StringComparison.Ordinal);
         journal.Dispose();
         await Assert.ThrowsAsync<ObjectDisposedException>(() => writing);
         Assert.Empty(told);   // not that it answers again
@@ -155,7 +155,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
     {
         _proxy.GoAway(new(words));
         var refused = Assert.Throws<JournalException>(() => PostgresJournal.Open(Through));
-        Assert.False(refused.MayPass);
+        Assert.False(refused.IsTransient);
         Assert.Contains(words, refused.Message, StringComparison.Ordinal);
     }
 
@@ -165,7 +165,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
         var away = Through with { ConnectionString = "Host=127.0.0.1;Port=1;Username=postgres;Password=s3cret;Timeout=1", GiveUpAfter = TimeSpan.FromMilliseconds(100) };
         var thrown = Assert.Throws<JournalException>(() => PostgresJournal.Open(away));
         Assert.Equal(JournalFault.InputOutput, thrown.Fault);
-        Assert.True(thrown.MayPass);   // no node has to be restarted for it
+        Assert.True(thrown.IsTransient);   // no node has to be restarted for it
         Assert.Contains("127.0.0.1:1", thrown.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("s3cret", thrown + away.ToString(), StringComparison.Ordinal);
     }

@@ -85,8 +85,8 @@ public sealed class PostgresDamageTests : IDisposable
     public void Full_verification_finds_a_payload_that_was_replaced_together_with_its_checksum()
     {
         byte[] body = "{\"text\":\"forged\"}"u8.ToArray();
-        long place = RecordCode.Place(1, 1);
-        Harm($"UPDATE payload SET body = '\\x{Convert.ToHexString(body)}', checksum = {RecordCode.PayloadChecksum(place, A.Entry.ToBytes(), body)} WHERE place = {place}");
+        long place = RecordCodec.Place(1, 1);
+        Harm($"UPDATE payload SET body = '\\x{Convert.ToHexString(body)}', checksum = {RecordCodec.PayloadChecksum(place, A.Entry.ToBytes(), body)} WHERE place = {place}");
         var found = _journal.VerifyAll().NewlyQuarantined;
         Assert.Equal(2, found.Count);
         Assert.Contains("does not hash", found[0].Reason, StringComparison.Ordinal);

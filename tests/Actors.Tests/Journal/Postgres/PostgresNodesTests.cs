@@ -30,7 +30,7 @@ public sealed class PostgresNodesTests(SharedPostgres shared)
         var copy = new RecordHandle(await server.OpenAsync(plants.Id));
         await copy.SetAsync("fern", fern.ToLiteral());
         await Eventually.Holds(async () => (await phone.Attachments.StatusAsync(fern)).Here == fern.Size, "the phone has the server's");
-        await Eventually.Holds(async () => await server.Kept.OwedAsync(null) is { IsDone: true } && server.Journal.Contains(ivy.Id, ivy.Id), "and the reverse");
+        await Eventually.Holds(async () => await server.Kept.PendingAsync(null) is { IsDone: true } && server.Journal.Contains(ivy.Id, ivy.Id), "and the reverse");
         Assert.Equal(bytes, await phone.ReadAsync(fern));
         Assert.Equal(bytes, await server.ReadAsync(ivy));
 

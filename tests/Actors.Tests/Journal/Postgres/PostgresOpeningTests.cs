@@ -56,7 +56,7 @@ public sealed class PostgresOpeningTests(SharedPostgres shared)
     {
         shared.Server.Sql($"CREATE ROLE lax_{_schema} LOGIN; ALTER ROLE lax_{_schema} SET synchronous_commit = off; CREATE SCHEMA {_schema} AUTHORIZATION lax_{_schema}");
         var settings = shared.Settings(_schema) with { ConnectionString = shared.Server.ConnectionString.Replace("Username=postgres", $"Username=lax_{_schema}", StringComparison.Ordinal) };
-        using var link = new PostgresLink(settings);
+        using var link = new PostgresConnections(settings);
         Assert.Equal("on", link.Write(connection => connection.Scalar("SHOW synchronous_commit")));
         Assert.Equal("on", link.Read(connection => connection.Scalar("SHOW synchronous_commit")));
     }

@@ -15,7 +15,7 @@ internal sealed class FoldedStore(SqliteJournal inner) : IJournal
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
         inner.Append(batches);
-        while (inner.Fold()) { }
+        while (inner.CompactOneBlock()) { }
     }
 
     public JournalOpening Opening => inner.Opening;

@@ -36,9 +36,9 @@ public sealed class SqliteAwayTests : IDisposable
 
         Assert.Contains(Store, Refused().Message, StringComparison.Ordinal);
         Assert.Contains("deleted or moved", Refused().Message, StringComparison.Ordinal);
-        Assert.True(Assert.Throws<JournalException>(() => _journal.PutSetting("name", new byte[1])).MayPass);
+        Assert.True(Assert.Throws<JournalException>(() => _journal.PutSetting("name", new byte[1])).IsTransient);
         Assert.Throws<JournalException>(() => _journal.Drop(ObjectId(1)));
-        Assert.Throws<JournalException>(() => ((ILookedAfter)_journal).Look(write: false));
+        Assert.Throws<JournalException>(() => ((IMonitoredJournal)_journal).CheckHealth(write: false));
 
         Assert.False(Directory.Exists(Folder));
         Assert.Equal(_chain[..10].Select(e => e.Entry), _journal.Names(ObjectId(1)));
@@ -62,7 +62,7 @@ public sealed class SqliteAwayTests : IDisposable
         Refused();
         Directory.Move(Folder + "2", Folder);
 
-        ((ILookedAfter)_journal).Look(write: false);
+        ((IMonitoredJournal)_journal).CheckHealth(write: false);
         GoesOn();
     }
 
@@ -75,7 +75,7 @@ public sealed class SqliteAwayTests : IDisposable
         Directory.Move(Folder + "-older", Folder);
 
         Assert.Contains("lacks some of the stored entries", Refused(_chain[11]).Message, StringComparison.Ordinal);
-        Assert.Throws<JournalException>(() => ((ILookedAfter)_journal).Look(write: false));
+        Assert.Throws<JournalException>(() => ((IMonitoredJournal)_journal).CheckHealth(write: false));
         Directory.Move(Folder, Folder + "-older");
         Directory.Move(Folder + "-right", Folder);
 
@@ -100,7 +100,7 @@ public sealed class SqliteAwayTests : IDisposable
     private JournalException Refused(JournalEntry? entry = null)
     {
         var refused = Assert.Throws<JournalException>(() => _journal.Append(ObjectId(1), entry ?? _chain[10]));
-        Assert.True(refused.MayPass);
+        Assert.True(refused.IsTransient);
         return refused;
     }
 

@@ -40,7 +40,7 @@ public sealed class SqliteBlocksTests : IDisposable
                     batch.Add(entry);
                 }
                 journal.Append(Id, [.. batch]);
-                for (int folds = random.Next(3); folds > 0; folds--) journal.Fold();
+                for (int folds = random.Next(3); folds > 0; folds--) journal.CompactOneBlock();
                 Assert.Equal(entries.Select(Spelled), Read(journal));
             }
         }
@@ -161,7 +161,7 @@ public sealed class SqliteBlocksTests : IDisposable
         using var journal = Open();
         foreach (var entry in chain) journal.Append(Id, entry);
         var (bytes, before) = (journal.BytesOf(Id), journal.Objects[0]);
-        while (journal.Fold()) { }
+        while (journal.CompactOneBlock()) { }
         Assert.Equal((bytes, before), (journal.BytesOf(Id), journal.Objects[0]));
         journal.Dispose();
         _store.Harm("UPDATE object SET bytes = NULL, frontier = NULL");
@@ -206,12 +206,12 @@ public sealed class SqliteBlocksTests : IDisposable
         var read = new List<string>();
         foreach (var block in log.Start.Blocks)
         {
-            Assert.True(SqliteBlockCode.TrySplit(block, out var split));
+            Assert.True(SqliteBlockCodec.TrySplit(block, out var split));
             for (int i = 0; i < block.Count; i++)
             {
                 var prev = new List<long>();
-                Assert.True(RecordCode.TryReadPrev(names.Count, block.Prev[split[i].Prev].Span, prev));
-                var name = log.Start.Names[names.Count];
+                Assert.True(RecordCodec.TryReadPrev(names.Count, block.Prev[split[i].Prev].Span, prev));
+                var name = log.Start.Hashes[names.Count];
                 read.Add(Spelled(name, Position.Of([.. prev.Select(number => names[(int)number])]), block.Tags[split[i].Tags]));
                 names.Add(name);
             }

@@ -39,7 +39,7 @@ public sealed class SqliteJournalTests : DatabaseContract
             foreach (var entry in chain)
             {
                 var alone = new ObjectBatch(ObjectId(1), [entry]);
-                if (!journal.TryAppendAlone(alone)) journal.Append([alone]);
+                if (!journal.TryAppendInline(alone)) journal.Append([alone]);
             }
         }
         using var again = scratch.Open();
@@ -54,9 +54,9 @@ public sealed class SqliteJournalTests : DatabaseContract
         journal.Append(ObjectId(1), Entry("first"));
         JournalEntry[] chain = [.. Chain(3)];
         var orphan = new ObjectBatch(ObjectId(1), [chain[2]]);
-        Assert.False(journal.TryAppendAlone(orphan));
+        Assert.False(journal.TryAppendInline(orphan));
         Assert.Throws<JournalException>(() => journal.Append([orphan]));
-        Assert.False(journal.TryAppendAlone(new(ObjectId(1), [Entry("second")])));   // until it has taken a write
+        Assert.False(journal.TryAppendInline(new(ObjectId(1), [Entry("second")])));   // until it has taken a write
         Assert.Equal([Entry("first").Entry], journal.Names(ObjectId(1)));
     }
 

@@ -51,7 +51,7 @@ public sealed class SqliteMigrationTests : IDisposable
     {
         // A copy of file and log is what a kill leaves.
         int copies = 0;
-        using (SqliteJournal.Open(_store.Path, new SqliteOptions { Tell = Copy, TellEvery = TimeSpan.Zero })) { }
+        using (SqliteJournal.Open(_store.Path, new SqliteOptions { Log = Copy, ProgressInterval = TimeSpan.Zero })) { }
         Copy("the end");
         Assert.True(copies > 1);
         for (int i = 1; i <= copies; i++)

@@ -28,7 +28,7 @@ public sealed class SqliteOpeningTests : IDisposable
     {
         _store.Open().Dispose();
         using var session = new SqliteSession(_store.Path, SqliteOpenMode.ReadWrite, cacheKibibytes: 100);
-        Assert.Equal((1, 1), (session.Number("PRAGMA fullfsync"), session.Number("PRAGMA checkpoint_fullfsync")));
+        Assert.Equal((1, 1), (session.QueryNumber("PRAGMA fullfsync"), session.QueryNumber("PRAGMA checkpoint_fullfsync")));
     }
 
     [Fact]

@@ -18,14 +18,14 @@ public sealed class AttachmentTypeTests
         foreach (var one in vectors.GetProperty("padded").EnumerateArray())
         {
             long size = one.GetProperty("size").GetInt64();
-            Assert.Equal((one.GetProperty("length").GetInt64(), one.GetProperty("pieces").GetInt32()), (Pieces.PaddedLength(size), Pieces.CountOf(size)));
+            Assert.Equal((one.GetProperty("length").GetInt64(), one.GetProperty("pieces").GetInt32()), (PieceCodec.PaddedLength(size), PieceCodec.CountOf(size)));
         }
         foreach (var one in vectors.GetProperty("files").EnumerateArray())
         {
             var reference = one.GetProperty("reference");
             (byte[] key, int size) = (reference.GetProperty("key").GetBytesFromBase64(), reference.GetProperty("size").GetInt32());
-            byte[] file = [.. Enumerable.Range(0, (int)Pieces.PaddedLength(size)).Select(i => (byte)(i < size ? i % 251 : 0))];
-            Literal.Map[] pieces = [.. file.Chunk(Pieces.Bytes).Select((piece, k) => AttachmentPayloads.Piece(Pieces.Seal(key, k, piece)))];
+            byte[] file = [.. Enumerable.Range(0, (int)PieceCodec.PaddedLength(size)).Select(i => (byte)(i < size ? i % 251 : 0))];
+            Literal.Map[] pieces = [.. file.Chunk(PieceCodec.Bytes).Select((piece, k) => AttachmentPayloads.Piece(PieceCodec.Encrypt(key, k, piece)))];
             Assert.Equal(one.GetProperty("create").AsLiteral(), Listing(pieces));
             var replica = MemoryReplica.Of(Listing(pieces));
             Assert.Equal(reference.Text("attachment"), replica.Replica.Id.ToString());
@@ -35,16 +35,16 @@ public sealed class AttachmentTypeTests
 
     [Fact]
     public void The_longest_file_has_the_most_pieces() =>
-        Assert.Equal((Pieces.CountMax, Pieces.CountMax + 512), (Pieces.CountOf(Pieces.FileBytesMax), Pieces.CountOf(Pieces.FileBytesMax + 1)));
+        Assert.Equal((PieceCodec.CountMax, PieceCodec.CountMax + 512), (PieceCodec.CountOf(PieceCodec.FileBytesMax), PieceCodec.CountOf(PieceCodec.FileBytesMax + 1)));
 
     [Fact]
     public void A_piece_opens_under_its_own_key_and_number_alone()
     {
-        byte[] key = new byte[32], box = Pieces.Seal(key, 3, [7]);
-        Assert.Equal([7], Pieces.Open(key, 3, box));
-        Assert.Null(Pieces.Open(key, 4, box));
-        Assert.Null(Pieces.Open([.. key[1..], 1], 3, box));
-        Assert.Null(Pieces.Open(key, 3, box.AsSpan(0, 15)));
+        byte[] key = new byte[32], box = PieceCodec.Encrypt(key, 3, [7]);
+        Assert.Equal([7], PieceCodec.Decrypt(key, 3, box));
+        Assert.Null(PieceCodec.Decrypt(key, 4, box));
+        Assert.Null(PieceCodec.Decrypt([.. key[1..], 1], 3, box));
+        Assert.Null(PieceCodec.Decrypt(key, 3, box.AsSpan(0, 15)));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class AttachmentTypeTests
         AssertRefused(replica, First, first);
         var second = replica.Append(Second);
         AssertRefused(replica, Second, second);
-        Assert.Equal([AttachmentType.Mark], replica.Log.TagsOf(0));
+        Assert.Equal([AttachmentType.MarkerTag], replica.Log.TagsOf(0));
         Assert.Empty(replica.Log.TagsOf(2));
     }
 

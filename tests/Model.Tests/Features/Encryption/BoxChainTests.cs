@@ -16,7 +16,7 @@ public class BoxChainTests
         (_create, _laptop) = Member.Begin("laptop", _ann);
         (_bob, _eve) = (new("bob's phone", Member.SecretOf("bob"), _create), new("eve's phone", Member.SecretOf("eve"), _create));
         foreach (var member in (Member[])[_bob, _eve])
-            Assert.Null(_laptop.Decide(new Change.Gives(member.Person.Id, Right.Write), new Change.Brings(member.Card)));
+            Assert.Null(_laptop.Decide(new Change.GrantRight(member.Person.Id, Right.Write), new Change.AddDevice(member.Card)));
         Assert.Null(_laptop.Say("a"));
     }
 
@@ -68,8 +68,8 @@ public class BoxChainTests
         var salt = ContentHash.Of(BitConverter.GetBytes(log.Count));
         byte[] seed = secret.Derive("seed", salt.ToBytes());
         var epoch = Keyring.NameOf(seed, _eve.Id, salt);
-        byte[] boxes = [.. Reader.At(_eve.Sealed, log.FrontierVersion)
-            .SelectMany(reader => KeyBox.Long(secret, salt, reader, cheated.Contains(reader.Id.ToString()) ? new byte[32] : seed, epoch, _eve.Sealed.Id))];
+        byte[] boxes = [.. KeyRecipient.At(_eve.Sealed, log.FrontierVersion)
+            .SelectMany(reader => KeyBox.CreateLong(secret, salt, reader, cheated.Contains(reader.Id.ToString()) ? new byte[32] : seed, epoch, _eve.Sealed.Id))];
         Assert.Null(_eve.Forge(log.Frontier, ("keys", new EpochKeys(epoch, new Dictionary<ContentHash, ContentHash>(), null, [], boxes).ToLiteral())));
         return _eve;
     }

@@ -15,12 +15,12 @@ public sealed class GuestTests
     {
         (_create, _laptop) = Member.Begin("laptop", _ann);
         _manager = new("bob's phone", _bob, _create);
-        _laptop.Decide(new Change.Gives(_bob.Id, Right.Manage), new Change.Brings(_manager.Card));
+        _laptop.Decide(new Change.GrantRight(_bob.Id, Right.Manage), new Change.AddDevice(_manager.Card));
         _laptop.Say("a");
         _manager.Hear(_laptop);
     }
 
-    private Roster Roster => new(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
+    private MemberRoster Roster => new(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
 
     private bool IsOpen => Roster.LinkOf(_link.Id)!.IsOpen;
 
@@ -32,7 +32,7 @@ public sealed class GuestTests
         Assert.Null(_manager.Decide(_manager.Opening(_link, Right.Write)));
         _laptop.Hear(_manager);
         Assert.Equal(0, _laptop.Tend());
-        Assert.Null(_laptop.Decide(isStruck ? new Change.Strikes(DeviceRevocation.Make(_bob, _manager.Id)) : new Change.Takes(_bob.Id, Right.Manage)));
+        Assert.Null(_laptop.Decide(isStruck ? new Change.Strikes(DeviceRevocation.Create(_bob, _manager.Id)) : new Change.Takes(_bob.Id, Right.Manage)));
         Assert.True(IsOpen);
         Assert.Equal((1, false, 0), (_laptop.Tend(), IsOpen, _laptop.Tend()));
     }
@@ -44,7 +44,7 @@ public sealed class GuestTests
         _laptop.Hear(guest);
         _laptop.Tend();
         Assert.True(IsOpen);   // it is for two
-        Assert.Null(_laptop.Decide(new Change.Strikes(DeviceRevocation.Make(guest.Person, guest.Id))));
+        Assert.Null(_laptop.Decide(new Change.Strikes(DeviceRevocation.Create(guest.Person, guest.Id))));
         Assert.Equal((1, false), (_laptop.Tend(), IsOpen));
     }
 
@@ -55,15 +55,15 @@ public sealed class GuestTests
         _laptop.Hear(guests);
         var secret = Member.SecretOf("laptop");
         var keys = new Keyring(_laptop.Sealed, secret);
-        var (contents, keeper) = (new Contents(_laptop.Sealed, keys), new KeyKeeper(_laptop.Sealed, keys, secret));
-        var upkeep = new Upkeep(_laptop.Sealed, contents, keys, keeper, new(_laptop.Sealed, contents, keeper, secret), secret);
+        var (contents, keeper) = (new DecryptedContents(_laptop.Sealed, keys), new KeyRotation(_laptop.Sealed, keys, secret));
+        var upkeep = new EncryptionMaintenance(_laptop.Sealed, contents, keys, keeper, new(_laptop.Sealed, contents, keeper, secret), secret);
         for (int times = 0; times < 2; times++)
         {
             Assert.True(IsOpen);
             Tend();
             Tend();
             Assert.False(IsOpen);
-            Assert.Null(_laptop.Decide(new Change.Undoes(Last(SealedTags.Closed, _link.Id))));
+            Assert.Null(_laptop.Decide(new Change.UndoEntry(Last(SealedTags.Closed, _link.Id))));
         }
 
         void Tend()
@@ -78,13 +78,13 @@ public sealed class GuestTests
     {
         var guests = Come(3);
         _laptop.Hear(guests[..2]);
-        Assert.Empty(Roster.Extras);
+        Assert.Empty(Roster.ExcessGuests);
         _laptop.Hear(guests);
         _laptop.Tend();
-        Assert.Equal(guests.Select(guest => guest.Person.Id).ToHashSet(), Roster.Extras);
-        Assert.Null(_laptop.Decide(new Change.Gives(guests[0].Person.Id, Right.Write), new Change.Takes(guests[1].Person.Id, Right.Read)));
-        Assert.Equal([guests[2].Person.Id], Roster.Extras);
-        Assert.Empty(Roster.Late);
+        Assert.Equal(guests.Select(guest => guest.Person.Id).ToHashSet(), Roster.ExcessGuests);
+        Assert.Null(_laptop.Decide(new Change.GrantRight(guests[0].Person.Id, Right.Write), new Change.Takes(guests[1].Person.Id, Right.Read)));
+        Assert.Equal([guests[2].Person.Id], Roster.ExcessGuests);
+        Assert.Empty(Roster.LateJoins);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class GuestTests
     public void The_late_texts_of_at_most_16_removals_come_back_at_once()
     {
         ContentHash[] removals = [.. Enumerable.Range(0, 17).Select(i => Remove(new Change.Takes(Member.SecretOf($"friend {i}").Id, Right.Read)))];
-        var late = new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
+        var late = new LateTextRecovery(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
         Assert.Null(late.Plan(removals, out string? why));
         Assert.Equal("name 1 to 16 removals", why);
         Assert.Null(_laptop.Decide(Assert.Single(late.Plan(removals[..16], out _)!)));
@@ -127,7 +127,7 @@ public sealed class GuestTests
         _manager.Say("b");
         var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
         _laptop.Hear(_manager);
-        Assert.Equal([new Change.Undoes(removal), new Change.Takes(_bob.Id, Right.Read)], Assert.Single(Plan(removal)));
+        Assert.Equal([new Change.UndoEntry(removal), new Change.Takes(_bob.Id, Right.Read)], Assert.Single(Plan(removal)));
     }
 
     [Theory]
@@ -142,9 +142,9 @@ public sealed class GuestTests
         var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
         _manager.Say("c");
         if (!isDatedBack) phrase.Hear(_manager);
-        Assert.Null(phrase.Decide(new Change.Strikes(DeviceRevocation.Make(_bob, _manager.Id))));
+        Assert.Null(phrase.Decide(new Change.Strikes(DeviceRevocation.Create(_bob, _manager.Id))));
         _laptop.Hear(_manager, phrase);
-        var plan = new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Plan([removal], out _);
+        var plan = new LateTextRecovery(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Plan([removal], out _);
         foreach (var changes in plan ?? []) Assert.Null(_laptop.Decide(changes));
         Assert.Equal(isDatedBack ? "ab" : "abc", _laptop.Text);
     }
@@ -154,7 +154,7 @@ public sealed class GuestTests
     {
         var puppet = new Member("puppet", Member.SecretOf("puppet's words"), _create);
         _manager.Say("b");
-        Assert.Null(_manager.Decide(new Change.Gives(puppet.Person.Id, Right.Write), new Change.Brings(puppet.Card)));
+        Assert.Null(_manager.Decide(new Change.GrantRight(puppet.Person.Id, Right.Write), new Change.AddDevice(puppet.Card)));
         Assert.Null(_manager.Decide(_manager.Opening(_link, Right.Write)));
         var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
         _laptop.Hear(_manager);
@@ -171,13 +171,13 @@ public sealed class GuestTests
         var guests = Come(SealedEntry.ChangesMax);
         var closing = Remove(new Change.Closes(_link.Id));
         _laptop.Hear(guests);
-        Assert.Equal(guests.Length, Roster.Late.Count());
+        Assert.Equal(guests.Length, Roster.LateJoins.Count());
         var plan = Plan(closing);
-        Assert.Equal([false, true], plan.Select(changes => changes.Any(change => change is Change.Undoes)));
+        Assert.Equal([false, true], plan.Select(changes => changes.Any(change => change is Change.UndoEntry)));
         foreach (var changes in plan)
         {
             Assert.Null(_laptop.Decide(changes));
-            Assert.Equal(3, Reader.At(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Count);   // Ann's own key, her laptop, Bob's phone
+            Assert.Equal(3, KeyRecipient.At(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Count);   // Ann's own key, her laptop, Bob's phone
         }
         Assert.False(IsOpen);
     }
@@ -185,7 +185,7 @@ public sealed class GuestTests
     [Fact]
     public void An_entry_that_removed_nobody_is_refused()
     {
-        var texts = new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
+        var texts = new LateTextRecovery(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
         foreach (var entry in (ContentHash[])[_laptop.Sealed.Id, _laptop.Replica.Log.HashOf(1), ContentHash.Of("none"u8)])
         {
             Assert.Null(texts.Plan([entry], out string? why));
@@ -214,8 +214,8 @@ public sealed class GuestTests
     }
 
     private IReadOnlyList<Change[]> Plan(ContentHash removal) =>
-        new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Plan([removal], out string? why) ?? throw new InvalidOperationException(why);
+        new LateTextRecovery(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Plan([removal], out string? why) ?? throw new InvalidOperationException(why);
 
     private ContentHash Last(string tag, string value) =>
-        _laptop.Replica.Log.HashOf(_laptop.Sealed.Within(_laptop.Replica.Log.FrontierVersion, tag, value)[^1]);
+        _laptop.Replica.Log.HashOf(_laptop.Sealed.EntriesTagged(_laptop.Replica.Log.FrontierVersion, tag, value)[^1]);
 }

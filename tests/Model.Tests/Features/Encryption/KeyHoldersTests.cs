@@ -22,7 +22,7 @@ public sealed class KeyHoldersTests
     public void Letting_somebody_in_needs_no_look_at_the_other_members()
     {
         var holders = Holders();
-        _ann.Decide(new Change.Gives(_bob.Id, Right.Write), new Change.Brings(_phone.Card));
+        _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
         Assert.True(Follow(holders));
         Assert.Contains(ContentHash.Parse(_phone.Id), holders.Readers);
         Assert.Empty(holders.Missing);
@@ -31,7 +31,7 @@ public sealed class KeyHoldersTests
     [Fact]
     public void A_removal_needs_one()
     {
-        _ann.Decide(new Change.Gives(_bob.Id, Right.Write), new Change.Brings(_phone.Card));
+        _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
         var holders = Holders();
         _ann.Decide(new Change.Takes(_bob.Id, Right.Read));
         Assert.False(Follow(holders));
@@ -40,11 +40,11 @@ public sealed class KeyHoldersTests
     [Fact]
     public void So_does_a_card_from_elsewhere_that_makes_a_device_nobodys()
     {
-        _ann.Decide(new Change.Gives(_bob.Id, Right.Write), new Change.Brings(_phone.Card));
+        _ann.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
         var cid = Member.SecretOf("cid");
         var elsewhere = new Member("laptop", _ann.Person, Member.Begin("laptop", _ann.Person).Create);
         elsewhere.HearFirst(1, _ann);
-        Assert.Null(elsewhere.Decide(new Change.Gives(cid.Id, Right.Write), new Change.Brings(Card.Make(cid, Member.SecretOf("phone")))));
+        Assert.Null(elsewhere.Decide(new Change.GrantRight(cid.Id, Right.Write), new Change.AddDevice(Card.Create(cid, Member.SecretOf("phone")))));
         var holders = Holders();
         _ann.Hear(elsewhere);
         Assert.False(Follow(holders));
@@ -53,11 +53,11 @@ public sealed class KeyHoldersTests
     private KeyHolders Holders()
     {
         var (obj, at, secret) = (_ann.Sealed, _ann.Replica.Log.FrontierVersion, Member.SecretOf("laptop"));
-        var readers = Reader.At(obj, at);
-        var epoch = new KeyKeeper(obj, new(obj, secret), secret).At(at).Epoch;
+        var readers = KeyRecipient.At(obj, at);
+        var epoch = new KeyRotation(obj, new(obj, secret), secret).At(at).Epoch;
         return new(obj, obj.JudgeFrom(at).From, epoch, readers, [.. readers.Select(reader => reader.Id)]);
     }
 
     private bool Follow(KeyHolders holders) =>
-        holders.TryFollow(_ann.Sealed.JudgeFrom(_ann.Replica.Log.FrontierVersion).From, _ann.Replica.Log.FrontierVersion);
+        holders.TryAdvance(_ann.Sealed.JudgeFrom(_ann.Replica.Log.FrontierVersion).From, _ann.Replica.Log.FrontierVersion);
 }

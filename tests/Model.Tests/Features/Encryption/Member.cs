@@ -15,13 +15,13 @@ internal sealed class Member
 {
     private readonly Random _random;
     private readonly MemberSecret _secret;
-    private KeyKeeper? _lasting;
+    private KeyRotation? _lasting;
 
     /// <summary>A device with a copy of an object; of a relay, which has no card, as well.</summary>
     public Member(string name, MemberSecret person, Literal.Map create, MemberSecret? secret = null)
     {
         (Person, _secret, _random) = (person, secret ?? SecretOf(name), new Random(name.Length));
-        Card = Card.Make(person, _secret);
+        Card = Card.Create(person, _secret);
         Replica = MemoryReplica.Of(create);
         Open();
     }
@@ -34,7 +34,7 @@ internal sealed class Member
 
     public MemoryReplica Replica { get; }
 
-    public Contents Contents { get; private set; } = null!;
+    public DecryptedContents Contents { get; private set; } = null!;
 
     public SealedObject Sealed => (SealedObject)Replica.Replica.Object!;
 
@@ -42,7 +42,7 @@ internal sealed class Member
     {
         get
         {
-            Contents.Follow();
+            Contents.CatchUp();
             return Contents.Object is ReplicatedText text ? text.View(Contents.At(Replica.Log.FrontierVersion)).Text : "(shut)";
         }
     }
@@ -60,7 +60,7 @@ internal sealed class Member
     public static (Literal.Map Create, Member First) Begin(string device, MemberSecret person, params MemberSecret[] others)
     {
         var secret = SecretOf(device);
-        var create = SealedWriter.Create(TextPayloads.Create("notes"), secret, [.. others.Prepend(person).Select(Owner.Make)], Card.Make(person, secret),
+        var create = SealedWriter.Create(TextPayloads.Create("notes"), secret, [.. others.Prepend(person).Select(Owner.Create)], Card.Create(person, secret),
             new byte[32]);
         return (create, new(device, person, create));
     }
@@ -68,7 +68,7 @@ internal sealed class Member
     /// <summary>Types at the end; null, or why that is refused.</summary>
     public string? Say(string text, params Change[] changes)
     {
-        Contents.Follow();
+        Contents.CatchUp();
         var inner = (ReplicatedText)Contents.Object!;
         return Write(at => TextPayloads.Insert(inner.View(Contents.At(at)), inner.View(Contents.At(at)).Count, text), changes);
     }
@@ -77,12 +77,12 @@ internal sealed class Member
     public string? Decide(params Change[] changes) => Write(null, changes);
 
     /// <summary>Opening of a link by this device.</summary>
-    public Change.Opens Opening(MemberSecret link, Right right) =>
-        new(link.Signing.PublicKey, link.Boxes, right, 2, Statement.Sign(Change.OpeningText(Sealed.Id, right, 2), Change.OpeningProtocol, link.Signing));
+    public Change.OpenLink Opening(MemberSecret link, Right right) =>
+        new(link.Signing.PublicKey, link.Boxes, right, 2, SignedStatement.Sign(Change.OpeningStatement(Sealed.Id, right, 2), Change.OpeningProtocol, link.Signing));
 
     /// <summary>Coming of this device by a link.</summary>
     public Change.Joins Joining(MemberSecret link, Right right) =>
-        new(link.Id, Card, Statement.Sign(Change.JoinText(Id, Sealed.Id, Replica.Log.Frontier), Change.JoinProtocol, link.Signing), right);
+        new(link.Id, Card, SignedStatement.Sign(Change.JoinStatement(Id, Sealed.Id, Replica.Log.Frontier), Change.JoinProtocol, link.Signing), right);
 
     /// <summary>Has all that another one has.</summary>
     public void Hear(params Member[] others)
@@ -115,10 +115,10 @@ internal sealed class Member
     public int Tend()
     {
         var keys = new Keyring(Sealed, _secret);
-        var contents = new Contents(Sealed, keys);
-        var keeper = new KeyKeeper(Sealed, keys, _secret);
+        var contents = new DecryptedContents(Sealed, keys);
+        var keeper = new KeyRotation(Sealed, keys, _secret);
         int before = Replica.Log.Count;
-        foreach (var payload in new Upkeep(Sealed, contents, keys, keeper, new(Sealed, contents, keeper, _secret), _secret).Entries(() => Replica.Log.FrontierVersion, Random))
+        foreach (var payload in new EncryptionMaintenance(Sealed, contents, keys, keeper, new(Sealed, contents, keeper, _secret), _secret).Entries(() => Replica.Log.FrontierVersion, Random))
             Assert.Null(Admit(payload, Replica.Log.Frontier));
         return Replica.Log.Count - before;
     }
@@ -137,19 +137,19 @@ internal sealed class Member
     public (string, Literal) Content(ReadOnlySpan<byte> text)
     {
         var keys = new Keyring(Sealed, _secret);
-        keys.Follow();
-        var epoch = keys.Loose.First();
+        keys.CatchUp();
+        var epoch = keys.UncarriedEpochs.First();
         var salt = ContentHash.Of(BitConverter.GetBytes(Replica.Log.Count));
-        return ("content", Literal.Map.Of(("epoch", epoch.ToString()), ("text", Plaintext.Seal(text, keys.SeedOf(epoch)!, Sealed.Id, Id, salt))));
+        return ("content", Literal.Map.Of(("epoch", epoch.ToString()), ("text", ContentCipher.Encrypt(text, keys.SeedOf(epoch)!, Sealed.Id, Id, salt))));
     }
 
     private string? Write(Func<DagVersion, Literal.Map>? operation, Change[] changes)
     {
-        Contents.Follow();
+        Contents.CatchUp();
         var keys = new Keyring(Sealed, _secret);
         var writer = new SealedWriter(Sealed, Contents, new(Sealed, keys, _secret), _secret);
         int entries = 0;
-        for (bool isSaid = false, isDecided = changes.Length > 0; !isSaid || (isDecided && writer.IsToHandOut(Replica.Log.FrontierVersion)); changes = [])
+        for (bool isSaid = false, isDecided = changes.Length > 0; !isSaid || (isDecided && writer.ShouldDistributeKeys(Replica.Log.FrontierVersion)); changes = [])
         {
             Assert.True(++entries < 10, "hands out keys on and on");
             var at = Replica.Log.FrontierVersion;
@@ -165,7 +165,7 @@ internal sealed class Member
         _lasting ??= new(Sealed, new(Sealed, _secret), _secret);
         Assert.Equal(Choice(new(Sealed, new(Sealed, _secret), _secret)), Choice(_lasting));
 
-        string Choice(KeyKeeper keeper)
+        string Choice(KeyRotation keeper)
         {
             var (epoch, missing) = keeper.At(Replica.Log.FrontierVersion);
             return $"{epoch}: {string.Join(' ', missing.Select(reader => reader.Id).Order())}";

@@ -18,8 +18,8 @@ public sealed class PrivateAttackTests
     {
         (_create, _laptop) = Member.Begin("laptop", _ann);
         (_phone, _mallory) = (new("bob's phone", _bob, _create), new("eve's phone", _eve, _create));
-        _laptop.Decide(new Change.Gives(_bob.Id, Right.Write), new Change.Brings(_phone.Card));
-        _laptop.Decide(new Change.Gives(_eve.Id, Right.Manage), new Change.Brings(_mallory.Card));
+        _laptop.Decide(new Change.GrantRight(_bob.Id, Right.Write), new Change.AddDevice(_phone.Card));
+        _laptop.Decide(new Change.GrantRight(_eve.Id, Right.Manage), new Change.AddDevice(_mallory.Card));
         _laptop.Say("a");
         Meet();
     }
@@ -46,7 +46,7 @@ public sealed class PrivateAttackTests
         Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
         Assert.Null(_mallory.Say("x"));   // on what was known before
         var guest = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
-        Assert.Null(_mallory.Decide(new Change.Gives(guest.Person.Id, Right.Write), new Change.Brings(guest.Card)));
+        Assert.Null(_mallory.Decide(new Change.GrantRight(guest.Person.Id, Right.Write), new Change.AddDevice(guest.Card)));
         Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
         guest.Hear(_mallory);
         Assert.Null(guest.Say("y"));
@@ -65,10 +65,10 @@ public sealed class PrivateAttackTests
     {
         var link = Member.SecretOf("link");
         _laptop.Decide(_laptop.Opening(link, Right.Write));
-        Assert.Null(_laptop.Decide(new Change.Strikes(DeviceRevocation.Make(_bob, _phone.Id))));
+        Assert.Null(_laptop.Decide(new Change.Strikes(DeviceRevocation.Create(_bob, _phone.Id))));
         _phone.Hear(_laptop);
-        Assert.NotNull(_laptop.Decide(new Change.Brings(_phone.Card)));
-        Assert.NotNull(_phone.Decide(new Change.Brings(_phone.Card)));
+        Assert.NotNull(_laptop.Decide(new Change.AddDevice(_phone.Card)));
+        Assert.NotNull(_phone.Decide(new Change.AddDevice(_phone.Card)));
         Assert.NotNull(_phone.Decide(_phone.Joining(link, Right.Write)));
     }
 
@@ -80,13 +80,13 @@ public sealed class PrivateAttackTests
         var (device, person) = isOwner ? (_laptop, _ann) : (_phone, _bob);
         int before = device.Replica.Log.Count;
         var tablet = new Member("tablet", person, _create);
-        Assert.Null(device.Decide(new Change.Brings(tablet.Card)));
+        Assert.Null(device.Decide(new Change.AddDevice(tablet.Card)));
         tablet.Hear(device);
         Assert.Equal("a", tablet.Text);
 
         var older = new Member(isOwner ? "laptop" : "bob's phone", person, _create);
         older.HearFirst(before, device);
-        Assert.Null(older.Decide(new Change.Strikes(DeviceRevocation.Make(person, tablet.Id))));
+        Assert.Null(older.Decide(new Change.Strikes(DeviceRevocation.Create(person, tablet.Id))));
         Assert.Null(older.Say("b"));
         tablet.Hear(older);
         Assert.Equal("a", tablet.Text);
@@ -98,9 +98,9 @@ public sealed class PrivateAttackTests
     public void A_lost_device_reads_nothing_more_of_others_either_who_have_never_heard_of_it()
     {
         var tablet = new Member("tablet", _bob, _create);
-        Assert.Null(_phone.Decide(new Change.Brings(tablet.Card)));
+        Assert.Null(_phone.Decide(new Change.AddDevice(tablet.Card)));
         tablet.Hear(_phone);
-        _laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Make(_bob, tablet.Id)).ToLiteral())));
+        _laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Create(_bob, tablet.Id)).ToLiteral())));
         Assert.Null(_laptop.Say("b"));
         tablet.Hear(_laptop);
         Assert.Equal("a", tablet.Text);
@@ -113,7 +113,7 @@ public sealed class PrivateAttackTests
         for (int i = 0; i < 40; i++)
         {
             Assert.Null(_phone.Forge(_phone.Replica.Log.Frontier,
-                ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Make(_bob, Member.SecretOf($"device {i}").Id)).ToLiteral()))));
+                ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Create(_bob, Member.SecretOf($"device {i}").Id)).ToLiteral()))));
             _laptop.Hear(_phone);
             Assert.Null(_laptop.Say("b"));
             epochs.Add(_laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch);
@@ -146,7 +146,7 @@ public sealed class PrivateAttackTests
         Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
         Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));   // as if she had not heard of it
         _laptop.Hear(_mallory);
-        Assert.Null(_laptop.Decide(new Change.Gives(_bob.Id, Right.Write)));
+        Assert.Null(_laptop.Decide(new Change.GrantRight(_bob.Id, Right.Write)));
         Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
         _laptop.Hear(_mallory);
         Assert.Null(_laptop.Say("b"));
@@ -161,8 +161,8 @@ public sealed class PrivateAttackTests
         Assert.Null(_mallory.Decide(new Change.Takes(_bob.Id, Right.Read)));
         _laptop.Hear(_mallory);
         int taking = Enumerable.Range(0, _laptop.Replica.Log.Count).Last(entry => _laptop.Sealed.EntryAt(entry).Changes is [Change.Takes]);
-        Assert.True(Reader.IsBackByChance(_laptop.Sealed, _bob.Id, _laptop.Replica.Log.FrontierVersion));
-        Assert.Null(_laptop.Decide(new Change.Undoes(_laptop.Replica.Log.HashOf(taking))));
+        Assert.True(KeyRecipient.IsRemovalVoid(_laptop.Sealed, _bob.Id, _laptop.Replica.Log.FrontierVersion));
+        Assert.Null(_laptop.Decide(new Change.UndoEntry(_laptop.Replica.Log.HashOf(taking))));
         Assert.Null(_laptop.Say("b"));
         _phone.Hear(_laptop);
         Assert.Equal("ab", _phone.Text);
@@ -176,8 +176,8 @@ public sealed class PrivateAttackTests
         var salt = ContentHash.Of(BitConverter.GetBytes(_mallory.Replica.Log.Count));   // as it is forged below
         byte[] seed = eve.Derive("seed", salt.ToBytes());
         var name = Keyring.NameOf(seed, eve.Id, salt);
-        byte[] boxes = [.. Reader.At(_mallory.Sealed, _mallory.Replica.Log.FrontierVersion).SelectMany(reader => reader.Id.ToString() != _phone.Id
-            ? KeyBox.Long(eve, salt, reader, seed, name, _mallory.Sealed.Id) : [.. reader.Id.ToBytes()[..4], .. new byte[KeyBox.LongBytes - 4]])];
+        byte[] boxes = [.. KeyRecipient.At(_mallory.Sealed, _mallory.Replica.Log.FrontierVersion).SelectMany(reader => reader.Id.ToString() != _phone.Id
+            ? KeyBox.CreateLong(eve, salt, reader, seed, name, _mallory.Sealed.Id) : [.. reader.Id.ToBytes()[..4], .. new byte[KeyBox.LongBytes - 4]])];
         Assert.Null(_mallory.Forge(on, ("keys", new EpochKeys(name, new Dictionary<ContentHash, ContentHash>(), null, [], boxes).ToLiteral())));
         Meet();
         Assert.Null(_laptop.Decide(new Change.Takes(_eve.Id, Right.Read)));
@@ -214,7 +214,7 @@ public sealed class PrivateAttackTests
         guest.Hear(_laptop);
         Assert.Null(guest.Decide(guest.Joining(link, Right.Write)));
         _laptop.Hear(guest);
-        Assert.Null(_laptop.Decide(new Change.Undoes(guest.Replica.Log.Frontier[0])));
+        Assert.Null(_laptop.Decide(new Change.UndoEntry(guest.Replica.Log.Frontier[0])));
         guest.Hear(_laptop);
         Assert.NotNull(guest.Forge(guest.Replica.Log.Frontier));
     }
@@ -259,8 +259,8 @@ public sealed class PrivateAttackTests
     {
         MemberSecret person = Member.SecretOf("somebody"), device = Member.SecretOf("somebody's phone");
         var said = Literal.Map.Of(("boxes", Convert.ToBase64String(new byte[device.Boxes.Bytes.Length])), ("device", device.Signing.PublicKey.ToBase64()), ("person", person.Signing.PublicKey.ToBase64()));
-        var card = Card.Read(said.With("byDevice", Statement.Sign(said, "hhs-actors/card/v1", device.Signing)).With("byPerson", Statement.Sign(said, "hhs-actors/card/v1", person.Signing)))!;
-        Assert.Null(_laptop.Decide(new Change.Gives(person.Id, Right.Read), new Change.Brings(card)));
+        var card = Card.Read(said.With("byDevice", SignedStatement.Sign(said, "hhs-actors/card/v1", device.Signing)).With("byPerson", SignedStatement.Sign(said, "hhs-actors/card/v1", person.Signing)))!;
+        Assert.Null(_laptop.Decide(new Change.GrantRight(person.Id, Right.Read), new Change.AddDevice(card)));
         Assert.Null(_laptop.Say("b"));
         Assert.Null(_laptop.Decide(new Change.Takes(_mallory.Person.Id, Right.Read)));   // who had a key gets the next by a short box
         Assert.Null(_laptop.Say("c"));
@@ -276,7 +276,7 @@ public sealed class PrivateAttackTests
         Assert.Null(_mallory.Forge(_mallory.Replica.Log.Frontier, ("keys", Literal.Map.Of(("epoch", made.ToString()), ("carries", wrong)))));
         Meet();
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
-        Assert.Null(_laptop.Decide(new Change.Gives(late.Person.Id, Right.Write), new Change.Brings(late.Card)));
+        Assert.Null(_laptop.Decide(new Change.GrantRight(late.Person.Id, Right.Write), new Change.AddDevice(late.Card)));
         Meet(late);
         Assert.Equal("a", late.Text);
     }

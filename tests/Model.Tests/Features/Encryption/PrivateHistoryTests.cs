@@ -47,17 +47,17 @@ public sealed class PrivateHistoryTests
             {
                 case < 10: if (who.Contents.Object is not null) who.Say($"{step % 10}"); break;
                 case < 17: who.Hear(other); break;
-                case < 20: who.Decide(new Change.Gives(other.Person.Id, (Right)random.Next(1, 4)), new Change.Brings(other.Card)); break;
-                case 20: who.Decide(new Change.Brings(other.Card)); break;
+                case < 20: who.Decide(new Change.GrantRight(other.Person.Id, (Right)random.Next(1, 4)), new Change.AddDevice(other.Card)); break;
+                case 20: who.Decide(new Change.AddDevice(other.Card)); break;
                 case 21: who.Decide(new Change.Takes(other.Person.Id, (Right)random.Next(1, 4))); break;
-                case 22: who.Decide(new Change.Strikes(DeviceRevocation.Make(other.Person, other.Id))); break;
+                case 22: who.Decide(new Change.Strikes(DeviceRevocation.Create(other.Person, other.Id))); break;
                 case 23:
                     links.Add(Member.SecretOf($"{seed} link {step}"));
                     who.Decide(who.Opening(links[^1], (Right)random.Next(1, 3)));
                     break;
                 case 24 when links.Count > 0: who.Decide(new Change.Closes(links[random.Next(links.Count)].Id)); break;
                 case > 24 when links.Count > 0: other.Decide(other.Joining(links[random.Next(links.Count)], (Right)random.Next(1, 3))); break;
-                default: if (who.Replica.Log.Count > 1) who.Decide(new Change.Undoes(who.Replica.Log.HashOf(random.Next(1, who.Replica.Log.Count)))); break;
+                default: if (who.Replica.Log.Count > 1) who.Decide(new Change.UndoEntry(who.Replica.Log.HashOf(random.Next(1, who.Replica.Log.Count)))); break;
             }
         }
         foreach (var one in all) one.Hear([.. all]);

@@ -31,17 +31,17 @@ public sealed class PrivateLimitTests
     [Fact]
     public void The_longest_text_fits_into_an_entry()
     {
-        string sealing = Plaintext.Seal(new byte[Plaintext.TextBytesMax], new byte[32], default, Ann.Id, default);
+        string sealing = ContentCipher.Encrypt(new byte[ContentCipher.TextBytesMax], new byte[32], default, Ann.Id, default);
         Assert.InRange(sealing.Length, 900_000, 961_300);
-        Assert.Equal(Opened.Blank, Plaintext.Open(sealing, new byte[32], default, Ann.Id, default, out _));   // zeros are no JSON
+        Assert.Equal(DecryptResult.Invalid, ContentCipher.Decrypt(sealing, new byte[32], default, Ann.Id, default, out _));   // zeros are no JSON
     }
 
     [Fact]
     public void A_link_lets_in_at_most_1000()
     {
-        var signed = Statement.Sign(Literal.Map.Empty, "", Ann.Signing);
-        AssertLimit(Change.UsesMax, n => ("change", Array(1, _ => new Change.Opens(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, n, signed).ToLiteral())));
-        AssertLimit(signed.Length, n => ("change", Array(1, _ => new Change.Opens(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, 1, new string('A', n)).ToLiteral())));
+        var signed = SignedStatement.Sign(Literal.Map.Empty, "", Ann.Signing);
+        AssertLimit(Change.UsesMax, n => ("change", Array(1, _ => new Change.OpenLink(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, n, signed).ToLiteral())));
+        AssertLimit(signed.Length, n => ("change", Array(1, _ => new Change.OpenLink(Bob.Signing.PublicKey, Bob.Boxes, Right.Read, 1, new string('A', n)).ToLiteral())));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class PrivateLimitTests
         Assert.NotNull(Create(SealedEntry.OwnersMax + 1));
 
         static Reject? Create(int owners) => SealedObject.CheckCreate(
-            SealedWriter.Create(Literal.Map.Empty, Ann, [.. Enumerable.Range(1, owners - 1).Select(i => Member.SecretOf($"{i}")).Prepend(Ann).Select(Owner.Make)], null, new byte[32]));
+            SealedWriter.Create(Literal.Map.Empty, Ann, [.. Enumerable.Range(1, owners - 1).Select(i => Member.SecretOf($"{i}")).Prepend(Ann).Select(Owner.Create)], null, new byte[32]));
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class PrivateLimitTests
     {
         var (create, ann) = Member.Begin("laptop", Ann);
         var bob = new Member("bob's phone", Bob, create);
-        ann.Decide(new Change.Gives(Bob.Id, Right.Read), new Change.Brings(bob.Card));
+        ann.Decide(new Change.GrantRight(Bob.Id, Right.Read), new Change.AddDevice(bob.Card));
         bob.Hear(ann);
         Assert.Null(bob.Decide(Devices(1, 15)));
         Assert.Contains("16 devices", bob.Decide(Devices(16, 1)), StringComparison.Ordinal);
@@ -68,7 +68,7 @@ public sealed class PrivateLimitTests
         Assert.NotNull(ann.Decide(Devices(208, 49)));
         Assert.Null(ann.Decide(Devices(208, 48)));
 
-        static Change[] Devices(int from, int count) => [.. Enumerable.Range(from, count).Select(i => new Change.Brings(Card.Make(Bob, Member.SecretOf($"device {i}"))))];
+        static Change[] Devices(int from, int count) => [.. Enumerable.Range(from, count).Select(i => new Change.AddDevice(Card.Create(Bob, Member.SecretOf($"device {i}"))))];
     }
 
     [Fact]
@@ -85,15 +85,15 @@ public sealed class PrivateLimitTests
         {
             var (create, ann) = Member.Begin("laptop", Ann);
             var (phone, carol) = (Member.SecretOf("bob's phone"), Member.SecretOf("carol's words"));
-            ann.Decide(new Change.Gives(carol.Id, Right.Write), new Change.Brings(Card.Make(Bob, phone)));
+            ann.Decide(new Change.GrantRight(carol.Id, Right.Write), new Change.AddDevice(Card.Create(Bob, phone)));
             var (laptop, on) = (Member.SecretOf("laptop"), ann.Replica.Log.Frontier);
             // An owner takes back what a manager rests on, beside what he does, and undoes that again: each round rests on the one before.
             for (int round = 0; round < Rounds; round++)
             {
-                var given = Say(laptop, new Change.Gives(Bob.Id, Right.Manage), on);
-                var done = Say(phone, round % 2 == 0 ? new Change.Takes(carol.Id, Right.Write) : new Change.Gives(carol.Id, Right.Write), given);
+                var given = Say(laptop, new Change.GrantRight(Bob.Id, Right.Manage), on);
+                var done = Say(phone, round % 2 == 0 ? new Change.Takes(carol.Id, Right.Write) : new Change.GrantRight(carol.Id, Right.Write), given);
                 var taken = Say(laptop, new Change.Takes(Bob.Id, Right.Manage), given);
-                on = Say(laptop, new Change.Undoes(taken[0]), Position.Of(done[0], taken[0]));
+                on = Say(laptop, new Change.UndoEntry(taken[0]), Position.Of(done[0], taken[0]));
             }
             var at = ann.Replica.Log.FrontierVersion;
             Assert.Equal((Right.Manage, Right.Write), (ann.Sealed.JudgeFrom(at).OfPerson(Bob.Id, at), ann.Sealed.JudgeFrom(at).OfPerson(carol.Id, at)));
@@ -114,7 +114,7 @@ public sealed class PrivateLimitTests
         Assert.Null(Read(most + 1));
 
         SealedEntry? Read(int n) => SealedEntry.Read(
-            Literal.Map.Of(("action", "seal"), ("author", Ann.Id), ("salt", Hash(0)), ("signature", ""), part(n)), isJudged: false, out _);
+            Literal.Map.Of(("action", "seal"), ("author", Ann.Id), ("salt", Hash(0)), ("signature", ""), part(n)), isVerified: false, out _);
     }
 
     private static Literal.Array Array(int count, Func<int, Literal> item) => new([.. Enumerable.Range(0, count).Select(item)]);

@@ -45,17 +45,17 @@ public sealed class PrivateRightsTests
     private static (int Restored, int Closed) Decide(int seed)
     {
         var random = new Random(seed);
-        var create = SealedWriter.Create(Literal.Map.Empty, People[0], [Owner.Make(People[0])], null, new byte[32]);
+        var create = SealedWriter.Create(Literal.Map.Empty, People[0], [Owner.Create(People[0])], null, new byte[32]);
         var replica = MemoryReplica.Of(create);
         var (obj, log) = ((SealedObject)replica.Replica.Object!, replica.Log);
         var oracle = new PrivateOracle(obj.Id, create);
         var (restored, closed, written) = (0, 0, 0);
         foreach (int i in (int[])[1, 2])
-            Write(People[0], log.Frontier, new Change.Gives(People[i].Id, Right.Manage), new Change.Brings(Card.Make(People[i], Devices[i])));
+            Write(People[0], log.Frontier, new Change.GrantRight(People[i].Id, Right.Manage), new Change.AddDevice(Card.Create(People[i], Devices[i])));
         foreach (var (author, link) in new[] { (People[0], Links[0]), (Devices[1], Links[1]) })
         {
-            string signed = Statement.Sign(Change.OpeningText(obj.Id, Right.Write, 2), Change.OpeningProtocol, link.Signing);
-            Write(author, log.Frontier, new Change.Opens(link.Signing.PublicKey, link.Boxes, Right.Write, 2, signed));
+            string signed = SignedStatement.Sign(Change.OpeningStatement(obj.Id, Right.Write, 2), Change.OpeningProtocol, link.Signing);
+            Write(author, log.Frontier, new Change.OpenLink(link.Signing.PublicKey, link.Boxes, Right.Write, 2, signed));
         }
         for (int step = 0; step < 60; step++)
         {
@@ -70,14 +70,14 @@ public sealed class PrivateRightsTests
 
         Change Joining(MemberSecret device, Position on)
         {
-            var (link, card) = (Links[random.Next(Links.Length)], Card.Make(People[3 + (Array.IndexOf(Devices, device) % 2)], device));
-            string signed = Statement.Sign(Change.JoinText(device.Id, obj.Id, on), Change.JoinProtocol, link.Signing);
-            return new Change.Joins(link.Id, card, signed, new Roster(obj, log.FrontierVersion).LinkOf(link.Id)?.Terms.Right ?? Right.Read);
+            var (link, card) = (Links[random.Next(Links.Length)], Card.Create(People[3 + (Array.IndexOf(Devices, device) % 2)], device));
+            string signed = SignedStatement.Sign(Change.JoinStatement(device.Id, obj.Id, on), Change.JoinProtocol, link.Signing);
+            return new Change.Joins(link.Id, card, signed, new MemberRoster(obj, log.FrontierVersion).LinkOf(link.Id)?.Terms.Right ?? Right.Read);
         }
 
         void CloseSpent()
         {
-            Change[] closings = [.. new Roster(obj, log.FrontierVersion).Spent.Select(link => new Change.Closes(link.Id))];
+            Change[] closings = [.. new MemberRoster(obj, log.FrontierVersion).SpentLinks.Select(link => new Change.Closes(link.Id))];
             if (closings.Length == 0) return;
             Assert.True(Write(People[0], log.Frontier, closings), $"seed {seed}: a closing is refused");
             Assert.All(closings, closing => Assert.Null(oracle.FromAll().Open(((Change.Closes)closing).Link)));
@@ -86,7 +86,7 @@ public sealed class PrivateRightsTests
 
         void Restore(ContentHash removal)
         {
-            if (new LateTexts(obj, log.FrontierVersion).Plan([removal], out _) is not { } plan) return;
+            if (new LateTextRecovery(obj, log.FrontierVersion).Plan([removal], out _) is not { } plan) return;
             string before = Standing();
             foreach (var changes in plan)
             {
@@ -100,7 +100,7 @@ public sealed class PrivateRightsTests
         string Standing()
         {
             var now = oracle.FromAll();
-            var readers = Reader.At(obj, log.FrontierVersion).Select(reader => reader.Id.ToString()).Order(StringComparer.Ordinal);
+            var readers = KeyRecipient.At(obj, log.FrontierVersion).Select(reader => reader.Id.ToString()).Order(StringComparer.Ordinal);
             var rights = People.Select(person => now.OfPerson(person.Id)).Concat(Devices.Select(device => now.Of(device.Id)));
             return $"{string.Join(' ', rights)}; {string.Join(' ', Links.Select(link => now.Open(link.Id) is not null))}; {string.Join(' ', readers)}";
         }
@@ -122,7 +122,7 @@ public sealed class PrivateRightsTests
     private static int Run(int seed)
     {
         var random = new Random(seed);
-        var create = SealedWriter.Create(Literal.Map.Empty, People[0], [.. People.Take(random.Next(1, 3)).Select(Owner.Make)], null, new byte[32]);
+        var create = SealedWriter.Create(Literal.Map.Empty, People[0], [.. People.Take(random.Next(1, 3)).Select(Owner.Create)], null, new byte[32]);
         var replica = MemoryReplica.Of(create);
         var obj = (SealedObject)replica.Replica.Object!;
         var oracle = new PrivateOracle(obj.Id, create);
@@ -151,20 +151,20 @@ public sealed class PrivateRightsTests
         int device = random.Next(Devices.Length);
         var least = (Right)Math.Min((int)right, (int)Right.Write);
         // Each device has a person, and now and then another one takes it for his.
-        var card = Card.Make(random.Next(12) == 0 ? person : People[device % People.Length], Devices[device]);
+        var card = Card.Create(random.Next(12) == 0 ? person : People[device % People.Length], Devices[device]);
         switch (random.Next(16))
         {
-            case < 3: return new Change.Brings(card);
-            case < 6: return new Change.Gives(person.Id, right);
+            case < 3: return new Change.AddDevice(card);
+            case < 6: return new Change.GrantRight(person.Id, right);
             case < 8: return new Change.Takes(person.Id, right);
-            case 8: return new Change.Strikes(DeviceRevocation.Make(card.Person.KeyId.ToString() == person.Id ? person : People[device % People.Length], Devices[device].Id));
-            case 9 or 10: return new Change.Opens(link.Signing.PublicKey, link.Boxes, least, 2, Statement.Sign(Change.OpeningText(obj.Id, least, 2), Change.OpeningProtocol, link.Signing));
+            case 8: return new Change.Strikes(DeviceRevocation.Create(card.Person.KeyId.ToString() == person.Id ? person : People[device % People.Length], Devices[device].Id));
+            case 9 or 10: return new Change.OpenLink(link.Signing.PublicKey, link.Boxes, least, 2, SignedStatement.Sign(Change.OpeningStatement(obj.Id, least, 2), Change.OpeningProtocol, link.Signing));
             case 11: return new Change.Closes(link.Id);
-            case 12: return new Change.Undoes(log.HashOf(random.Next(log.Count)));
+            case 12: return new Change.UndoEntry(log.HashOf(random.Next(log.Count)));
             default:
                 int own = Array.IndexOf(Devices, author);
-                return new Change.Joins(link.Id, own < 0 ? card : Card.Make(People[own % People.Length], author),
-                    Statement.Sign(Change.JoinText(author.Id, obj.Id, on), Change.JoinProtocol, link.Signing), least);
+                return new Change.Joins(link.Id, own < 0 ? card : Card.Create(People[own % People.Length], author),
+                    SignedStatement.Sign(Change.JoinStatement(author.Id, obj.Id, on), Change.JoinProtocol, link.Signing), least);
         }
     }
 

@@ -23,8 +23,8 @@ public sealed class PrivateVectorTests
     {
         var person = new MemberSecret(Secret(1));
         var device = new MemberSecret(Secret(33));
-        var card = Card.Make(person, device);
-        var create = SealedWriter.Create(TextPayloads.Create("diary"), device, [Owner.Make(person)], card, new byte[32]);
+        var card = Card.Create(person, device);
+        var create = SealedWriter.Create(TextPayloads.Create("diary"), device, [Owner.Create(person)], card, new byte[32]);
         first = new("laptop", person, create, device);
         var keys = new Keyring(first.Sealed, device);
         var writer = new SealedWriter(first.Sealed, first.Contents, new(first.Sealed, keys, device), device);

@@ -16,8 +16,8 @@ public sealed class UpkeepTests
     {
         (_create, _laptop) = Member.Begin("laptop", _ann);
         _manager = new("bob's phone", _bob, _create);
-        _laptop.Decide(new Change.Gives(_bob.Id, Right.Manage), new Change.Brings(_manager.Card));
-        _laptop.Decide(new Change.Gives(_eve.Id, Right.Write), new Change.Brings(new Member("eve's phone", _eve, _create).Card));
+        _laptop.Decide(new Change.GrantRight(_bob.Id, Right.Manage), new Change.AddDevice(_manager.Card));
+        _laptop.Decide(new Change.GrantRight(_eve.Id, Right.Write), new Change.AddDevice(new Member("eve's phone", _eve, _create).Card));
         _laptop.Say("a");
         Meet();
         _epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch;
@@ -27,7 +27,7 @@ public sealed class UpkeepTests
     public void Whoever_was_let_in_beside_a_new_key_asks_for_it_once_and_all_who_lack_it_are_answered_once()
     {
         Member[] late = [.. Enumerable.Range(1, 3).Select(i => new Member($"phone {i}", Member.SecretOf($"person {i}"), _create))];
-        _manager.Decide([.. late.SelectMany(one => new Change[] { new Change.Gives(one.Person.Id, Right.Write), new Change.Brings(one.Card) })]);
+        _manager.Decide([.. late.SelectMany(one => new Change[] { new Change.GrantRight(one.Person.Id, Right.Write), new Change.AddDevice(one.Card) })]);
         _laptop.Decide(new Change.Takes(_eve.Id, Right.Read));
         _laptop.Say("b");
         Meet(late);
@@ -58,7 +58,7 @@ public sealed class UpkeepTests
         _laptop.Hear(eve);
         Assert.Equal((0, 0), (_laptop.Tend(), eve.Tend()));
 
-        Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.Brings(tablet.Card).ToLiteral()))));
+        Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.AddDevice(tablet.Card).ToLiteral()))));
         tablet.Hear(_laptop);
         Assert.Equal(1, tablet.Tend());
         _laptop.Hear(tablet);
@@ -86,7 +86,7 @@ public sealed class UpkeepTests
         var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch;
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.Gives(late.Person.Id, Right.Write).ToLiteral(), new Change.Brings(late.Card).ToLiteral()))));
+            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
         var none = ContentHash.Of("nobody has this key"u8).ToString();
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier,
             ("keys", Literal.Map.Of(("epoch", none), ("carries", Literal.Map.Of((epoch.ToString(), none))))),
@@ -105,7 +105,7 @@ public sealed class UpkeepTests
         var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.Gives(late.Person.Id, Right.Write).ToLiteral(), new Change.Brings(late.Card).ToLiteral()))));
+            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
         Meet(late);
         Assert.Equal(1, late.Tend());
         _manager.Hear(late);
@@ -125,7 +125,7 @@ public sealed class UpkeepTests
         var epoch = _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch.ToString();
         Member late = new("somebody's phone", Member.SecretOf("somebody"), _create), eve = new("eve's phone", _eve, _create);
         Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.Gives(late.Person.Id, Right.Write).ToLiteral(), new Change.Brings(late.Card).ToLiteral()))));
+            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
         Meet(late, eve);
         for (int times = 1; times <= 2; times++)
         {
@@ -175,7 +175,7 @@ public sealed class UpkeepTests
     {
         var late = new Member($"{name}'s phone", Member.SecretOf(name), _create);
         Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.Gives(late.Person.Id, Right.Write).ToLiteral(), new Change.Brings(late.Card).ToLiteral()))));
+            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
         return late;
     }
 
@@ -192,7 +192,7 @@ public sealed class UpkeepTests
         var late = new Member("somebody's phone", Member.SecretOf("somebody"), _create);
         var hint = ContentHash.Parse(late.Id).ToBytes()[..4];
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("change", new Literal.Array(
-            new Change.Gives(late.Person.Id, Right.Write).ToLiteral(), new Change.Brings(late.Card).ToLiteral()))));
+            new Change.GrantRight(late.Person.Id, Right.Write).ToLiteral(), new Change.AddDevice(late.Card).ToLiteral()))));
         Assert.Null(_manager.Forge(_manager.Replica.Log.Frontier, ("keys", Literal.Map.Of(
             ("epoch", epoch), ("long", Convert.ToBase64String([.. hint, .. new byte[KeyBox.LongBytes - 4]]))))));
         Meet(late);

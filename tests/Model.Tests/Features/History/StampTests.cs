@@ -13,7 +13,7 @@ public sealed class StampTests
         foreach (var one in vectors.GetProperty("written").EnumerateArray())
         {
             string? prefix = one.TryGetProperty("prefix", out var given) ? given.GetString() : null;
-            var stamp = new Stamp(one.GetProperty("time").GetInt64(), one.Text("mark"), Stamp.Clean(one.Text("name"))) { Prefix = prefix };
+            var stamp = new Stamp(one.GetProperty("time").GetInt64(), one.Text("mark"), Stamp.NormalizeName(one.Text("name"))) { Prefix = prefix };
             Assert.Equal(one.Text("nonce"), stamp.ToNonce());
             Assert.Equal(stamp with { Name = one.Text("readName") }, Stamp.Read(one.Text("nonce")));
         }
@@ -33,7 +33,7 @@ public sealed class StampTests
         var random = new Random(1);
         for (int i = 0; i < 2_000; i++)
         {
-            string? name = Stamp.Clean(new(random.GetItems<char>(Units, random.Next(120))));
+            string? name = Stamp.NormalizeName(new(random.GetItems<char>(Units, random.Next(120))));
             Assert.Equal(name, Stamp.Read(new Stamp(1, "AAECAwQF", name).ToNonce())!.Value.Name);
             Assert.DoesNotContain(name ?? "", unit => char.IsControl(unit) || unit == '\u202e');
             Assert.Equal(name ?? "", Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(name ?? "")));
@@ -64,7 +64,7 @@ public sealed class StampTests
         foreach (byte[] text in texts) packer.Add(text);
         byte[] packed = packer.ToArray();
         Assert.True(TextUnpacker.TryOpen(packed, 1 << 20, out var unpacker, out _));
-        foreach (byte[] text in texts) Assert.Equal(text, unpacker.TryNext(out var json, out _) ? json.ToArray() : null);
+        foreach (byte[] text in texts) Assert.Equal(text, unpacker.TryReadNext(out var json, out _) ? json.ToArray() : null);
         return packed.Length;
     }
 }

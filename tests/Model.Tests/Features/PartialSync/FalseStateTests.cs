@@ -36,7 +36,7 @@ public sealed class FalseStateTests
                 if (Use(told) is { } part)
                 {
                     var next = Use(honest) ?? throw new InvalidOperationException("the truth is refused");
-                    var change = PartChange.Between(part.Object, part.Now, next.Object);
+                    var change = PartialCopyDiff.Between(part.Object, part.Now, next.Object);
                     change.Object.Delta(change.Before, change.After);
                 }
                 else refused++;
@@ -46,7 +46,7 @@ public sealed class FalseStateTests
                 throw new InvalidOperationException(what, e);
             }
 
-            PartCopy? Use(HeldRange range)
+            PartCopy? Use(SnapshotRange range)
             {
                 PartCopy part;
                 try

@@ -15,16 +15,16 @@ internal sealed class PartCopy : IPayloadSource
 {
     private readonly Dictionary<ContentHash, Literal.Map> _payloads = [];
 
-    public PartCopy(MemoryReplica whole, DagVersion at, IReadOnlyList<HeldRange> ranges, IForeignObjects? foreign = null)
+    public PartCopy(MemoryReplica whole, DagVersion at, IReadOnlyList<SnapshotRange> ranges, IForeignObjects? foreign = null)
     {
         Ranges = ranges;
         var create = Entry.Make(whole.PayloadOf(whole.Replica.Id), Position.Empty);
-        Replica = Replica.OpenPart(create, whole.Log.PositionOf(at), new(ranges, "a part"), this, (name, payload) => _payloads[name] = payload, TypeRegistry.BuiltIn, foreign, null);
+        Replica = Replica.OpenPartialCopy(create, whole.Log.PositionOf(at), new(ranges, "a part"), this, (name, payload) => _payloads[name] = payload, TypeRegistry.BuiltIn, foreign, null);
     }
 
     public Replica Replica { get; }
 
-    public IReadOnlyList<HeldRange> Ranges { get; }
+    public IReadOnlyList<SnapshotRange> Ranges { get; }
 
     public ReplicatedObject Object => Replica.Object!;
 
@@ -40,7 +40,7 @@ internal sealed class PartCopy : IPayloadSource
     }
 
     /// <summary>What a whole replica has of a range, as a peer would show it.</summary>
-    public static HeldRange Take(ReplicatedObject whole, DagVersion at, string collection, bool isKeyed, StateRange wish)
+    public static SnapshotRange Take(ReplicatedObject whole, DagVersion at, string collection, bool isKeyed, StateRange wish)
     {
         var items = ItemsOf(whole, at, collection, isKeyed);
         int size = items.Sum(item => item.Size), place = 0, before = 0;
@@ -66,7 +66,7 @@ internal sealed class PartCopy : IPayloadSource
     /// <param name="at">The version.</param>
     /// <param name="range">The range, as it was taken.</param>
     /// <param name="isNamed">Whether the entries count that something comes from: what a subscriber is told of a move has others.</param>
-    public static List<string> Contents(ReplicatedObject obj, DagVersion at, HeldRange range, bool isNamed = true)
+    public static List<string> Contents(ReplicatedObject obj, DagVersion at, SnapshotRange range, bool isNamed = true)
     {
         if (obj is ReplicatedLog log) return [.. log.View(at).Page(range.Before, int.MaxValue).Select(record => $"{(isNamed ? record.Entry : "")} {record.Author} {Encoding.UTF8.GetString(CanonicalJson.Write(record.Value))}").Append($"{log.View(at).Count} records")];
         var items = ItemsOf(obj, at, range.Collection, isKeyed: range.Collection is not (StateNames.Items or StateNames.Runs));
@@ -74,15 +74,15 @@ internal sealed class PartCopy : IPayloadSource
         {
             StateNames.Items => [.. items.Select(item => Parts(item)[2].ToString()!)],
             StateNames.Runs => [string.Concat(items.Select(item => ((Literal.String)Parts(item)[2]).Value))],
-            StateNames.Fields or StateNames.Value => [.. items.Where(item => range.Covers(item.Key)).Select(item => $"{Encoding.UTF8.GetString(item.Key.Span)}: {(isNamed ? HeldRange.ValueOf(item) : Unnamed(item))}")],
-            _ => [.. items.Where(item => range.Covers(item.Key)).Select(item => $"{Convert.ToHexString(item.Key.Span)}: {HeldRange.ValueOf(item)}")],
+            StateNames.Fields or StateNames.Value => [.. items.Where(item => range.Covers(item.Key)).Select(item => $"{Encoding.UTF8.GetString(item.Key.Span)}: {(isNamed ? SnapshotRange.ValueOf(item) : Unnamed(item))}")],
+            _ => [.. items.Where(item => range.Covers(item.Key)).Select(item => $"{Convert.ToHexString(item.Key.Span)}: {SnapshotRange.ValueOf(item)}")],
         };
     }
 
     // Of writes that stand beside one another the order is that of their entries.
     private static string Unnamed(in StateItem item) => string.Join(" or ", Parts(item).ToArray().Select(candidate => $"{new Literal.Array([.. ((Literal.Array)candidate).Items[1..]])}").Order(StringComparer.Ordinal));
 
-    private static ReadOnlySpan<Literal> Parts(in StateItem item) => ((Literal.Array)HeldRange.ValueOf(item)).Items;
+    private static ReadOnlySpan<Literal> Parts(in StateItem item) => ((Literal.Array)SnapshotRange.ValueOf(item)).Items;
 
     private static StateItem[] ItemsOf(ReplicatedObject obj, DagVersion at, string collection, bool isKeyed)
     {

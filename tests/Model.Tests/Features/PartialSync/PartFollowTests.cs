@@ -84,7 +84,7 @@ public sealed class PartFollowTests
             at = whole.Log.FrontierVersion;
             if (!isLed) continue;
             var next = new PartCopy(whole, at, Take(at), authority);
-            var change = PartChange.Between(part.Object, part.Now, next.Object);
+            var change = PartialCopyDiff.Between(part.Object, part.Now, next.Object);
             if (change.Object is ReplicatedLog log)
             {
                 Equal(EntriesOf(next), Apply(log.Delta(change.Before, change.After), EntriesOf(part), next), "the records that subscribers are told of");
@@ -96,7 +96,7 @@ public sealed class PartFollowTests
                 if (range.Range is StateRange.Keys or StateRange.Places(0, int.MaxValue)) Equal(PartCopy.Contents(part.Object, part.Now, range, isNamed: false), PartCopy.Contents(change.Object, change.Before, range, isNamed: false), $"{range.Range}, what subscribers had before they are told of the next base");
             }
 
-            List<HeldRange> Take(DagVersion version) => [.. wishes.Select(wish => PartCopy.Take(obj, version, wish.Collection, wish.IsKeyed, wish.Range))];
+            List<SnapshotRange> Take(DagVersion version) => [.. wishes.Select(wish => PartCopy.Take(obj, version, wish.Collection, wish.IsKeyed, wish.Range))];
         }
 
         void Same(PartCopy part, DagVersion version, string when)
@@ -130,11 +130,11 @@ public sealed class PartFollowTests
     {
         var removed = told.Removed.Select(record => record.Record.Entry.ToString()).ToHashSet();
         var has = had.Where(entry => !removed.Contains(entry)).SkipWhile(entry => !EntriesOf(next).Contains(entry)).ToList();
-        foreach (var (index, record) in told.Added) has.Insert(index - next.Object.Scope.Held!.RecordsBefore, record.Entry.ToString());
+        foreach (var (index, record) in told.Added) has.Insert(index - next.Object.Scope.PartialData!.RecordsBefore, record.Entry.ToString());
         return has;
     }
 
-    private static List<string> EntriesOf(PartCopy part) => [.. ((ReplicatedLog)part.Object).View(part.Now).Page(part.Object.Scope.Held!.RecordsBefore, int.MaxValue).Select(record => record.Entry.ToString())];
+    private static List<string> EntriesOf(PartCopy part) => [.. ((ReplicatedLog)part.Object).View(part.Now).Page(part.Object.Scope.PartialData!.RecordsBefore, int.MaxValue).Select(record => record.Entry.ToString())];
 
     internal static List<(string Collection, bool IsKeyed, StateRange Range)> Wishes(ReplicatedObject obj, Random random)
     {

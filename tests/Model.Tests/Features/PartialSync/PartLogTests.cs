@@ -51,7 +51,7 @@ public sealed class PartLogTests
         caps.Write(Creator, caps.Grant(Bob, "write"));
         var rules = new AuthorityRules(caps.Object.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, ["admin"], true);
         var foreign = ForeignObjects.Of(caps.Replica);
-        var whole = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", Authority = rules }), TypeRegistry.BuiltIn.Assuming(RuleSet.Newest), foreign);
+        var whole = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", Authority = rules }), TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.Newest), foreign);
         whole.Append(Signed(CapabilityPayloads.RefAdvance(caps.Object.Id, caps.Replica.Log.Frontier), Alice));
         whole.Append(Signed(SetPayloads.Add("bread"), Bob));
 
@@ -62,7 +62,7 @@ public sealed class PartLogTests
         Assert.IsType<Judgement.Admitted>(part.Admit(next));
         Assert.Equal(2, ReplicatedSet.In(part.Object)!.View(part.Now).Elements().Count());
 
-        Literal.Map Signed(Literal.Map payload, SecretKey author) => whole.Replica.Object!.SignedAt(payload, whole.Log.FrontierVersion, author);
+        Literal.Map Signed(Literal.Map payload, SecretKey author) => whole.Replica.Object!.SignAgainAt(payload, whole.Log.FrontierVersion, author);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class PartLogTests
         var whole = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s", InitialElements = ["a", "b", "c"] }, forOriginals: false));
         var state = ObjectState.Of(whole.Replica.Object!, whole.Log.FrontierVersion);
         byte[] key = CanonicalJson.Hash("b").ToBytes();
-        var held = new HeldPart([new(StateNames.Elements, new StateRange.Keys(key, key), [new(key, CanonicalJson.Write("b"))], 1, 3)], "element b");
+        var held = new PartialCopyExtent([new(StateNames.Elements, new StateRange.Keys(key, key), [new(key, CanonicalJson.Write("b"))], 1, 3)], "element b");
         var part = Open(whole, state.Head, held, out _);
         var view = ReplicatedSet.In(part.Object)!.View(part.Log.FrontierVersion);
         Assert.True(view.Has("b"));
@@ -95,7 +95,7 @@ public sealed class PartLogTests
     public void Elements_tell_how_they_are_spelled(string version)
     {
         var rules = RuleSet.Find(version)!;
-        var whole = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s" }, forOriginals: true), TypeRegistry.BuiltIn.Assuming(rules));
+        var whole = MemoryReplica.Of(SetPayloads.Create(new SetOptions { Seed = "s" }, forOriginals: true), TypeRegistry.BuiltIn.WithAssumedRules(rules));
         Assert.IsType<Judgement.Admitted>(whole.Admit(Entry.Make(SetPayloads.Add("bell \u0007"), whole.Log.Frontier, rules.Spelling)));
         var part = Part(whole, StateNames.Elements, out _);
         Assert.True(((ReplicatedSet)part.Object!).View(part.Log.FrontierVersion).Has("bell \u0007"));
@@ -109,7 +109,7 @@ public sealed class PartLogTests
     {
         var whole = MemoryReplica.Of(isSet ? SetPayloads.Create(new SetOptions { Seed = "s" }, forOriginals: false) : GrowSetPayloads.Create("s"));
         var state = ObjectState.Of(whole.Replica.Object!, whole.Log.FrontierVersion);
-        var held = new HeldPart([new(StateNames.Elements, StateRange.All, [new(CanonicalJson.Hash("a").ToBytes(), CanonicalJson.Write("b"))], 0, 1)], "all");
+        var held = new PartialCopyExtent([new(StateNames.Elements, StateRange.All, [new(CanonicalJson.Hash("a").ToBytes(), CanonicalJson.Write("b"))], 0, 1)], "all");
         Assert.Throws<InvalidDataException>(() => Open(whole, state.Head, held, out _));
     }
 
@@ -120,11 +120,11 @@ public sealed class PartLogTests
         whole.Append(RecordPayloads.Set(("a", 1), ("b", 2), ("c", 3)), whole.Log.Frontier);
         var state = ObjectState.Of(whole.Replica.Object!, whole.Log.FrontierVersion);
         StateItem[] items = [.. whole.Replica.Object!.StateAt(whole.Log.FrontierVersion).Single(each => each.Name == StateNames.Fields).Items().OrderBy(item => item.Key.Span[0])];
-        var held = new HeldPart([Range(2, 2), Range(0, 1), Range(1, 1)], "field c, fields a..b, field b");
+        var held = new PartialCopyExtent([Range(2, 2), Range(0, 1), Range(1, 1)], "field c, fields a..b, field b");
         var part = Open(whole, state.Head, held, out _);
         Assert.Equal(["a", "b", "c"], ((ReplicatedRecord)part.Object!).View(part.Log.FrontierVersion).Fields());
 
-        HeldRange Range(int from, int upTo) => new(StateNames.Fields, new StateRange.Keys(items[from].Key, items[upTo].Key), items[from..(upTo + 1)], from, items.Length);
+        SnapshotRange Range(int from, int upTo) => new(StateNames.Fields, new StateRange.Keys(items[from].Key, items[upTo].Key), items[from..(upTo + 1)], from, items.Length);
     }
 
     private static Replica Part(MemoryReplica whole, string collection, out Dictionary<ContentHash, Literal.Map> payloads)
@@ -135,11 +135,11 @@ public sealed class PartLogTests
         return Open(whole, state.Head, new([new(collection, StateRange.All, items, 0, items.Length)], "all"), out payloads);
     }
 
-    private static Replica Open(MemoryReplica whole, StateHead head, HeldPart held, out Dictionary<ContentHash, Literal.Map> payloads)
+    private static Replica Open(MemoryReplica whole, StateHead head, PartialCopyExtent held, out Dictionary<ContentHash, Literal.Map> payloads)
     {
         var source = new Payloads();
         payloads = source.Held;
-        return Replica.OpenPart(Entry.Make(whole.PayloadOf(whole.Replica.Id), Position.Empty), head.Tips, held, source, (name, payload) => source.Held[name] = payload, TypeRegistry.BuiltIn, null, null);
+        return Replica.OpenPartialCopy(Entry.Make(whole.PayloadOf(whole.Replica.Id), Position.Empty), head.Tips, held, source, (name, payload) => source.Held[name] = payload, TypeRegistry.BuiltIn, null, null);
     }
 
     private static void Both(MemoryReplica whole, Replica part, Dictionary<ContentHash, Literal.Map> payloads, Literal.Map operation)

@@ -12,7 +12,7 @@ namespace Hhs.Model.Tests.Types.Capabilities;
 /// <summary>Deltas reach as far down as a change of authority does: a revoke on a side branch turns void, and what it had voided counts again.</summary>
 public sealed class AuthorityBoundTests
 {
-    public static TheoryData<string> RuleSets => [RuleSet.Ours.Name, .. RuleSet.OfOriginals.Select(rules => rules.Name)];
+    public static TheoryData<string> RuleSets => [RuleSet.Native.Name, .. RuleSet.TypeScriptVersions.Select(rules => rules.Name)];
 
     // Alice dismissed Carol on a branch of her own; then it turns out that she was no admin any more.
     [Theory, MemberData(nameof(RuleSets))]
@@ -31,8 +31,8 @@ public sealed class AuthorityBoundTests
         Assert.Contains(("write", Bob.KeyId.ToString()), caps.Object.Delta(before, after).Granted);
     }
 
-    private static CapabilityScript ScriptOf(string rules, params ReadOnlySpan<SecretKey> enrolled) => rules == RuleSet.Ours.Name
-        ? new(CapabilityType.Ours, "s", enrolled) : new(CapabilityType.Original, RuleSet.OfOriginals.Single(each => each.Name == rules), "s", enrolled);
+    private static CapabilityScript ScriptOf(string rules, params ReadOnlySpan<SecretKey> enrolled) => rules == RuleSet.Native.Name
+        ? new(CapabilityType.Ours, "s", enrolled) : new(CapabilityType.Original, RuleSet.TypeScriptVersions.Single(each => each.Name == rules), "s", enrolled);
 
     // Alice took write from Bob on a branch of her own; then it turns out that she was no admin any more.
     [Theory, MemberData(nameof(RuleSets))]
@@ -48,7 +48,7 @@ public sealed class AuthorityBoundTests
         {
             Seed = "set", Authority = new(caps.Object.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], true),
         };
-        var replica = MemoryReplica.Of(SetPayloads.Create(options, forOriginals: !caps.Object.Type.IsOurs), TypeRegistry.BuiltIn.Assuming(caps.Object.Scope.Rules), ForeignObjects.Of(caps.Replica));
+        var replica = MemoryReplica.Of(SetPayloads.Create(options, forOriginals: !caps.Object.Type.IsOurs), TypeRegistry.BuiltIn.WithAssumedRules(caps.Object.Scope.Rules), ForeignObjects.Of(caps.Replica));
         Append(Creator, CapabilityPayloads.RefAdvance(caps.Object.Id, [write]));
         var bread = Append(Bob, SetPayloads.Add("bread"));
         Append(Creator, CapabilityPayloads.RefAdvance(caps.Object.Id, [write, taken]));
@@ -60,6 +60,6 @@ public sealed class AuthorityBoundTests
         Assert.Equal([bread], delta.Revived);
 
         ContentHash Append(SecretKey author, Literal.Map payload) =>
-            replica.Append(replica.Replica.Object!.SignedAt(payload, replica.Log.FrontierVersion, author));
+            replica.Append(replica.Replica.Object!.SignAgainAt(payload, replica.Log.FrontierVersion, author));
     }
 }

@@ -21,7 +21,7 @@ internal sealed class CapabilityScript
         Replica = MemoryReplica.Of(CapabilityPayloads.Create(type, seed, [Creator.PublicKey], new Dictionary<string, string[]>
         {
             ["admin"] = ["admin"], ["write"] = ["admin"],
-        }), TypeRegistry.BuiltIn.Assuming(rules ?? RuleSet.D3c0937));
+        }), TypeRegistry.BuiltIn.WithAssumedRules(rules ?? RuleSet.D3c0937));
         foreach (var person in enrolled) Write(Creator, CapabilityPayloads.AddIdentity(person.PublicKey));
     }
 

@@ -45,7 +45,7 @@ public sealed class NestedSetDifferentialTests
                 _ => SetPayloads.Delete(CanonicalJson.Hash("x"), barrier: true),
             };
             var author = RandomCapabilities.People[random.Next(3) == 0 ? 0 : random.Next(RandomCapabilities.People.Length)];
-            var signed = twin.Replica.Replica.Object!.SignedAt(SetPayloads.Update(set.Set.Id, payload), twin.Version(at), author);
+            var signed = twin.Replica.Replica.Object!.SignAgainAt(SetPayloads.Update(set.Set.Id, payload), twin.Version(at), author);
             twin.Offer(signed, at, set.Naive.Accepts((Literal.Map)signed["updatePayload"]!, at));
         }
         foreach (var set in sets)

@@ -61,7 +61,7 @@ public sealed class PermissionedSetDifferentialTests
                 _ => SetPayloads.Delete(hash, barrierDelete ? barrier : null),
             };
             ulong at = twin.RandomPosition(random);
-            var signed = set.SignedAt(payload, twin.Version(at), RandomCapabilities.People[random.Next(3) == 0 ? 0 : random.Next(RandomCapabilities.People.Length)]);
+            var signed = set.SignAgainAt(payload, twin.Version(at), RandomCapabilities.People[random.Next(3) == 0 ? 0 : random.Next(RandomCapabilities.People.Length)]);
             twin.Offer(signed, at, naive.Accepts(signed, at));
         }
         int voided = 0;

@@ -12,7 +12,7 @@ internal sealed class TwinLog
 {
     public TwinLog(Literal.Map create, IForeignObjects? foreign = null, RuleSet? rules = null)
     {
-        Replica = MemoryReplica.Of(create, TypeRegistry.BuiltIn.Assuming(rules ?? RuleSet.D3c0937), foreign);
+        Replica = MemoryReplica.Of(create, TypeRegistry.BuiltIn.WithAssumedRules(rules ?? RuleSet.D3c0937), foreign);
         Naive.Append(Replica.Replica.Id, create, 0);
     }
 

@@ -42,7 +42,7 @@ public sealed class TwoRuleSetsTests
                     _ => CapabilityPayloads.Revoke(grantee, cap, null),
                 }, People[random.Next(10) < 4 ? 0 : random.Next(People.Length)], at);
             }
-            var reopened = (ReplicatedCapabilities)twin.Replica.Reopen(TypeRegistry.BuiltIn.Assuming(other)).Replica.Object!;
+            var reopened = (ReplicatedCapabilities)twin.Replica.Reopen(TypeRegistry.BuiltIn.WithAssumedRules(other)).Replica.Object!;
             Assert.Same(rules, reopened.Scope.Rules);
             for (int i = 0; i < 4; i++)
             {
@@ -76,7 +76,7 @@ public sealed class TwoRuleSetsTests
                 Entry Made(RuleSet way)
                 {
                     var authored = payload.With(SignedPayload.Author, author.KeyId.ToString());
-                    byte[] message = Hhs.Model.Types.Authority.OriginalSignature.MessageOf(authored, way, scope, preds);
+                    byte[] message = Hhs.Model.Types.Authority.TypeScriptSignature.MessageOf(authored, way, scope, preds);
                     return Entry.Make(authored.With(SignedPayload.Signature, Convert.ToBase64String(author.Sign(message))), preds, way.Spelling);
                 }
             }

@@ -61,7 +61,7 @@ public sealed class OracleMemberTests
                     if (register.View(at).Candidates is { Count: > 0 } candidates) fields.Add("", Plain(candidates));
                     break;
                 case ReplicatedRecord record:
-                    foreach (string field in record.FieldsEver) fields.Add(field, Plain(record.View(at).Candidates(field)));
+                    foreach (string field in record.AllFieldNames) fields.Add(field, Plain(record.View(at).Candidates(field)));
                     break;
             }
             return new(member.TypeId, 0, fields, []);

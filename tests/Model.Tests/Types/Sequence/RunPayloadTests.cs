@@ -17,7 +17,7 @@ public sealed class RunPayloadTests
         ContentHash[] entries = [.. Enumerable.Range(0, seed == 1 ? 2500 : 20).Select(i => CanonicalJson.Hash($"entry {i}"))];
         ElementId[] elements = [.. Enumerable.Range(0, 6000).Select(_ => new ElementId(entries[random.Next(entries.Length)], random.Next(400)))];
         Assert.Equal(Plainly(elements), SequencePayloads.Delete(elements));
-        Assert.Equal(Plainly(elements), SequencePayloads.Together(elements.Chunk(100).SelectMany(SequencePayloads.Delete)));
+        Assert.Equal(Plainly(elements), SequencePayloads.MergeDeletes(elements.Chunk(100).SelectMany(SequencePayloads.Delete)));
         Assert.Empty(SequencePayloads.Delete([]));
     }
 

@@ -89,12 +89,12 @@ public sealed class SequenceTests : ReplicatedTypeContract
             foreach (var view in views.TakeLast(6))
             {
                 var flat = sequence.FlatSnapshotOf(view);
-                if (view.Snapshot is not NearSnapshot near) continue;
+                if (view.Snapshot is not RecentSnapshot near) continue;
                 compared++;
-                int[] known = [.. Enumerable.Range(0, view.State.Tree.Count).Where(view.Knows)];
+                int[] known = [.. Enumerable.Range(0, view.State.Tree.Count).Where(view.ContainsPlace)];
                 Assert.Equal(Enumerable.Range(0, flat.Count).Select(flat.PlaceAt), Enumerable.Range(0, near.Count).Select(near.PlaceAt));
-                Assert.Equal(known.Select(flat.IsShown), known.Select(near.IsShown));
-                Assert.Equal(known.Select(flat.ShownBefore), known.Select(near.ShownBefore));
+                Assert.Equal(known.Select(flat.IsVisible), known.Select(near.IsVisible));
+                Assert.Equal(known.Select(flat.VisibleBefore), known.Select(near.VisibleBefore));
             }
         }
         Assert.NotEqual(0, compared);

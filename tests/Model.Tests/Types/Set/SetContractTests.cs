@@ -55,12 +55,12 @@ public class BarrierAddSetContractTests : SetContractTests
 
 public sealed class NewestBarrierDeleteSetContractTests : BarrierDeleteSetContractTests
 {
-    protected override TypeRegistry Registry => TypeRegistry.BuiltIn.Assuming(RuleSet.Newest);
+    protected override TypeRegistry Registry => TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.Newest);
 }
 
 public sealed class NewestBarrierAddSetContractTests : BarrierAddSetContractTests
 {
-    protected override TypeRegistry Registry => TypeRegistry.BuiltIn.Assuming(RuleSet.Newest);
+    protected override TypeRegistry Registry => TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.Newest);
 }
 
 public sealed class PlainNativeSetContractTests : PlainSetContractTests

@@ -11,7 +11,7 @@ namespace Hhs.Model.Tests.Types.Set;
 /// <summary>Sets of the original's type follow the rules that their log tells; those of ours always follow ours.</summary>
 public sealed class SetRulesTests
 {
-    private static readonly TypeRegistry Newest = new([new SetType(), new NativeSetType()]) { OriginalRules = RuleSet.Newest };
+    private static readonly TypeRegistry Newest = new([new SetType(), new NativeSetType()]) { AssumedRules = RuleSet.Newest };
 
     private static readonly SetOptions WithBarriers = new() { Seed = "s", SupportBarrierDelete = true, InitialElements = ["old"] };
 
@@ -60,7 +60,7 @@ public sealed class SetRulesTests
         foreach (var replica in (MemoryReplica[])[writer, deleter]) Assert.IsType<Judgement.Admitted>(replica.Admit(add));
         var set = (ReplicatedSet)deleter.Replica.Object!;
         Assert.True(set.View(deleter.Log.FrontierVersion).Has(text));
-        var delete = Entry.Make(set.DeleteOf(set.HashOf(text)), deleter.Log.Frontier);
+        var delete = Entry.Make(set.CreateDelete(set.HashOf(text)), deleter.Log.Frontier);
         foreach (var replica in (MemoryReplica[])[writer, deleter])
         {
             Assert.IsType<Judgement.Admitted>(replica.Admit(delete));
@@ -83,7 +83,7 @@ public sealed class SetRulesTests
         var delete = SetPayloads.Delete(CanonicalJson.Hash("old"));
         Assert.IsType<Judgement.Refused>(replica.Admit(Entry.Make(delete, replica.Log.Frontier)));
         Assert.IsType<Judgement.Refused>(replica.Admit(Entry.Make(delete.With("barrier", false), replica.Log.Frontier)));
-        replica.Append(((ReplicatedSet)replica.Replica.Object!).DeleteOf(CanonicalJson.Hash("old")));
+        replica.Append(((ReplicatedSet)replica.Replica.Object!).CreateDelete(CanonicalJson.Hash("old")));
         Assert.Empty(((ReplicatedSet)replica.Replica.Object!).View(replica.Log.FrontierVersion).Elements());
     }
 
@@ -92,16 +92,16 @@ public sealed class SetRulesTests
     {
         var old = CanonicalJson.Hash("old");
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers));
-        Assert.Equal(SetPayloads.Delete(old, barrier: true), ((ReplicatedSet)replica.Replica.Object!).DeleteOf(old));
+        Assert.Equal(SetPayloads.Delete(old, barrier: true), ((ReplicatedSet)replica.Replica.Object!).CreateDelete(old));
         replica.Append(SetPayloads.Delete(old));
-        Assert.Equal(SetPayloads.Delete(old, barrier: false), ((ReplicatedSet)replica.Replica.Object!).DeleteOf(old));
+        Assert.Equal(SetPayloads.Delete(old, barrier: false), ((ReplicatedSet)replica.Replica.Object!).CreateDelete(old));
     }
 
     [Fact]
     public void A_delete_that_anybody_could_write_does_not_part_those_who_were_told_the_rules()
     {
         var replica = MemoryReplica.Of(SetPayloads.Create(WithBarriers));
-        replica.Replica.Assume(RuleSet.Newest, isSaid: true);
+        replica.Replica.Assume(RuleSet.Newest, isExplicit: true);
         Assert.IsType<Judgement.Refused>(replica.Admit(Entry.Make(SetPayloads.Delete(CanonicalJson.Hash("old")), replica.Log.Frontier)));
         Assert.Equal(RuleSet.Newest, replica.Replica.Rules);
     }
@@ -112,16 +112,16 @@ public sealed class SetRulesTests
         var rules = RuleSet.Find(name)!;
         var caps = new CapabilityScript(CapabilityType.Original, rules, "s", Bob);
         var create = SetPayloads.Create(new SetOptions { Seed = "s", Authority = new(caps.Object.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], true) });
-        foreach (var chosen in RuleSet.OfOriginals)
+        foreach (var chosen in RuleSet.TypeScriptVersions)
         {
             MemoryReplica here = Chosen(create, chosen, ForeignObjects.Of(caps.Replica)), there = Chosen(create, chosen, ForeignObjects.Of(caps.Replica));
-            here.Replica.AssumeObserved();
-            var payload = here.Replica.Object!.SignedAt(SetPayloads.Add("bread"), here.Log.FrontierVersion, Creator);
+            here.Replica.AssumeRulesOfPermissions();
+            var payload = here.Replica.Object!.SignAgainAt(SetPayloads.Add("bread"), here.Log.FrontierVersion, Creator);
             foreach (var replica in (MemoryReplica[])[here, there])
             {
                 replica.Append(payload);
                 Assert.Equal(rules, replica.Replica.Rules);
-                Assert.True(replica.Replica.AreRulesFound);
+                Assert.True(replica.Replica.IsRuleSetDecided);
             }
         }
     }
@@ -151,7 +151,7 @@ public sealed class SetRulesTests
         rules ??= RuleSet.Newest;
         var entry = Entry.Make(create, Position.Empty, rules.Spelling);
         var replica = new MemoryReplica(entry.Hash, Newest, foreign);
-        replica.Replica.Chosen = rules;
+        replica.Replica.ChosenRules = rules;
         Assert.IsType<Judgement.Admitted>(replica.Admit(entry));
         return replica;
     }

@@ -44,11 +44,11 @@ public sealed class TextTests : ReplicatedTypeContract
         string shown = text.View(replica.Log.FrontierVersion).Text;
 
         var reopened = replica.Reopen();
-        reopened.Replica.Object!.TakeIndex(text.KeepIndex(worthFrom: 0));
+        reopened.Replica.Object!.RestoreIndex(text.SaveIndex(minNewEntries: 0));
         int before = reopened.Reads;
         Assert.Equal(shown, ((ReplicatedText)reopened.Replica.Object!).View(reopened.Log.FrontierVersion).Text);
         Assert.Equal(before, reopened.Reads);
-        Assert.Null(text.KeepIndex(worthFrom: 1));   // it has been kept
+        Assert.Null(text.SaveIndex(minNewEntries: 1));   // it has been kept
     }
 
     [Fact]

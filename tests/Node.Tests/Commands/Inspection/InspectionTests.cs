@@ -53,7 +53,7 @@ public sealed class InspectionTests
     public void What_others_named_reaches_no_terminal_as_a_command()
     {
         var session = new ActorInfo("session-1", "one connection to one peer", "Open", "\u001b[2J\u009b31m from afar", 0, 0, TimeSpan.Zero, 0, []);
-        string shown = string.Concat(ShownActors.Rows(session).SelectMany(row => row)) + JsonLine.Of(ShownActors.Json(session));
+        string shown = string.Concat(ActorTreeDisplay.Rows(session).SelectMany(row => row)) + JsonLine.Of(ActorTreeDisplay.Json(session));
         Assert.Contains("from afar", shown, StringComparison.Ordinal);
         Assert.DoesNotContain(shown, char.IsControl);
     }

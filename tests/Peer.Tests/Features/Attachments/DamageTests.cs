@@ -32,8 +32,8 @@ public sealed class DamageTests
         Run(new LogHandle(album).AppendAsync(_photo.ToLiteral()));
         Run(_tab.FollowAsync(album.Id));
         Channel<byte[]> there = Pipe.New(), back = Pipe.New();
-        _phone.Take(new Pipe(there, back), null);
-        _tab.Take(new Pipe(back, there), _phone.Identity.KeyId);
+        _phone.Accept(new Pipe(there, back), null);
+        _tab.Accept(new Pipe(back, there), _phone.Identity.KeyId);
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class DamageTests
     [InlineData(1000)]
     public void A_reader_gets_a_damaged_piece_from_a_peer_at_once(int millisecondsLater)
     {
-        using var reading = _tab.Kept.Want(_photo);
+        using var reading = _tab.Attachments.RequestDownload(_photo);
         Until(() => IsWhole);
         Pass(millisecondsLater);
         FindDamage();
@@ -58,7 +58,7 @@ public sealed class DamageTests
 
     private void FindDamage()
     {
-        _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8);
+        _pieces.Write(PieceCodec.EncryptedBytes + 7, "wrong"u8);
         Assert.Single(_tab.Journal.VerifyAll().NewlyQuarantined);
     }
 
@@ -69,7 +69,7 @@ public sealed class DamageTests
         Run(AttachmentCalls.ReadAsync(new(_tab, Literal.Map.Of(("attachment", _photo.ToLiteral()))), Take, _ => { }, default));
         Assert.Equal(Bytes, read.ToArray());
         Assert.InRange(_clock.GetElapsedTime(since).TotalSeconds, 0, 3);
-        Assert.Equal(0, Assert.Single(_phone.Sessions).Charged);
+        Assert.Equal(0, Assert.Single(_phone.Sessions).PenaltyPoints);
 
         Task Take(Memory<byte> bytes)
         {
@@ -88,7 +88,7 @@ public sealed class DamageTests
     private bool IsWhole => _tab.Journal.ReadIndex(_photo.Id).Count() > _photo.PieceCount;
 
     private LoopPeer NewPeer(IJournal journal) => new(journal, _ => throw new NotSupportedException(), environment:
-        new(_clock, SystemRandom.Instance, IsStepped: true) { AnswerAfter = TimeSpan.FromMilliseconds(1), Attachments = new() { FetchMax = 0 } });
+        new(_clock, SystemRandom.Instance, IsStepped: true) { ResultDelay = TimeSpan.FromMilliseconds(1), Attachments = new() { FetchMax = 0 } });
 
     private T Run<T>(Task<T> task)
     {

@@ -36,9 +36,9 @@ public sealed class TransferTests : IAsyncDisposable
         var bob = await DeviceAsync(isPage, ann);
         var joins = new ConcurrentQueue<KeyId>();
         bob.Peers.PeerJoined += joins.Enqueue;
-        Assert.Empty(await bob.Peers.TakingPartAsync(list.Id, Cancel));
+        Assert.Empty(await bob.Peers.SyncingPeersAsync(list.Id, Cancel));
         await bob.Follow(list.Id);
-        await Eventually.Holds(async () => joins.Contains(ann.KeyId) && await bob.Peers.TakingPartAsync(list.Id, Cancel) is [_], "Ann takes part");
+        await Eventually.Holds(async () => joins.Contains(ann.KeyId) && await bob.Peers.SyncingPeersAsync(list.Id, Cancel) is [_], "Ann takes part");
 
         Assert.Equal(No, await bob.Peers.FetchAsync(ContentHash.Of("nothing"u8), 1, ann.KeyId, Cancel));
         Assert.Equal(No, await bob.Peers.FetchAsync(unasked.Id, 1, ann.KeyId, Cancel));
@@ -51,7 +51,7 @@ public sealed class TransferTests : IAsyncDisposable
 
         Assert.Equal(photo.Size, (await bob.Files.StatusAsync(photo, Cancel)).Here);
         Assert.DoesNotContain(bob.Journal.Objects, one => one.EntryCount > 0 && (one.ObjectId == unasked.Id || one.ObjectId == other.Id));
-        await Eventually.Holds(async () => await ann.AttachmentPeers.TakingPartAsync(photo.Id, Cancel) is [], "Bob has left");
+        await Eventually.Holds(async () => await ann.AttachmentPeers.SyncingPeersAsync(photo.Id, Cancel) is [], "Bob has left");
         await Eventually.Holds(() => heard.Any(carried => carried.Topics.Contains(unasked.Id)), "discovery has heard of the lists");
         Assert.DoesNotContain(photo.Id, heard.SelectMany(carried => carried.Topics));
     }
@@ -61,7 +61,7 @@ public sealed class TransferTests : IAsyncDisposable
     [InlineData(true)]
     public async Task A_relay_takes_what_is_offered_and_fits_and_keeps_what_is_still_needed(bool isPage)
     {
-        var quotas = new RelayQuotaSettings { BytesPerKeyMax = 20 * Pieces.Bytes, ObjectBytesMax = Pieces.Bytes, ObjectsPerKeyMax = 2 };
+        var quotas = new RelayQuotaSettings { BytesPerKeyMax = 20 * PieceCodec.Bytes, ObjectBytesMax = PieceCodec.Bytes, ObjectsPerKeyMax = 2 };
         var relay = await NodeAsync(new() { Relay = new() { Enabled = true, Quotas = quotas, SweepEvery = TimeSpan.FromMilliseconds(50) }, Clock = _clock });
         var (ann, bob) = (await DeviceAsync(isPage, relay), await DeviceAsync(isPage, relay));
         var (needed, replaced, film) = (await AddAsync(ann.Files, 3), await AddAsync(ann.Files, 1), await AddAsync(ann.Files, 40));
@@ -83,7 +83,7 @@ public sealed class TransferTests : IAsyncDisposable
         Task HostsAsync(params Attachment[] all) => Eventually.Holds(async () =>
         {
             var left = (await relay.HostedAsync()).Select(one => one.Users == 0 ? one.Id : default).ToHashSet();
-            return left.SetEquals(all.Select(one => one.Id)) && left.SetEquals(QuietObjects.In(relay.Journal).Keys);
+            return left.SetEquals(all.Select(one => one.Id)) && left.SetEquals(AttachmentIndex.All(relay.Journal).Keys);
         }, $"the relay has {all.Length} attachments, and everybody has left them");
     }
 
@@ -111,7 +111,7 @@ public sealed class TransferTests : IAsyncDisposable
             Attachment photo;
             await using (var before = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName })) photo = await AddAsync(Unkept.FilesOf(before), 1);
             await using var ann = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName, Peers = [relay.Address()] });
-            await Eventually.Holds(async () => await ann.AttachmentPeers.KeptAsync(Cancel) is [_], "Ann is connected");
+            await Eventually.Holds(async () => await ann.AttachmentPeers.PersistentPeersAsync(Cancel) is [_], "Ann is connected");
             var list = await ann.CreateLogAsync("list");   // asked for after all that was stored
             await Eventually.Holds(() => relay.Journal.BytesOf(list.Id) > 0, "the relay has the list");
             Assert.Equal(list.Id, Assert.Single(await relay.HostedAsync()).Id);
@@ -131,7 +131,7 @@ public sealed class TransferTests : IAsyncDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private static Task<Attachment> AddAsync(AttachmentStore to, int pieces) => to.AddAsync(new MemoryStream(new byte[pieces * Pieces.Bytes]), "photo.jpg");
+    private static Task<Attachment> AddAsync(AttachmentStore to, int pieces) => to.AddAsync(new MemoryStream(new byte[pieces * PieceCodec.Bytes]), "photo.jpg");
 
     private async Task<HhsNode> NodeAsync(HhsSettings settings)
     {
@@ -155,7 +155,7 @@ public sealed class TransferTests : IAsyncDisposable
             var node = await NodeAsync(new() { Peers = [peer.Address()] });
             device = new(node.KeyId, node.AttachmentPeers, Unkept.FilesOf(node), node.Journal, id => node.FollowAsync(id));
         }
-        await Eventually.Holds(async () => (await device.Peers.KeptAsync(Cancel)).Contains(peer.KeyId), "it is connected");
+        await Eventually.Holds(async () => (await device.Peers.PersistentPeersAsync(Cancel)).Contains(peer.KeyId), "it is connected");
         await Eventually.Holds(async () => (await peer.PeersAsync()).Any(one => one.KeyId == device.Key), "the peer knows so");
         return device;
     }

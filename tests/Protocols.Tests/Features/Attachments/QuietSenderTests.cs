@@ -14,7 +14,7 @@ public sealed class QuietSenderTests
         for (int i = 0; i < 5; i++) session.Quiet.Send(film, new byte[Piece], Piece, film, default);
         session.Quiet.Drop(film);
         var sent = new List<SessionEffect.Send>();
-        while (session.TryTake(out var effect)) if (effect is SessionEffect.Send send) sent.Add(send);
+        while (session.TryTakeEffect(out var effect)) if (effect is SessionEffect.Send send) sent.Add(send);
         Assert.Equal(5 * Piece, sent.Where(send => film.Equals(send.From)).Sum(send => send.MessageBytes));
         Assert.InRange(sent.Sum(send => send.Frame.Length), Piece, 2 * Piece);
     }

@@ -51,7 +51,7 @@ internal sealed class Notes(ObjectScope scope) : ReplicatedObject(scope)
 
     public override ObjectDelta Delta(DagVersion start, DagVersion end) => throw new NotSupportedException();
 
-    internal override bool TellsState => true;
+    internal override bool SupportsSnapshots => true;
 
     internal override IEnumerable<StateCollection> StateAt(DagVersion at)
     {
@@ -63,7 +63,7 @@ internal sealed class Notes(ObjectScope scope) : ReplicatedObject(scope)
         }
         yield return new(Collection, true, () => _entries.Keys.Select(Find).OfType<StateItem>())
         {
-            TouchedSince = since => Scope.Log.EntriesBetween(since, at).Select(entry => Scope.PayloadOf(entry).Text("element")).OfType<string>().Select(note => (ReadOnlyMemory<byte>)Encoding.UTF8.GetBytes(note)),
+            ChangedKeysSince = since => Scope.Log.EntriesBetween(since, at).Select(entry => Scope.PayloadOf(entry).Text("element")).OfType<string>().Select(note => (ReadOnlyMemory<byte>)Encoding.UTF8.GetBytes(note)),
             Find = key => Find(Encoding.UTF8.GetString(key.Span)),
         };
         yield return new(Ordered, false, () => _entries.Keys.Select(Find).OfType<StateItem>().Select(item => item with { Key = default }));

@@ -26,13 +26,13 @@ internal sealed class NotesPart(ContentHash id, string from, string upTo) : IPar
 
     public IReadOnlyList<Entry> Followed => _followed;
 
-    public IReadOnlyList<Entry> OwnUncovered => _own;
+    public IReadOnlyList<Entry> UnconfirmedWrites => _own;
 
     public IReadOnlyList<WantedRange> Wanted { get; } = [new(Notes.Collection, true, new StateRange.Keys(Encoding.UTF8.GetBytes(from), Encoding.UTF8.GetBytes(upTo)))];
 
-    public IReadOnlyList<HeldRange> Held { get; private set; } = [];
+    public IReadOnlyList<SnapshotRange> Held { get; private set; } = [];
 
-    public bool IsLacking => false;
+    public bool HasMissingRanges => false;
 
     public int Since => _reach.Count;
 
@@ -45,7 +45,7 @@ internal sealed class NotesPart(ContentHash id, string from, string upTo) : IPar
     /// <summary>Who is not believed.</summary>
     public KeyId? Liar { get; set; }
 
-    public bool Believes(StateClaim claim) => claim.Author.KeyId != Liar;
+    public bool Trusts(StateClaim claim) => claim.Author.KeyId != Liar;
 
     /// <summary>Takes an entry if all of the base is below it.</summary>
     public bool TryAdmit(Entry entry)
@@ -71,7 +71,7 @@ internal sealed class NotesPart(ContentHash id, string from, string upTo) : IPar
     }
 
     /// <summary>Stands on another state, unless that lacks something written here.</summary>
-    public bool TryMove(StateClaim claim, IReadOnlyList<HeldRange> ranges, IReadOnlyList<ContentHash> own)
+    public bool TryMove(StateClaim claim, IReadOnlyList<SnapshotRange> ranges, IReadOnlyList<ContentHash> own)
     {
         if (_own.Exists(entry => !own.Contains(entry.Hash))) return false;
         (Base, Held) = (claim.Head, ranges);

@@ -23,7 +23,7 @@ public sealed class PartRequestQueueTests
         _host.Hear(peer, Ask(1));
         Assert.Equal([typeof(PartMessage.Follow), typeof(PartMessage.Ask)], _host.PartsAsked.Select(asked => asked.GetType()));
         Assert.False(_host.Sync.IsIdle);
-        _host.Do(new SyncInput.PartTold(peer, new PartMessage.Decline(1, DeclineReason.NotKept), _host.Now));
+        _host.Do(new SyncInput.PartResponse(peer, new PartMessage.Decline(1, DeclineReason.NotKept), _host.Now));
         Assert.Equal([new PartMessage.Decline(1, DeclineReason.NotKept)], _host.PartsSent);
         Assert.Equal(0, _host.ChargeOf(peer));
         _host.Leave(peer);
@@ -47,7 +47,7 @@ public sealed class PartRequestQueueTests
     {
         var peer = _host.Join("part", takesEntries: true, takesParts: true);
         for (int i = 0; i < 4; i++) _host.Hear(peer, Ask(i));
-        for (int i = 0; i < 2; i++) _host.Do(new SyncInput.PartTold(peer, new PartMessage.Decline(i, DeclineReason.TooLong), _host.Now) { Took = TimeSpan.FromMilliseconds(200) });
+        for (int i = 0; i < 2; i++) _host.Do(new SyncInput.PartResponse(peer, new PartMessage.Decline(i, DeclineReason.TooLong), _host.Now) { Duration = TimeSpan.FromMilliseconds(200) });
         Assert.Equal(2, _host.PartsAsked.Count);
         _host.Pass(TimeSpan.FromSeconds(5));
         Assert.Equal(3, _host.PartsAsked.Count);
@@ -69,10 +69,10 @@ public sealed class PartRequestQueueTests
         Assert.Single(_host.PartsSent);
         _host.Drain(peer);
         Assert.Equal(2, _host.PartsAsked.Count);
-        Assert.Equal(2, Assert.IsType<PartMessage.Claim>(_host.PartsSent[^1]).Said.Head.Entries);
+        Assert.Equal(2, Assert.IsType<PartMessage.Claim>(_host.PartsSent[^1]).Snapshot.Head.Entries);
         Assert.Equal(2, _host.PartsSent.Count);
 
-        void Tell(PartMessage message) => _host.Do(new SyncInput.PartTold(peer, message, _host.Now));
+        void Tell(PartMessage message) => _host.Do(new SyncInput.PartResponse(peer, message, _host.Now));
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class PartRequestQueueTests
         for (int i = 0; i < 10_000 && _host.PartsAsked.Count == i; i++)
         {
             _host.Hear(peer, Ask(i));
-            if (_host.PartsAsked.Count > i) _host.Do(new SyncInput.PartTold(peer, new PartMessage.Decline(i, DeclineReason.NotKept), _host.Now));
+            if (_host.PartsAsked.Count > i) _host.Do(new SyncInput.PartResponse(peer, new PartMessage.Decline(i, DeclineReason.NotKept), _host.Now));
         }
         Assert.InRange(_host.PartsSent.Count, 1_000, 5_000);
         int asked = _host.PartsAsked.Count;
@@ -99,13 +99,13 @@ public sealed class PartRequestQueueTests
         for (int i = 0; i < 5; i++) _host.Hear(peer, Ask(i));
         byte[] noise = new byte[1 << 20];
         new Random(1).NextBytes(noise);
-        for (int answered = 0; answered < _host.PartsAsked.Count; answered++) _host.Do(new SyncInput.PartTold(peer, new PartMessage.Answer(answered, noise), _host.Now));
+        for (int answered = 0; answered < _host.PartsAsked.Count; answered++) _host.Do(new SyncInput.PartResponse(peer, new PartMessage.Answer(answered, noise), _host.Now));
         Assert.Single(_host.PartsSent);
         for (int i = 1; i < 5; i++)
         {
             _host.Drain(peer);
             Assert.Equal(i + 1, _host.PartsAsked.Count);
-            _host.Do(new SyncInput.PartTold(peer, new PartMessage.Answer(i, noise), _host.Now));
+            _host.Do(new SyncInput.PartResponse(peer, new PartMessage.Answer(i, noise), _host.Now));
         }
     }
 
@@ -126,7 +126,7 @@ public sealed class PartRequestQueueTests
         var own = copy.Write("own");
         var news = new JsonBuffer();
         Assert.True(copy.TryReadPayload(own.Hash, out var json));
-        EntriesWriter.News(copy.Frontier, [new(own, json)], news);
+        EntriesWriter.WriteAnnouncement(copy.Frontier, [new(own, json)], news);
         _host.Hear(peer, news.Written.ToArray());
         _host.Hear(peer, new PartMessage.Stands(copy.Frontier));
         Assert.Empty(_host.Sent(peer));

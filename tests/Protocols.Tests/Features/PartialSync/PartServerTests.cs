@@ -24,10 +24,10 @@ public sealed class PartServerTests
     public void Nothing_is_claimed_while_nobody_follows()
     {
         _entries.Write("a");
-        _server.Grew(_now);
+        _server.OnChanged(_now);
         Assert.Null(_server.NextAt);
         _now += TimeSpan.FromMinutes(1);
-        Assert.Empty(_server.TimePassed(_copy.Object, _copy.Now, _now));
+        Assert.Empty(_server.BuildIfDue(_copy.Object, _copy.Now, _now));
     }
 
     [Fact]
@@ -42,41 +42,41 @@ public sealed class PartServerTests
         for (int i = 0; i < 19; i++)
         {
             _now += TimeSpan.FromMilliseconds(100);
-            Assert.Empty(_server.TimePassed(_copy.Object, _copy.Now, _now));
+            Assert.Empty(_server.BuildIfDue(_copy.Object, _copy.Now, _now));
             Write($"b{i}");
         }
         _now += TimeSpan.FromMilliseconds(100);
-        var (to, message) = Assert.Single(_server.TimePassed(_copy.Object, _copy.Now, _now));
+        var (to, message) = Assert.Single(_server.BuildIfDue(_copy.Object, _copy.Now, _now));
         Assert.Equal(Ann, to);
-        Assert.Equal(21, Assert.IsType<PartMessage.Claim>(message).Said.Head.Entries);
+        Assert.Equal(21, Assert.IsType<PartMessage.Claim>(message).Snapshot.Head.Entries);
         Assert.Null(_server.NextAt);
 
         Assert.Equal(21, Follow(Bob).Head.Entries);
-        _server.Left(Ann);
+        _server.Unsubscribe(Ann);
         Write("c");
         _now += TimeSpan.FromSeconds(1);
-        Assert.Equal(Bob, Assert.Single(_server.TimePassed(_copy.Object, _copy.Now, _now)).To);
+        Assert.Equal(Bob, Assert.Single(_server.BuildIfDue(_copy.Object, _copy.Now, _now)).To);
     }
 
     [Fact]
     public void What_is_asked_while_a_large_state_is_made_is_answered_between()
     {
         for (int i = 0; i < 20_000; i++) _entries.Write($"{i:D5}");
-        Assert.Empty(_server.Asked(_copy.Object, _copy.Now, Ann, new PartMessage.Follow(), _now));
+        Assert.Empty(_server.HandleRequest(_copy.Object, _copy.Now, Ann, new PartMessage.Follow(), _now));
         Assert.Equal(TimeSpan.Zero, _server.NextAt);
-        Assert.Empty(_server.TimePassed(_copy.Object, _copy.Now, _now));
+        Assert.Empty(_server.BuildIfDue(_copy.Object, _copy.Now, _now));
         Assert.IsType<PartMessage.Decline>(Ask(new PartMessage.Ask(1, default, Notes.Collection, StateRange.All)));
         Write("later");
-        Assert.Empty(_server.Asked(_copy.Object, _copy.Now, Bob, new PartMessage.Follow(), _now));
+        Assert.Empty(_server.HandleRequest(_copy.Object, _copy.Now, Bob, new PartMessage.Follow(), _now));
         IReadOnlyList<(PeerId To, PartMessage Message)> told = [];
-        while (told.Count == 0) told = _server.TimePassed(_copy.Object, _copy.Now, _now);
+        while (told.Count == 0) told = _server.BuildIfDue(_copy.Object, _copy.Now, _now);
         Assert.Equal([Ann, Bob], told.Select(one => one.To));
-        Assert.Equal(20_001, Assert.IsType<PartMessage.Claim>(told[0].Message).Said.Head.Entries);
+        Assert.Equal(20_001, Assert.IsType<PartMessage.Claim>(told[0].Message).Snapshot.Head.Entries);
         Assert.Equal(_now + TimeSpan.FromMilliseconds(200), _server.NextAt);
 
         Write("later yet");
-        _server.Left(Ann);
-        _server.Left(Bob);
+        _server.Unsubscribe(Ann);
+        _server.Unsubscribe(Bob);
         Assert.Null(_server.NextAt);
     }
 
@@ -84,23 +84,23 @@ public sealed class PartServerTests
     public void Who_comes_and_goes_has_a_state_made_no_sooner_and_no_more_often_than_who_stays()
     {
         for (int i = 0; i < 20_000; i++) _entries.Write($"{i:D5}");
-        _server.Took(TimeSpan.FromSeconds(1), _now);
+        _server.RecordDuration(TimeSpan.FromSeconds(1), _now);
         for (int i = 0; i < 1_000; i++)
         {
-            Assert.Empty(_server.Asked(_copy.Object, _copy.Now, Ann, new PartMessage.Follow(), _now));
+            Assert.Empty(_server.HandleRequest(_copy.Object, _copy.Now, Ann, new PartMessage.Follow(), _now));
             Assert.Equal(TimeSpan.FromSeconds(10), _server.NextAt);
-            Assert.Empty(_server.Asked(_copy.Object, _copy.Now, Ann, new PartMessage.Stands(Position.Empty), _now));
+            Assert.Empty(_server.HandleRequest(_copy.Object, _copy.Now, Ann, new PartMessage.Stands(Position.Empty), _now));
         }
         _now += TimeSpan.FromSeconds(10);
         int pieces = 0;
         for (IReadOnlyList<(PeerId, PartMessage)> told = []; told.Count == 0; pieces++)
         {
-            _server.Left(Ann);
-            Assert.Empty(_server.Asked(_copy.Object, _copy.Now, Ann, new PartMessage.Follow(), _now));
-            told = _server.TimePassed(_copy.Object, _copy.Now, _now);
+            _server.Unsubscribe(Ann);
+            Assert.Empty(_server.HandleRequest(_copy.Object, _copy.Now, Ann, new PartMessage.Follow(), _now));
+            told = _server.BuildIfDue(_copy.Object, _copy.Now, _now);
         }
         Assert.InRange(pieces, 2, 20);
-        _server.Left(Ann);
+        _server.Unsubscribe(Ann);
         Assert.Equal(20_001, Follow(Ann).Head.Entries);
         Assert.Null(_server.NextAt);
     }
@@ -111,15 +111,15 @@ public sealed class PartServerTests
         Follow(Ann);
         Write("a");
         _now += TimeSpan.FromSeconds(1);
-        Assert.Single(_server.TimePassed(_copy.Object, _copy.Now, _now));
-        _server.Took(TimeSpan.FromSeconds(3), _now);
-        _server.Took(TimeSpan.Zero, _now);   // a timer that came too early
+        Assert.Single(_server.BuildIfDue(_copy.Object, _copy.Now, _now));
+        _server.RecordDuration(TimeSpan.FromSeconds(3), _now);
+        _server.RecordDuration(TimeSpan.Zero, _now);   // a timer that came too early
         Write("b");
         Assert.Equal(_now + TimeSpan.FromSeconds(30), _server.NextAt);
         _now += TimeSpan.FromSeconds(29);
-        Assert.Empty(_server.TimePassed(_copy.Object, _copy.Now, _now));
+        Assert.Empty(_server.BuildIfDue(_copy.Object, _copy.Now, _now));
         _now += TimeSpan.FromSeconds(1);
-        Assert.Single(_server.TimePassed(_copy.Object, _copy.Now, _now));
+        Assert.Single(_server.BuildIfDue(_copy.Object, _copy.Now, _now));
     }
 
     [Fact]
@@ -157,7 +157,7 @@ public sealed class PartServerTests
         {
             Write($"b{i}");
             _now += TimeSpan.FromSeconds(1);
-            Assert.Single(_server.TimePassed(_copy.Object, _copy.Now, _now));
+            Assert.Single(_server.BuildIfDue(_copy.Object, _copy.Now, _now));
             var covered = Assert.IsType<PartMessage.Covered>(Ask(new PartMessage.Covers(i, old.Root, [_entries.Frontier[0], own, old.Object, old.Root])));
             Assert.Equal(0b0110UL, covered.Entries);
         }
@@ -165,7 +165,7 @@ public sealed class PartServerTests
         {
             Write($"c{i}");
             _now += TimeSpan.FromSeconds(1);
-            _server.TimePassed(_copy.Object, _copy.Now, _now);
+            _server.BuildIfDue(_copy.Object, _copy.Now, _now);
         }
         Assert.Equal(new PartMessage.Decline(7, DeclineReason.NotKept), Ask(new PartMessage.Ask(7, old.Root, Notes.Collection, StateRange.All)));
     }
@@ -173,25 +173,25 @@ public sealed class PartServerTests
     private void Write(string note)
     {
         _entries.Write(note);
-        _server.Grew(_now);
+        _server.OnChanged(_now);
     }
 
     private StateClaim Follow(PeerId peer)
     {
-        var told = _server.Asked(_copy.Object, _copy.Now, peer, new PartMessage.Follow(), _now);
-        while (told.Count == 0) told = _server.TimePassed(_copy.Object, _copy.Now, _now);   // a large state is made piece by piece
+        var told = _server.HandleRequest(_copy.Object, _copy.Now, peer, new PartMessage.Follow(), _now);
+        while (told.Count == 0) told = _server.BuildIfDue(_copy.Object, _copy.Now, _now);   // a large state is made piece by piece
         var (to, message) = Assert.Single(told);
         Assert.Equal(peer, to);
-        return Assert.IsType<PartMessage.Claim>(message).Said;
+        return Assert.IsType<PartMessage.Claim>(message).Snapshot;
     }
 
-    private PartMessage Ask(PartMessage question) => Assert.Single(_server.Asked(_copy.Object, _copy.Now, Ann, question, _now)).Message;
+    private PartMessage Ask(PartMessage question) => Assert.Single(_server.HandleRequest(_copy.Object, _copy.Now, Ann, question, _now)).Message;
 
-    private (HeldRange Part, int Pieces) Take(StateHead head, WantedRange wish)
+    private (SnapshotRange Part, int Pieces) Take(StateHead head, WantedRange wish)
     {
         var progress = new RangeDownload(wish);
         int pieces = 0;
-        for (; !progress.IsWhole; pieces++)
+        for (; !progress.IsComplete; pieces++)
         {
             var answer = Assert.IsType<PartMessage.Answer>(Ask(new PartMessage.Ask(1, head.Root, wish.Collection, progress.Next)));
             Assert.True(StateAnswer.TryRead(head, wish.Collection, wish.IsKeyed, answer.Proofs, out var shown, out var why), $"{wish}, piece {pieces}: {why}");

@@ -103,10 +103,10 @@ public sealed class PartSyncTests
         for (int i = 0; i < 5; i++)
         {
             _entries.Write($"{i} of a liar");
-            liar.Grew(_now);
-            liar.Asked(_copy.Object, _copy.Now, Bob, new PartMessage.Follow(), _now);
+            liar.OnChanged(_now);
+            liar.HandleRequest(_copy.Object, _copy.Now, Bob, new PartMessage.Follow(), _now);
             _now += TimeSpan.FromSeconds(1);
-            foreach (var (_, message) in liar.TimePassed(_copy.Object, _copy.Now, _now)) Do(new SyncInput.MessageArrived(Bob, BytesOf(message), _now));
+            foreach (var (_, message) in liar.BuildIfDue(_copy.Object, _copy.Now, _now)) Do(new SyncInput.MessageArrived(Bob, BytesOf(message), _now));
             Answer(Bob, liar);
         }
         Assert.Null(_part.Base);
@@ -134,14 +134,14 @@ public sealed class PartSyncTests
         Claim(Ann);
         Answer(Ann);
         Assert.Contains("015 own", _part.Shown);
-        Assert.Single(_part.OwnUncovered);
+        Assert.Single(_part.UnconfirmedWrites);
 
-        var own = _part.OwnUncovered[0];
+        var own = _part.UnconfirmedWrites[0];
         _entries.Add(own.Header, own.Payload);
         Claim(Ann);
         Answer(Ann);
         Assert.Equal(["015 own", "016 theirs", "017 theirs"], _part.Shown.Where(note => note.Length > 3));
-        Assert.Empty(_part.OwnUncovered);
+        Assert.Empty(_part.UnconfirmedWrites);
     }
 
     [Theory]
@@ -238,7 +238,7 @@ public sealed class PartSyncTests
         Answer(Ann);
         Entry[] bad = [.. Enumerable.Range(0, 4_000).Select(i => Entry.Make($"{i}", _entries.Frontier))];
         var news = new JsonBuffer();
-        EntriesWriter.News(_entries.Frontier, [.. bad.Select(entry => new EntryText(entry.Header, JsonText.Write(entry.Payload)))], news);
+        EntriesWriter.WriteAnnouncement(_entries.Frontier, [.. bad.Select(entry => new EntryText(entry.Header, JsonText.Write(entry.Payload)))], news);
         Assert.Equal(bad.Length, _sync.Advance(new SyncInput.MessageArrived(Ann, news.Written.ToArray(), _now)).OfType<SyncEffect.Offer>().Sum(offer => offer.Entries.Count));
         long start = GC.GetAllocatedBytesForCurrentThread();
         foreach (var entry in bad) _sync.Advance(new SyncInput.EntryRefused(entry.Hash, new(RejectCode.InvalidOperation, "none"), _now));
@@ -255,15 +255,15 @@ public sealed class PartSyncTests
     private static byte[] NewsOf(Entry entry)
     {
         var news = new JsonBuffer();
-        EntriesWriter.News([entry.Hash], [new(entry.Header, JsonText.Write(entry.Payload))], news);
+        EntriesWriter.WriteAnnouncement([entry.Hash], [new(entry.Header, JsonText.Write(entry.Payload))], news);
         return news.Written.ToArray();
     }
 
     private void Claim(PeerId peer)
     {
-        _server.Grew(_now);
+        _server.OnChanged(_now);
         _now += TimeSpan.FromSeconds(1);
-        foreach (var (_, message) in _server.TimePassed(_copy.Object, _copy.Now, _now)) Do(new SyncInput.MessageArrived(peer, BytesOf(message), _now));
+        foreach (var (_, message) in _server.BuildIfDue(_copy.Object, _copy.Now, _now)) Do(new SyncInput.MessageArrived(peer, BytesOf(message), _now));
     }
 
     // As a whole replica does, until nothing is asked any more.
@@ -277,14 +277,14 @@ public sealed class PartSyncTests
             _sent.RemoveAt(at);
             if (PartMessage.TryRead(bytes, out var question, out _))
             {
-                (PeerId To, PartMessage Message)[] told = [.. server.Asked(_copy.Object, _copy.Now, peer, question, _now), .. server.TimePassed(_copy.Object, _copy.Now, _now)];
+                (PeerId To, PartMessage Message)[] told = [.. server.HandleRequest(_copy.Object, _copy.Now, peer, question, _now), .. server.BuildIfDue(_copy.Object, _copy.Now, _now)];
                 foreach (var (to, message) in told) Do(new SyncInput.MessageArrived(to, BytesOf(message), _now));
             }
             else if (SyncMessage.TryDecode(bytes.Span, out var message, out _) && message is SyncMessage.HeaderRequest walk)
             {
-                int[] entries = Walks.Above(_entries, walk.Start, walk.Limits, [], walk.MaxHeaders);
+                int[] entries = HistoryTraversal.Difference(_entries, walk.Start, walk.Limits, [], walk.MaxHeaders);
                 var answer = new JsonBuffer();
-                EntriesWriter.Answer(walk.RequestId, 0, [.. entries.Order().Select(entry => _entries.HeaderAt(entry)).Select(header => new EntryText(header, _entries.TryReadPayload(header.Hash, out var json) ? json : default))], answer);
+                EntriesWriter.WriteResponse(walk.RequestId, 0, [.. entries.Order().Select(entry => _entries.HeaderAt(entry)).Select(header => new EntryText(header, _entries.TryReadPayload(header.Hash, out var json) ? json : default))], answer);
                 Do(new SyncInput.MessageArrived(peer, answer.Written.ToArray(), _now));
             }
         }

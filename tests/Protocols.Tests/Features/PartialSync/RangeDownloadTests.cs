@@ -19,7 +19,7 @@ public sealed class RangeDownloadTests
         Assert.False(wish.TryTake(Show(Tree.Leaves.Length - 1, Tree.Leaves.Length - 1), out _));
         int leaf = Tree.LeafOf(Key(500));
         Assert.True(wish.TryTake(Show(leaf, leaf + 1), out var why), why.ToString());
-        Assert.True(wish.IsWhole);
+        Assert.True(wish.IsComplete);
         Assert.Equal((500, 6, 1_000), (wish.Result.Before, wish.Result.Items.Count, wish.Result.Size));
     }
 

@@ -209,7 +209,7 @@ public sealed class PresenceMachineTests
         Assert.StartsWith("Ann Bob Cy ", _relay.Sees, StringComparison.Ordinal);
         Assert.StartsWith("Ann Bob ", _bob.Sees, StringComparison.Ordinal);
         var times = cys.Far.Sent.Select(sent => sent.At).ToArray();
-        Assert.All(times.Zip(times.Skip(1)), pair => Assert.True(pair.Second - pair.First >= PresenceLimits.TurnPause));
+        Assert.All(times.Zip(times.Skip(1)), pair => Assert.True(pair.Second - pair.First >= PresenceLimits.BatchInterval));
     }
 
     [Fact]
@@ -233,10 +233,10 @@ public sealed class PresenceMachineTests
         for (int i = 0; i < 14; i++, _net.Pass(2))
         {
             var frame = new PresenceFrame(ContentHash.Of([(byte)i]), [.. Enumerable.Range(0, 1000).Select(_ => State() with { Value = large })]);
-            relay.Do(machine => machine.Heard(greedy, frame, _net.Now));
+            relay.Do(machine => machine.Receive(greedy, frame, _net.Now));
         }
         Assert.InRange(relay.Machine.Bytes, PresenceLimits.BytesMax - 1500, PresenceLimits.BytesMax);
-        relay.Do(machine => machine.Heard(modest, Frame([.. Enumerable.Range(0, 10).Select(_ => State())]), _net.Now));
+        relay.Do(machine => machine.Receive(modest, Frame([.. Enumerable.Range(0, 10).Select(_ => State())]), _net.Now));
         Assert.Equal(10, relay.Shown[^1].Count);
         Assert.InRange(relay.Machine.Bytes, 0, PresenceLimits.BytesMax);
     }

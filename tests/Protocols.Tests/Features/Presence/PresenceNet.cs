@@ -80,7 +80,7 @@ internal sealed class PresenceWire(PresenceNet net, PresenceNode owner, TimeSpan
         net.After(delay, () =>
         {
             Assert.True(PresenceFrame.TryRead(bytes, out var read, out var why), why.ToString());
-            if (!IsCut) Far.Owner.Do(machine => machine.Heard(Far, read, net.Now));
+            if (!IsCut) Far.Owner.Do(machine => machine.Receive(Far, read, net.Now));
         });
     }
 
@@ -118,21 +118,21 @@ internal sealed class PresenceNode : IPresenceWatcher
     public bool HasTimer { get; private set; }
 
     /// <summary>Each list that it was shown.</summary>
-    public List<IReadOnlyList<Present>> Shown { get; } = [];
+    public List<IReadOnlyList<PresentSession>> Shown { get; } = [];
 
     public string Sees => NamesIn(Shown[^1]);
 
-    public static string NamesIn(IEnumerable<Present> people) => string.Join(' ', people.Select(one => one.Value.Text("name")).Order(StringComparer.Ordinal));
+    public static string NamesIn(IEnumerable<PresentSession> people) => string.Join(' ', people.Select(one => one.Value.Text("name")).Order(StringComparer.Ordinal));
 
-    public void Show(IReadOnlyList<Present> people) => Shown.Add(people);
+    public void Show(IReadOnlyList<PresentSession> people) => Shown.Add(people);
 
-    public void Say(string name) => Ask(new PresenceRequest.Say(PresenceNet.Notes, Speaker, Literal.Map.Of(("name", name)), Keys));
+    public void Say(string name) => Ask(new PresenceRequest.Publish(PresenceNet.Notes, Speaker, Literal.Map.Of(("name", name)), Keys));
 
     public void Leave() => Ask(new PresenceRequest.Leave(PresenceNet.Notes, Speaker));
 
     public void Rekey(PresenceKeys keys) => Ask(new PresenceRequest.Rekey(PresenceNet.Notes, Keys = keys));
 
-    public void Ask(PresenceRequest request) => Do(machine => machine.Asked(request, _net.Now));
+    public void Ask(PresenceRequest request) => Do(machine => machine.HandleRequest(request, _net.Now));
 
     public void Add(PresenceWire wire)
     {

@@ -17,7 +17,7 @@ public sealed class PresenceVectorTests
     {
         foreach (var vector in Vectors.GetProperty("frames").EnumerateArray())
         {
-            Assert.True(PresenceFrame.TryRead(Assert.IsType<MuxFrame.Presence>(MuxCodec.Read(vector.Hex("hex"))).Said, out var frame, out _));
+            Assert.True(PresenceFrame.TryRead(Assert.IsType<MuxFrame.Presence>(MuxCodec.Read(vector.Hex("hex"))).Encoded, out var frame, out _));
             Assert.Equal(vector.Text("object"), frame.Object.ToString());
             Assert.Equal(
                 vector.GetProperty("states").EnumerateArray()

@@ -50,7 +50,7 @@ public sealed class RelayAttachmentsTests
     private static RelayStop? Begin(RelayBook book, int number, int pieces)
     {
         Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(number), Ann, Now));
-        book.IsAttachment(Id(number), pieces);
+        book.MarkAsAttachment(Id(number), pieces);
         return book.Grew(Id(number), 400 + (43 * pieces), Now);
     }
 

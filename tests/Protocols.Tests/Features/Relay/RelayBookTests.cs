@@ -70,9 +70,9 @@ public sealed class RelayBookTests
         book.Restore(new(Id(0), Key(0), At(0)) { Bytes = 150 });
         for (int i = 1; i < 4; i++) book.Restore(new(Id(i), Key(1 + (i / 3)), At(100)) { Bytes = 110 });
         Assert.Equal(RelayStop.KeyBytes, book.Grew(Id(1), 200, At(100)));
-        Assert.Empty(book.MakeRoomFor(Id(1), At(100)));
+        Assert.Empty(book.FreeCapacityFor(Id(1), At(100)));
         Assert.Equal(RelayStop.AllBytes, book.Grew(Id(3), 111, At(100)));
-        Assert.Equal([Id(0)], book.MakeRoomFor(Id(3), At(100)));
+        Assert.Equal([Id(0)], book.FreeCapacityFor(Id(3), At(100)));
         Assert.Equal([Id(3)], book.Resume());
     }
 

@@ -19,12 +19,12 @@ internal sealed class Bomber(PeerWorld world, string name, int seed, Team team) 
 
     private static byte[] Long(byte first) => [first, .. new byte[WireLimits.MessageBytesMax]];
 
-    private static readonly byte[] LongNews = Long(EntriesMessage.News), LongJson = Long((byte)'{');
+    private static readonly byte[] LongNews = Long(EntriesMessage.Announcement), LongJson = Long((byte)'{');
 
     private static readonly Lazy<byte[]> Bomb = new(() =>
     {
         var buffer = new JsonBuffer();
-        EntriesWriter.News(Position.Empty, [new(default, Position.Empty, Encoding.ASCII.GetBytes($"\"{new string('a', 64 << 20)}\""))], buffer);
+        EntriesWriter.WriteAnnouncement(Position.Empty, [new(default, Position.Empty, Encoding.ASCII.GetBytes($"\"{new string('a', 64 << 20)}\""))], buffer);
         return buffer.Written.ToArray();
     });
 }

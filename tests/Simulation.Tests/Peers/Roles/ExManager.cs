@@ -12,7 +12,7 @@ internal sealed class ExManager(PeerWorld world, string name, int seed, Team tea
     protected override void LetIn()
     {
         Diary.Hostile.Add(_other);
-        Diary.LetIn(Card.Make(Person, Device), Right.Manage);
+        Diary.LetIn(Card.Create(Person, Device), Right.Manage);
     }
 
     protected override IEnumerable<(Literal.Map, DagVersion)> Write(SealedObject obj, DagLog log)
@@ -22,9 +22,9 @@ internal sealed class ExManager(PeerWorld world, string name, int seed, Team tea
         var right = (Right)Random.Next(1, 4);
         switch (Random.Next(8))
         {
-            case 0 or 1: return [Decision(obj, Device, on, new Change.Gives(_other.Id, right), new Change.Brings(Card.Make(_other, Accomplice)))];
+            case 0 or 1: return [Decision(obj, Device, on, new Change.GrantRight(_other.Id, right), new Change.AddDevice(Card.Create(_other, Accomplice)))];
             case 2 or 3: return [Decision(obj, Device, on, new Change.Takes(honest.Id, right))];
-            case 4: return [Decision(obj, Device, on, new Change.Undoes(log.HashOf(Random.Next(log.Count))))];
+            case 4: return [Decision(obj, Device, on, new Change.UndoEntry(log.HashOf(Random.Next(log.Count))))];
             case 5 when Diary.Links.Count > 0:
                 // By the link's own key it can be opened again, on other terms.
                 var (link, gives) = Diary.Links[Random.Next(Diary.Links.Count)];

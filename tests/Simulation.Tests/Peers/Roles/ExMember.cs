@@ -12,10 +12,10 @@ internal sealed class ExMember(PeerWorld world, string name, int seed, Team team
         var on = Earlier(log);
         switch (Random.Next(6))
         {
-            case 0: return [Decision(obj, Device, on, new Change.Brings(Card.Make(Person, Accomplice)))];
+            case 0: return [Decision(obj, Device, on, new Change.AddDevice(Card.Create(Person, Accomplice)))];
             case 1 when Diary.Links.Count > 0:
                 var (link, right) = Diary.Links[Random.Next(Diary.Links.Count)];
-                return [Decision(obj, Accomplice, on, Diary.Joining(link, right, Card.Make(Person, Accomplice), log.PositionOf(on)))];
+                return [Decision(obj, Accomplice, on, Diary.Joining(link, right, Card.Create(Person, Accomplice), log.PositionOf(on)))];
             case 2: return Content(obj, Accomplice, on);
             default: return Content(obj, Device, on);
         }

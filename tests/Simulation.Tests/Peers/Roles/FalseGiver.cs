@@ -13,21 +13,21 @@ internal sealed class FalseGiver(PeerWorld world, string name, int seed, Team te
     {
         var on = Earlier(log);
         var keys = new Keyring(obj, Device);
-        keys.Follow();
-        ContentHash[] known = [.. keys.Loose];
+        keys.CatchUp();
+        ContentHash[] known = [.. keys.UncarriedEpochs];
         if (known.Length == 0) return [];
         var epoch = known[Random.Next(known.Length)];
         switch (Random.Next(4))
         {
             case 0:   // boxes in which there is nothing, for whoever reads
-                byte[] boxes = [.. Reader.At(obj, on).SelectMany(Empty)];
+                byte[] boxes = [.. KeyRecipient.At(obj, on).SelectMany(Empty)];
                 return [Forgery(obj, on, ("keys", Literal.Map.Of(("epoch", epoch.ToString()), ("long", Convert.ToBase64String(boxes)))))];
             case 1:   // an epoch of his own that is said to carry the others
                 var salt = ContentHash.Parse(PrivateOperations.Name(Random));
                 byte[] seed = Device.Derive("seed", salt.ToBytes());
                 var made = Keyring.NameOf(seed, Device.Id, salt);
                 var carries = known.ToDictionary(older => older, _ => ContentHash.Parse(PrivateOperations.Name(Random)));
-                byte[] full = [.. Reader.At(obj, on).SelectMany(reader => Random.Next(3) == 0 ? Empty(reader) : KeyBox.Long(Device, salt, reader, seed, made, obj.Id))];
+                byte[] full = [.. KeyRecipient.At(obj, on).SelectMany(reader => Random.Next(3) == 0 ? Empty(reader) : KeyBox.CreateLong(Device, salt, reader, seed, made, obj.Id))];
                 return [Forgery(obj, salt, on, ("keys", new EpochKeys(made, carries, null, [], full).ToLiteral()), ("content", Text(obj, made, seed, salt)))];
             case 2:   // the name of an epoch that is there
                 return [Forgery(obj, on, ("keys", new EpochKeys(epoch, new Dictionary<ContentHash, ContentHash>(), null, [], []).ToLiteral()))];
@@ -37,11 +37,11 @@ internal sealed class FalseGiver(PeerWorld world, string name, int seed, Team te
         }
     }
 
-    private static byte[] Empty(Reader to) => [.. to.Id.ToBytes()[..4], .. new byte[KeyBox.LongBytes - 4]];
+    private static byte[] Empty(KeyRecipient to) => [.. to.Id.ToBytes()[..4], .. new byte[KeyBox.LongBytes - 4]];
 
     private Literal.Map Text(SealedObject obj, ContentHash epoch, byte[] seed, ContentHash salt)
     {
-        string text = Random.Next(4) == 0 ? new string('A', Random.Next(2_000)) : Plaintext.Seal(Encoding.UTF8.GetBytes(Texts[Random.Next(Texts.Length)]), seed, obj.Id, Device.Id, salt);
+        string text = Random.Next(4) == 0 ? new string('A', Random.Next(2_000)) : ContentCipher.Encrypt(Encoding.UTF8.GetBytes(Texts[Random.Next(Texts.Length)]), seed, obj.Id, Device.Id, salt);
         return Literal.Map.Of(("epoch", epoch.ToString()), ("text", text));
     }
 

@@ -16,7 +16,7 @@ namespace Hhs.Simulation.Tests.Peers.Roles;
 internal sealed class HandshakeLiar(PeerWorld world, string name, int seed, Team team) : HostilePeer(world, name, seed, team), IListener
 {
     private readonly SeededRandom _secrets = new(seed);
-    private readonly Queue<IFrames> _open = [];
+    private readonly Queue<IFrameTransport> _open = [];
 
     public bool IsUp { get; private set; }
 
@@ -49,9 +49,9 @@ internal sealed class HandshakeLiar(PeerWorld world, string name, int seed, Team
         else if (World.Connect(Name, victim.Address.Endpoint) is { } connected) _ = TalkAsync(connected, CallAsync);
     }
 
-    public void Take(IFrames frames) => _ = TalkAsync(frames, AnswerAsync);
+    public void Take(IFrameTransport frames) => _ = TalkAsync(frames, AnswerAsync);
 
-    private async Task TalkAsync(IFrames frames, Func<IFrames, KeyAgreement, Task<SecureChannel?>> shakeHands)
+    private async Task TalkAsync(IFrameTransport frames, Func<IFrameTransport, KeyAgreement, Task<SecureChannel?>> shakeHands)
     {
         _open.Enqueue(frames);
         if (_open.Count > 50) _open.Dequeue().Close("enough");
@@ -68,7 +68,7 @@ internal sealed class HandshakeLiar(PeerWorld world, string name, int seed, Team
         }
     }
 
-    private async Task<SecureChannel?> CallAsync(IFrames frames, KeyAgreement agreement)
+    private async Task<SecureChannel?> CallAsync(IFrameTransport frames, KeyAgreement agreement)
     {
         if (Random.Next(12) == 0) return null;
         byte[] msg1 = Spoilt(Fields(new byte[HandshakeLimits.NonceBytes], Random.Next(3) == 0 ? Names() : JsonText.Write(new Literal.Array([agreement.Name]))));
@@ -80,12 +80,12 @@ internal sealed class HandshakeLiar(PeerWorld world, string name, int seed, Team
         byte[] t3 = Transcript.Extend(t2, ciphertext);
         var keys = agreement.Derive(secret, t3);
         byte[] identity = Spoilt(Fields(AnyKey().Serialized, Random.Next(8) == 0 ? FitsAll : Key.Sign(Random.Next(8) == 0 ? t2 : t3))), box = new byte[identity.Length + SealedBox.Overhead];
-        using (var cipher = SealedBox.Under(keys.Identity)) cipher.Seal(new byte[12], identity, box);
+        using (var cipher = SealedBox.Create(keys.Identity)) cipher.Seal(new byte[12], identity, box);
         await frames.SendAsync(Spoilt(Fields(ciphertext, box))).ConfigureAwait(false);
         return new(keys.ForInitiator);
     }
 
-    private async Task<SecureChannel?> AnswerAsync(IFrames frames, KeyAgreement agreement)
+    private async Task<SecureChannel?> AnswerAsync(IFrameTransport frames, KeyAgreement agreement)
     {
         if (await frames.ReceiveAsync().ConfigureAwait(false) is not { } msg1 || Random.Next(8) == 0) return null;
         var own = agreement.Kem.Generate(_secrets);

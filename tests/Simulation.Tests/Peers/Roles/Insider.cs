@@ -43,7 +43,7 @@ internal abstract class Insider : HostilePeer
         base.Enter();
     }
 
-    protected virtual void LetIn() => Diary.LetIn(Card.Make(Person, Device), Right.Write);
+    protected virtual void LetIn() => Diary.LetIn(Card.Create(Person, Device), Right.Write);
 
     protected virtual void SendAway() => Diary.SendAway(Person);
 

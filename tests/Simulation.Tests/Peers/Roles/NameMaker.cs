@@ -17,7 +17,7 @@ internal sealed class NameMaker(PeerWorld world, string name, int seed, Team tea
     protected override void Heard(Line line, ReadOnlyMemory<byte> message)
     {
         if (!SyncMessage.TryDecode(message.Span, out var said, out _)) return;
-        if (said is SyncMessage.HeaderRequest ask && EntriesWriter.CanAnswer(ask.RequestId)) line.Say(Answer(ask.RequestId, 1, Make(4, 4_000)));
+        if (said is SyncMessage.HeaderRequest ask && EntriesWriter.IsPackableRequestId(ask.RequestId)) line.Say(Answer(ask.RequestId, 1, Make(4, 4_000)));
     }
 
     private Entry[] Make(int count, int names)

@@ -56,7 +56,7 @@ internal sealed class PartLiar(PeerWorld world, string name, int seed, Team team
             line.Say(Answer(id, 5, last));
             line.Say(Answer(id, 5));
         }
-        if (!PartMessage.IsOne(message.Span) || !PartMessage.TryRead(message, out var said, out _)) return;
+        if (!PartMessage.IsPartMessage(message.Span) || !PartMessage.TryRead(message, out var said, out _)) return;
         switch (said)
         {
             case PartMessage.Claim(var claim): _claims[line.Object] = claim; break;

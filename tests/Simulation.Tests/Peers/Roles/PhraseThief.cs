@@ -21,11 +21,11 @@ internal sealed class PhraseThief(PeerWorld world, string name, int seed, Team t
         var honest = Diary.Devices[Random.Next(Diary.Devices.Count)];
         return Random.Next(8) switch
         {
-            0 => [Decision(obj, owner, on, new Change.Brings(Card.Make(owner, Device)))],
-            1 => [Decision(obj, owner, on, new Change.Strikes(DeviceRevocation.Make(owner, honest.Id)))],
+            0 => [Decision(obj, owner, on, new Change.AddDevice(Card.Create(owner, Device)))],
+            1 => [Decision(obj, owner, on, new Change.Strikes(DeviceRevocation.Create(owner, honest.Id)))],
             2 => [Decision(obj, owner, on, new Change.Takes(Diary.People[Random.Next(Diary.People.Length)].Id, Right.Read))],
-            3 => [Decision(obj, owner, on, new Change.Undoes(log.HashOf(Random.Next(log.Count))))],
-            4 => [Decision(obj, owner, on, new Change.Gives(Person.Id, Right.Manage), new Change.Brings(Card.Make(Person, Accomplice)))],
+            3 => [Decision(obj, owner, on, new Change.UndoEntry(log.HashOf(Random.Next(log.Count))))],
+            4 => [Decision(obj, owner, on, new Change.GrantRight(Person.Id, Right.Manage), new Change.AddDevice(Card.Create(Person, Accomplice)))],
             5 => Note(obj, owner, on),
             _ => Content(obj, owner, on),
         };

@@ -34,7 +34,7 @@ internal sealed class Refuser(PeerWorld world, string name, int seed, Team team)
         foreach (var victim in World.All) if (victim.IsUp) victim.Tab.RemovePeer(Address);
     }
 
-    public void Take(IFrames frames) => Begin(frames, new ResponderHandshake(new(Key, [KeyAgreement.Original]), new SeededRandom(Random.Next())), () => { });
+    public void Take(IFrameTransport frames) => Begin(frames, new ResponderHandshake(new(Key, [KeyAgreement.Original]), new SeededRandom(Random.Next())), () => { });
 
     protected override bool Shares(string topic) => !_hasNothing;
 

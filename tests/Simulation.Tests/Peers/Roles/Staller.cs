@@ -22,7 +22,7 @@ internal sealed class Staller(PeerWorld world, string name, int seed, Team team)
     {
         if (line.Object != Team.Guarded || Peek(line.Object) is not { } replica) return;
         var advance = CapabilityPayloads.RefAdvance(Team.Capabilities, Position.Of([.. Enumerable.Range(0, _isWide ? Random.Next(900, 1_050) : 1).Select(_ => Invented())]));
-        var below = Operations.Entry(replica, ObjectTypes.Sign(replica.Object!, advance, replica.Log.FrontierVersion, Key), replica.Log.Frontier);
+        var below = Operations.Entry(replica, CommandHelpers.Sign(replica.Object!, advance, replica.Log.FrontierVersion, Key), replica.Log.Frontier);
         var above = Operations.Entry(replica, Literal.Map.Of(("action", "add"), ("text", new string((char)('a' + Random.Next(26)), 30_000))), [below.Hash]);
         line.Say(News([above.Hash], below, above));
     }

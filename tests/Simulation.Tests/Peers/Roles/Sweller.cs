@@ -26,7 +26,7 @@ internal sealed class Sweller(PeerWorld world, string name, int seed, Team team)
         // A type takes so much in one value, and many of them.
         for (int i = 0; i < Marks.Length; i++) text = text.Replace($"\"{Marks[i].Value}\"", $"[{i},{Numbers}]", StringComparison.Ordinal);
         var buffer = new JsonBuffer();
-        EntriesWriter.News(replica.Log.Frontier, [new(default, replica.Log.Frontier, Encoding.UTF8.GetBytes(text))], buffer);
+        EntriesWriter.WriteAnnouncement(replica.Log.Frontier, [new(default, replica.Log.Frontier, Encoding.UTF8.GetBytes(text))], buffer);
         line.Say(buffer.Written.ToArray());
     }
 

@@ -44,14 +44,14 @@ internal sealed class TextLiar(PeerWorld world, string name, int seed, Team team
     private Literal.Map SignedAs(RuleSet rules, Literal.Map payload, Replica replica)
     {
         var authored = payload.With(SignedPayload.Author, Key.KeyId.ToString());
-        return authored.With(SignedPayload.Signature, Convert.ToBase64String(Key.Sign(OriginalSignature.MessageOf(authored, rules, replica.Object!.Scope, replica.Log.Frontier))));
+        return authored.With(SignedPayload.Signature, Convert.ToBase64String(Key.Sign(TypeScriptSignature.MessageOf(authored, rules, replica.Object!.Scope, replica.Log.Frontier))));
     }
 
     private static byte[] Nested(int depth) => Encoding.ASCII.GetBytes($"{{\"a\":{new string('[', depth)}{new string(']', depth)}}}");
 
     private static readonly byte[][] Texts =
     [
-        Nested(Limits.JsonTextDepthMax), Nested(Limits.OriginalDepthMax), "{} {}"u8.ToArray(),
+        Nested(Limits.JsonTextDepthMax), Nested(Limits.TypeScriptDepthMax), "{} {}"u8.ToArray(),
         Encoding.ASCII.GetBytes($"\"{new string('a', Limits.PayloadBytesMax)}\""),
         Encoding.ASCII.GetBytes($"{{\"a\":[{string.Join(',', Enumerable.Repeat("1e20", 50_000))}]}}"),   // a number that others write in 21 digits
     ];

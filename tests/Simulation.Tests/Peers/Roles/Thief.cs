@@ -9,7 +9,7 @@ internal sealed class Thief(PeerWorld world, string name, int seed, Team team) :
 {
     private readonly MemberSecret _robbed = team.Diary!.People[seed % team.Diary.People.Length];
 
-    protected override void LetIn() => Diary.LetIn(Card.Make(_robbed, Device), Right.Read);
+    protected override void LetIn() => Diary.LetIn(Card.Create(_robbed, Device), Right.Read);
 
     protected override void SendAway() => Diary.Strike(World.Honest[0], _robbed, Device.Id);
 
@@ -18,13 +18,13 @@ internal sealed class Thief(PeerWorld world, string name, int seed, Team team) :
         var on = Earlier(log);
         switch (Random.Next(8))
         {
-            case 0: return [Decision(obj, Device, on, new Change.Gives(Person.Id, (Right)Random.Next(1, 4)), new Change.Brings(Card.Make(Person, Accomplice)))];
+            case 0: return [Decision(obj, Device, on, new Change.GrantRight(Person.Id, (Right)Random.Next(1, 4)), new Change.AddDevice(Card.Create(Person, Accomplice)))];
             case 1: return [Decision(obj, Device, on, new Change.Takes(Diary.People[Random.Next(Diary.People.Length)].Id, Right.Read))];
-            case 2: return [Decision(obj, Device, on, new Change.Undoes(log.HashOf(Random.Next(log.Count))))];
-            case 3: return [Decision(obj, Device, on, new Change.Brings(Card.Make(Person, Device)))];   // then it is nobody's
+            case 2: return [Decision(obj, Device, on, new Change.UndoEntry(log.HashOf(Random.Next(log.Count))))];
+            case 3: return [Decision(obj, Device, on, new Change.AddDevice(Card.Create(Person, Device)))];   // then it is nobody's
             case 4 when Diary.Links.Count > 0:
                 var (link, right) = Diary.Links[Random.Next(Diary.Links.Count)];
-                return [Decision(obj, Device, on, Diary.Joining(link, right, Card.Make(Person, Device), log.PositionOf(on)))];
+                return [Decision(obj, Device, on, Diary.Joining(link, right, Card.Create(Person, Device), log.PositionOf(on)))];
             case 5: return Content(obj, Accomplice, on);
             default: return Content(obj, Device, on);
         }

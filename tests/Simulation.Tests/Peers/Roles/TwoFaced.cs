@@ -30,6 +30,6 @@ internal sealed class TwoFaced(PeerWorld world, string name, int seed, Team team
         };
         if (asked.Start is null || Random.Next(2) == 0) return;
         Entry[] known = [.. asked.Start.Where(_own.ContainsKey).Select(hash => _own[hash])];
-        if (known.Length > 0 && EntriesWriter.CanAnswer(asked.RequestId)) line.Say(Answer(asked.RequestId, Random.Next(3), known));
+        if (known.Length > 0 && EntriesWriter.IsPackableRequestId(asked.RequestId)) line.Say(Answer(asked.RequestId, Random.Next(3), known));
     }
 }

@@ -16,8 +16,8 @@ internal sealed class Withholder(PeerWorld world, string name, int seed, Team te
         var salt = ContentHash.Parse(PrivateOperations.Name(Random));
         byte[] seed = Device.Derive("seed", salt.ToBytes());
         var epoch = Keyring.NameOf(seed, Device.Id, salt);
-        byte[] some = [.. Reader.At(obj, on).Where(_ => Random.Next(3) == 0).SelectMany(reader => KeyBox.Long(Device, salt, reader, seed, epoch, obj.Id))];
-        string text = Plaintext.Seal(JsonText.Write(Literal.Map.Of(("do", RandomOperations.Next(said, shown, Random)))), seed, obj.Id, Device.Id, salt);
+        byte[] some = [.. KeyRecipient.At(obj, on).Where(_ => Random.Next(3) == 0).SelectMany(reader => KeyBox.CreateLong(Device, salt, reader, seed, epoch, obj.Id))];
+        string text = ContentCipher.Encrypt(JsonText.Write(Literal.Map.Of(("do", RandomOperations.Next(said, shown, Random)))), seed, obj.Id, Device.Id, salt);
         return [Forgery(obj, salt, on, ("keys", new EpochKeys(epoch, new Dictionary<ContentHash, ContentHash>(), null, [], some).ToLiteral()), ("content", Literal.Map.Of(("epoch", epoch.ToString()), ("text", text))))];
     }
 }

@@ -12,35 +12,35 @@ namespace Hhs.Actors.BlindRelay;
 /// <param name="keepAlive">The interval at which each end is pinged.</param>
 internal sealed class RelayedConnections(int bytesPerSecond, TimeSpan keepAlive)
 {
-    private readonly RelayedBandwidth _pace = new(bytesPerSecond);
+    private readonly RelayedBandwidth _bandwidth = new(bytesPerSecond);
     private readonly Lock _lock = new();
     private readonly long _started = Stopwatch.GetTimestamp();
 
     /// <summary>Forwards messages in both directions until one end closes or stops responding.</summary>
-    public async Task RunAsync((WebSocket Socket, WatchedStream Bytes) one, (WebSocket Socket, WatchedStream Bytes) other)
+    public async Task RunAsync((WebSocket Socket, ReadCountingStream Bytes) one, (WebSocket Socket, ReadCountingStream Bytes) other)
     {
         using var end = new CancellationTokenSource();
         // The callback can run after the source has been disposed. Cancel would then throw on a timer thread and terminate the process, so use CancelAsync.
-        void Gone() => _ = end.CancelAsync();
-        using SilenceWatch fromOne = new(one.Socket, one.Bytes, keepAlive, Gone), fromOther = new(other.Socket, other.Bytes, keepAlive, Gone);
-        Pace share;
-        lock (_lock) share = _pace.Enter();
-        Task there = PassAsync(fromOne, other.Socket, share, end.Token), back = PassAsync(fromOther, one.Socket, share, end.Token);
-        await Task.WhenAny(there, back).ConfigureAwait(false);
-        end.CancelAfter(ClosingMax);   // The other end has been sent a close frame, but may still have data to send.
-        await Task.WhenAll(there, back).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        lock (_lock) _pace.Leave();
+        void OnDead() => _ = end.CancelAsync();
+        using DeadPeerDetector fromOne = new(one.Socket, one.Bytes, keepAlive, OnDead), fromOther = new(other.Socket, other.Bytes, keepAlive, OnDead);
+        TokenBucket share;
+        lock (_lock) share = _bandwidth.AddConnection();
+        Task forward = ForwardAsync(fromOne, other.Socket, share, end.Token), backward = ForwardAsync(fromOther, one.Socket, share, end.Token);
+        await Task.WhenAny(forward, backward).ConfigureAwait(false);
+        end.CancelAfter(CloseTimeout);   // The other end has been sent a close frame, but may still have data to send.
+        await Task.WhenAll(forward, backward).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_lock) _bandwidth.RemoveConnection();
     }
 
-    private async Task PassAsync(SilenceWatch from, WebSocket to, Pace share, CancellationToken cancel)
+    private async Task ForwardAsync(DeadPeerDetector from, WebSocket to, TokenBucket share, CancellationToken cancel)
     {
-        byte[] buffer = new byte[TurnBytes];
+        byte[] buffer = new byte[ChunkBytes];
         try
         {
             while (await from.ReceiveAsync(buffer, cancel).ConfigureAwait(false) is { MessageType: not WebSocketMessageType.Close } part)
             {
                 TimeSpan wait;
-                lock (_lock) wait = _pace.Take(share, part.Count, Stopwatch.GetElapsedTime(_started));
+                lock (_lock) wait = _bandwidth.Take(share, part.Count, Stopwatch.GetElapsedTime(_started));
                 if (wait > TimeSpan.Zero) await Task.Delay(wait, cancel).ConfigureAwait(false);
                 await to.SendAsync(buffer.AsMemory(0, part.Count), part.MessageType, part.EndOfMessage, cancel).ConfigureAwait(false);
             }
@@ -52,6 +52,6 @@ internal sealed class RelayedConnections(int bytesPerSecond, TimeSpan keepAlive)
         await to.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private const int TurnBytes = 64 << 10;
-    private static readonly TimeSpan ClosingMax = TimeSpan.FromSeconds(5);
+    private const int ChunkBytes = 64 << 10;
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 }

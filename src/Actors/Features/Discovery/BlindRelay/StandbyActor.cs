@@ -17,10 +17,10 @@ internal sealed class StandbyActor : SecureLinkActor
     private readonly StandbySetup _setup;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _ended = new();
-    private readonly NetworkWatch _network;
-    private int _answering;
-    private bool _isStanding;
-    private string? _trouble;
+    private readonly NetworkMonitor _network;
+    private int _pendingAnswers;
+    private bool _isRegistered;
+    private string? _error;
 
     public static Props Props(StandbySetup setup) => Akka.Actor.Props.Create(() => new StandbyActor(setup));
 
@@ -28,25 +28,25 @@ internal sealed class StandbyActor : SecureLinkActor
     {
         _setup = setup;
         _network = new(Self);
-        Receive<NetworkWatch.Changed>(_ => { });
+        Receive<NetworkMonitor.Changed>(_ => { });
         Receive<Dialled>(dialled =>
-            Begin(dialled.Connection.Take(), new InitiatorHandshake(setup.Handshake, setup.Random, new(setup.Relay.KeyId)), setup.Patience));
+            Begin(dialled.Connection.Take(), new InitiatorHandshake(setup.Handshake, setup.Random, new(setup.Relay.KeyId)), setup.HandshakeTimeout));
         Receive<DialFailed>(failed =>
         {
-            _trouble = failed.Why;
+            _error = failed.Reason;
             Context.Stop(Self);
         });
     }
 
     private sealed record Dialled(DialledConnection Connection);
 
-    private sealed record DialFailed(string Why);
+    private sealed record DialFailed(string Reason);
 
     private sealed record Answered(DialledConnection? Connection);
 
     protected override void PreStart()
     {
-        var address = RelayedAddress.At(_setup.Relay.Endpoint, RelayedAddress.StandPath);
+        var address = RelayedAddress.At(_setup.Relay.Endpoint, RelayedAddress.RegisterPath);
         DialledConnection.DialAsync(_setup.Transport, address, _ended.Token).PipeTo(
             Self,
             success: connection => new Dialled(connection),
@@ -61,13 +61,13 @@ internal sealed class StandbyActor : SecureLinkActor
     {
         _network.Dispose();
         _ended.Cancel();
-        string why = _trouble ?? Ending?.Detail ?? ClosedBecause;
-        if (_isStanding) _log.Info("Peers cannot reach this node through {0} for now: {1}", _setup.Relay, why);
-        else Context.System.EventStream.Publish(new BlindRelayStatus(_setup.Relay, why, Ending));
+        string why = _error ?? CloseReason?.Detail ?? RemoteCloseMessage;
+        if (_isRegistered) _log.Info("Peers cannot reach this node through {0} for now: {1}", _setup.Relay, why);
+        else Context.System.EventStream.Publish(new BlindRelayStatus(_setup.Relay, why, CloseReason));
         base.PostStop();
     }
 
-    protected override void OnSecured(VerifiedPeer remote) => Say(new BlindRelayMessage.Stand(_setup.Secret).Write());
+    protected override void OnSecured(VerifiedPeer remote) => Send(new BlindRelayMessage.Stand(_setup.Secret).Write());
 
     protected override void OnMessage(ReadOnlySpan<byte> bytes)
     {
@@ -78,41 +78,41 @@ internal sealed class StandbyActor : SecureLinkActor
         }
         switch (message)
         {
-            case BlindRelayMessage.Standing when !_isStanding:
-                Stay();
-                _isStanding = true;
-                Context.Parent.Tell(new StandbyKeeperActor.Standing());
+            case BlindRelayMessage.Standing when !_isRegistered:
+                CancelDeadline();
+                _isRegistered = true;
+                Context.Parent.Tell(new StandbyKeeperActor.Registered());
                 _log.Info("Peers can now reach this node through the relay {0}", _setup.Relay);
                 Context.System.EventStream.Publish(new BlindRelayStatus(_setup.Relay, null));
                 break;
             case BlindRelayMessage.Refused(var reason): End(new(RejectCode.Declined, reason)); break;
-            case BlindRelayMessage.Call(var ticket) when _isStanding && _answering < AnsweringMax:
-                _answering++;
+            case BlindRelayMessage.Call(var ticket) when _isRegistered && _pendingAnswers < PendingAnswersMax:
+                _pendingAnswers++;
                 DialledConnection.DialAsync(_setup.Transport, RelayedAddress.At(_setup.Relay.Endpoint, RelayedAddress.AnswerPath, ticket), _ended.Token)
                     .PipeTo(Self, success: connection => new Answered(connection), failure: _ => new Answered(null));
                 break;
         }
     }
 
-    protected override void ReceiveMore()
+    protected override void RegisterOpenHandlers()
     {
         Receive<Answered>(answered =>
         {
-            _answering--;
-            if (answered.Connection is { } connection) _setup.Mesh.Tell(new MeshActor.Accepted(connection.Take(), IsThroughDoor: true));
+            _pendingAnswers--;
+            if (answered.Connection is { } connection) _setup.Mesh.Tell(new MeshActor.Accepted(connection.Take(), IsRelayed: true));
         });
-        Receive<NetworkWatch.Changed>(_ =>
+        Receive<NetworkMonitor.Changed>(_ =>
         {
             // After this machine was suspended, the relay may have dropped the connection. Sending a message detects that sooner than the next ping.
-            if (_isStanding && !IsStranded) Say(new BlindRelayMessage.Stand(_setup.Secret).Write());
+            if (_isRegistered && !IsStranded) Send(new BlindRelayMessage.Stand(_setup.Secret).Write());
             if (!IsStranded) return;
-            _trouble = "this machine has another address now";
+            _error = "this machine has another address now";
             Context.Stop(Self);
         });
     }
 
     // Limits concurrent dials. A relay that invents callers can make this node dial only the relay itself, and only this many times at once.
-    private const int AnsweringMax = 16;
+    private const int PendingAnswersMax = 16;
 }
 
 /// <summary>Dependencies and settings of a node's stand-by connection to a blind relay.</summary>
@@ -122,6 +122,7 @@ internal sealed class StandbyActor : SecureLinkActor
 /// <param name="Random">The source of randomness for the handshake.</param>
 /// <param name="Transport">The transport that dials the relay.</param>
 /// <param name="Mesh">The mesh, which receives the connections of callers.</param>
-/// <param name="Patience">The timeout for the handshake, and for the relay's first reply after it.</param>
+/// <param name="HandshakeTimeout">The timeout for the handshake, and for the relay's first reply after it.</param>
 internal sealed record StandbySetup(
-    PeerAddress Relay, ReadOnlyMemory<byte> Secret, HandshakeSettings Handshake, IRandomSource Random, ITransport Transport, IActorRef Mesh, TimeSpan Patience);
+    PeerAddress Relay, ReadOnlyMemory<byte> Secret, HandshakeSettings Handshake, IRandomSource Random,
+    ITransport Transport, IActorRef Mesh, TimeSpan HandshakeTimeout);

@@ -14,8 +14,8 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
 {
     private readonly StandbySetup _setup;
     private readonly Dialler _dialler;
-    private readonly NetworkWatch _network;
-    private TimeSpan? _standingSince;
+    private readonly NetworkMonitor _network;
+    private TimeSpan? _registeredSince;
 
     public static Props Props(StandbySetup setup, DialSettings settings) => Akka.Actor.Props.Create(() => new StandbyKeeperActor(setup, settings));
 
@@ -25,13 +25,13 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
         (_setup, _dialler) = (setup, new(setup.Handshake.Own.KeyId, default, settings, setup.Random));
         _network = new(Self);
         Receive<Tick>(_ => _dialler.TimerFired(Now));
-        Receive<Standing>(_ => _standingSince = Now);
-        Receive<Terminated>(_ => _dialler.Ended(Connection, new(null, Now - _standingSince), Now));
-        Receive<NetworkWatch.Changed>(_ => _dialler.Woken(Now));
+        Receive<Registered>(_ => _registeredSince = Now);
+        Receive<Terminated>(_ => _dialler.Ended(Connection, new(null, Now - _registeredSince), Now));
+        Receive<NetworkMonitor.Changed>(_ => _dialler.Woken(Now));
     }
 
     /// <summary>Sent by the child actor when the relay has registered this node, so that callers can reach it.</summary>
-    internal sealed record Standing;
+    internal sealed record Registered;
 
     private sealed record Tick;
 
@@ -39,14 +39,14 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
 
     protected override void PreStart()
     {
-        _dialler.Keep(_setup.Relay.ToDestination(), Now);
-        CarryOut();
+        _dialler.AddPersistent(_setup.Relay.ToDestination(), Now);
+        ExecuteEffects();
     }
 
     protected override bool AroundReceive(Receive receive, object message)
     {
         bool handled = base.AroundReceive(receive, message);
-        CarryOut();
+        ExecuteEffects();
         return handled;
     }
 
@@ -55,13 +55,13 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
     protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("The connection to a relay failed");
 
     // Only timer and dial effects need handling, because the child actor connects, watches the network and reports errors itself.
-    private void CarryOut()
+    private void ExecuteEffects()
     {
         while (_dialler.TryTake(out var effect))
         {
             if (effect is DialEffect.ArmTimer(var after)) Timers.StartSingleTimer(nameof(Tick), new Tick(), after);
             if (effect is not DialEffect.Dial(var relay)) continue;
-            _standingSince = null;
+            _registeredSince = null;
             _dialler.Connected(relay, Connection, Now);
             Context.Watch(Context.ActorOf(StandbyActor.Props(_setup), Connection.Text));
         }

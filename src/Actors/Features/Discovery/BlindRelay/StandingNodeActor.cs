@@ -9,27 +9,27 @@ namespace Hhs.Actors.BlindRelay;
 /// <summary>A blind relay's connection to one node that stands by. Authenticates the node, and notifies it of calls.</summary>
 internal sealed class StandingNodeActor(BlindRelaySetup setup, IFrameConnection connection) : SecureLinkActor("tells a node that stands by of callers")
 {
-    private readonly IActorRef _doors = Context.Parent;
+    private readonly IActorRef _relay = Context.Parent;
     private VerifiedPeer _remote = null!;
 
     public static Props Props(BlindRelaySetup setup, IFrameConnection connection) => Akka.Actor.Props.Create(() => new StandingNodeActor(setup, connection));
 
-    protected override void PreStart() => Begin(connection, new ResponderHandshake(setup.Handshake, setup.Random), setup.Patience);
+    protected override void PreStart() => Begin(connection, new ResponderHandshake(setup.Handshake, setup.Random), setup.HandshakeTimeout);
 
     protected override void OnSecured(VerifiedPeer remote) => _remote = remote;
 
     protected override void OnMessage(ReadOnlySpan<byte> bytes)
     {
         if (!BlindRelayMessage.TryRead(bytes, out var message, out var why)) End(why);
-        else if (message is BlindRelayMessage.Stand(var secret)) _doors.Tell(new BlindRelayActor.Stand(_remote.KeyId, connection.Remote, secret));
+        else if (message is BlindRelayMessage.Stand(var secret)) _relay.Tell(new BlindRelayActor.RegisterStandby(_remote.KeyId, connection.Remote, secret));
     }
 
-    protected override void ReceiveMore()
+    protected override void RegisterOpenHandlers()
     {
         Receive<BlindRelayMessage>(message =>
         {
-            if (message is BlindRelayMessage.Standing) Stay();
-            Say(message.Write());
+            if (message is BlindRelayMessage.Standing) CancelDeadline();
+            Send(message.Write());
             if (message is BlindRelayMessage.Refused(var why)) End(new(RejectCode.Declined, why));
         });
     }

@@ -10,7 +10,7 @@ namespace Hhs.Actors.LocalDiscovery;
 internal sealed class LanSocket : IDisposable
 {
     private readonly Socket _socket;
-    private readonly HashSet<long> _joined = [];
+    private readonly HashSet<long> _joinedScopes = [];
 
     /// <exception cref="SocketException">Another program uses the port exclusively.</exception>
     /// <exception cref="InvalidOperationException">The environment variable <c>HHS_LAN</c> disables local discovery.</exception>
@@ -22,7 +22,7 @@ internal sealed class LanSocket : IDisposable
         if (family == AddressFamily.InterNetwork) _socket.EnableBroadcast = true;
         try
         {
-            _socket.Bind(Anybody(family));
+            _socket.Bind(AnyEndpoint(family));
         }
         catch
         {
@@ -34,11 +34,11 @@ internal sealed class LanSocket : IDisposable
     /// <summary>
     /// Receives the next announcement. Call this again only after handling the result, so that excess packets are dropped instead of queued.
     /// </summary>
-    public Task<(Announcement Said, IPAddress From)> HearAsync() => HearAsync(_socket);
+    public Task<(Announcement Said, IPAddress From)> ReceiveAsync() => ReceiveAsync(_socket);
 
     /// <summary>Receives the next announcement from a socket, and skips all other packets.</summary>
     /// <exception cref="SocketException">The socket itself has failed.</exception>
-    internal static async Task<(Announcement Said, IPAddress From)> HearAsync(Socket socket)
+    internal static async Task<(Announcement Said, IPAddress From)> ReceiveAsync(Socket socket)
     {
         byte[] buffer = new byte[Announcement.Length + 1];   // The extra byte reveals a packet that is too long.
         while (true)
@@ -46,8 +46,9 @@ internal sealed class LanSocket : IDisposable
             try
             {
                 // Always yield, so that a flood of packets cannot block the caller's thread.
-                var heard = await socket.ReceiveFromAsync(buffer, Anybody(socket.AddressFamily)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-                if (Announcement.TryRead(buffer.AsSpan(0, heard.ReceivedBytes), out var said, out _)) return (said, ((IPEndPoint)heard.RemoteEndPoint).Address);
+                var received = await socket.ReceiveFromAsync(buffer, AnyEndpoint(socket.AddressFamily)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                if (Announcement.TryRead(buffer.AsSpan(0, received.ReceivedBytes), out var announcement, out _))
+                    return (announcement, ((IPEndPoint)received.RemoteEndPoint).Address);
             }
             catch (SocketException failure) when (failure.SocketErrorCode is SocketError.MessageSize or SocketError.ConnectionReset or SocketError.NetworkReset)
             {
@@ -59,14 +60,15 @@ internal sealed class LanSocket : IDisposable
     /// <summary>
     /// Broadcasts a packet on a network, and joins its multicast group for IPv6. Returns false if sending fails. Skips a network of the other address family.
     /// </summary>
-    public bool TrySay(LocalNetwork network, ReadOnlySpan<byte> bytes)
+    public bool TryBroadcast(LocalNetwork network, ReadOnlySpan<byte> bytes)
     {
-        if (network.Own.AddressFamily != _socket.AddressFamily) return true;
+        if (network.LocalAddress.AddressFamily != _socket.AddressFamily) return true;
         try
         {
-            if (network.All.AddressFamily == AddressFamily.InterNetworkV6 && _joined.Add(network.All.ScopeId))
-                _socket.SetSocketOption(SocketOptionLevel.IPv6, SocketOptionName.AddMembership, new IPv6MulticastOption(network.All, network.All.ScopeId));
-            _socket.SendTo(bytes, new IPEndPoint(network.All, Port));
+            if (network.Broadcast.AddressFamily == AddressFamily.InterNetworkV6 && _joinedScopes.Add(network.Broadcast.ScopeId))
+                _socket.SetSocketOption(SocketOptionLevel.IPv6, SocketOptionName.AddMembership,
+                    new IPv6MulticastOption(network.Broadcast, network.Broadcast.ScopeId));
+            _socket.SendTo(bytes, new IPEndPoint(network.Broadcast, Port));
             return true;
         }
         catch (SocketException)
@@ -77,7 +79,7 @@ internal sealed class LanSocket : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private static IPEndPoint Anybody(AddressFamily family) => new(family == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, Port);
+    private static IPEndPoint AnyEndpoint(AddressFamily family) => new(family == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, Port);
 
     /// <summary>The UDP port of local discovery. A node also accepts connections on the TCP port with this number, if that port is free.</summary>
     public const int Port = 24843;

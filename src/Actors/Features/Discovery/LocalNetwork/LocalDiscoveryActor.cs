@@ -23,18 +23,18 @@ namespace Hhs.Actors.LocalDiscovery;
 internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 {
     private readonly LocalDiscoverySetup _setup;
-    private readonly LocalPeers _neighbourhood;
-    private readonly MetPeers _met;
+    private readonly LocalPeers _localPeers;
+    private readonly KnownPeerStore _storedPeers;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Listeners _listeners = new();
     private readonly List<LanSocket> _sockets = [];
-    private readonly NetworkWatch _watch;
+    private readonly NetworkMonitor _networkMonitor;
     private volatile Announcer? _announcer;   // Null until there is a port to announce. Volatile, because the listener's threads read it.
     private IReadOnlyList<LocalNetwork> _networks = [];
     private HashSet<ContentHash> _carried = [];
-    private Dictionary<ContentHash, HashSet<KeyId>> _toKeep = [];
-    private bool _isKeeping;
-    private Socket? _door;
+    private Dictionary<ContentHash, HashSet<KeyId>> _unsaved = [];
+    private bool _isSaving;
+    private Socket? _listenSocket;
     private int? _port;
 
     public static Props Props(LocalDiscoverySetup setup) => Akka.Actor.Props.Create(() => new LocalDiscoveryActor(setup));
@@ -42,115 +42,115 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     public LocalDiscoveryActor(LocalDiscoverySetup setup)
     {
         ActorNote.Begin(Context, "finds peers on the local network");
-        (_setup, _neighbourhood, _met) = (setup, new(setup.Self), new(setup.Journal));
-        _watch = new(Self);
-        foreach (var key in setup.Named) _neighbourhood.LearnForAll(key);
+        (_setup, _localPeers, _storedPeers) = (setup, new(setup.Self), new(setup.Journal));
+        _networkMonitor = new(Self);
+        foreach (var key in setup.ConfiguredPeers) _localPeers.LearnForAll(key);
         ReceiveKnown();
-        Receive<GetNear>(_ => Sender.Tell(new Near(_port, [.. _networks.Select(network => network.Own)], _neighbourhood.All(Now))));
-        Receive<DiscoveryProtocol.Find>(find => Name(find.Topic));
+        Receive<GetNearbyNodes>(_ => Sender.Tell(new NearbyNodes(_port, [.. _networks.Select(network => network.LocalAddress)], _localPeers.All(Now))));
+        Receive<DiscoveryProtocol.Find>(find => ReportCandidates(find.Topic));
         Receive<MeshProtocol.TopicLeft>(_ => { });   // A peer that has left is remembered, because it may return.
         Receive<MeshProtocol.Introduced>(_ => { });
-        Receive<AnswerCallers>(_ => OnAnswerCallers());
-        Receive<Answering>(_ => { });
-        Receive<NotAnswering>(failed => _log.Warning("Peers on the local network cannot connect to this node: {0}", failed.Why));
-        Receive<NetworkWatch.Changed>(_ => LookAtNetworks());
-        Receive<SayTick>(_ => Say());
-        Receive<HearTick>(tick => Hear(tick.Socket));
-        Receive<Heard>(OnHeard);
-        Receive<Deaf>(deaf => Timers.StartSingleTimer(deaf.Socket, new HearTick(deaf.Socket), HearAgainAfter));
+        Receive<StartWebServer>(_ => OnStartWebServer());
+        Receive<WebServerStarted>(_ => { });
+        Receive<WebServerFailed>(failed => _log.Warning("Peers on the local network cannot connect to this node: {0}", failed.Reason));
+        Receive<NetworkMonitor.Changed>(_ => RefreshNetworks());
+        Receive<AnnounceTick>(_ => Announce());
+        Receive<ReceiveTick>(tick => ReceiveNext(tick.Socket));
+        Receive<AnnouncementReceived>(OnAnnouncementReceived);
+        Receive<ReceiveFailed>(failed => Timers.StartSingleTimer(failed.Socket, new ReceiveTick(failed.Socket), ReceiveRetryDelay));
     }
 
     /// <summary>Searches the local network for the peers of an object, by asking all nearby nodes to announce themselves.</summary>
     /// <param name="Topic">The id of the object.</param>
     /// <param name="Keys">The keys of the peers that sync the object.</param>
-    /// <param name="IsToBegin">True to start local discovery for this search even if the settings do not enable it.</param>
-    internal sealed record Seek(ContentHash Topic, IReadOnlyList<KeyId> Keys, bool IsToBegin);
+    /// <param name="StartsDiscovery">True to start local discovery for this search even if the settings do not enable it.</param>
+    internal sealed record Seek(ContentHash Topic, IReadOnlyList<KeyId> Keys, bool StartsDiscovery);
 
     /// <summary>Reports the objects that a key syncs, according to peer exchange. An empty list means that the key has been forgotten.</summary>
     internal sealed record Introduced(KeyId Key, IReadOnlyList<ContentHash> Topics);
 
-    /// <summary>Asks for the nodes that were seen on the local network. The reply is <see cref="Near"/>.</summary>
-    internal sealed record GetNear;
+    /// <summary>Asks for the nodes that were seen on the local network. The reply is <see cref="NearbyNodes"/>.</summary>
+    internal sealed record GetNearbyNodes;
 
     /// <summary>The nodes whose announcements were received on the local network.</summary>
     /// <param name="Port">The TCP port on which this node accepts local peers, or null if it is not listening.</param>
     /// <param name="Own">This node's addresses on the local networks.</param>
     /// <param name="Nodes">The other nodes. The key is null for a node that is not recognized.</param>
-    internal sealed record Near(int? Port, IReadOnlyList<IPAddress> Own, IReadOnlyList<(string At, KeyId? Key, TimeSpan Ago)> Nodes);
+    internal sealed record NearbyNodes(int? Port, IReadOnlyList<IPAddress> Own, IReadOnlyList<(string At, KeyId? Key, TimeSpan Ago)> Nodes);
 
-    private sealed record Known(IReadOnlyList<(ContentHash Topic, IReadOnlyList<KeyId> Keys)> Topics);
+    private sealed record KnownPeersLoaded(IReadOnlyList<(ContentHash Topic, IReadOnlyList<KeyId> Keys)> Topics);
 
-    private sealed record Kept;
+    private sealed record PeersSaved;
 
-    private sealed record AnswerCallers
+    private sealed record StartWebServer
     {
-        public static readonly AnswerCallers Instance = new();
+        public static readonly StartWebServer Instance = new();
     }
 
-    private sealed record Answering
+    private sealed record WebServerStarted
     {
-        public static readonly Answering Instance = new();
+        public static readonly WebServerStarted Instance = new();
     }
 
-    private sealed record NotAnswering(string Why);
+    private sealed record WebServerFailed(string Reason);
 
-    private sealed record Heard(LanSocket Socket, Announcement Said, IPAddress From);
+    private sealed record AnnouncementReceived(LanSocket Socket, Announcement Announcement, IPAddress From);
 
-    private sealed record Deaf(LanSocket Socket);
+    private sealed record ReceiveFailed(LanSocket Socket);
 
-    private sealed record HearTick(LanSocket Socket);
+    private sealed record ReceiveTick(LanSocket Socket);
 
-    private sealed record SayTick;
+    private sealed record AnnounceTick;
 
     /// <summary>Returns whether an address points at the listener of a node's local discovery.</summary>
-    internal static bool IsOfNeighbour(Uri address) => address.AbsolutePath.StartsWith($"/{Announcement.KnockPath}/", StringComparison.Ordinal);
+    internal static bool IsLocalDiscoveryAddress(Uri address) => address.AbsolutePath.StartsWith($"/{Announcement.KnockPath}/", StringComparison.Ordinal);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
     {
-        _networks = LocalNetwork.Now();
+        _networks = LocalNetwork.Current();
         foreach (var family in (AddressFamily[])[AddressFamily.InterNetwork, AddressFamily.InterNetworkV6]) Open(family);
         Listen();
     }
 
     protected override void PostStop()
     {
-        _watch.Dispose();
+        _networkMonitor.Dispose();
         foreach (var socket in _sockets) socket.Dispose();
-        _listeners.Close(ListenersStop);
-        _door?.Dispose();
+        _listeners.Close(ListenerStopTimeout);
+        _listenSocket?.Dispose();
     }
 
     private void ReceiveKnown()
     {
         Receive<DiscoveryProtocol.Carried>(OnCarried);
-        Receive<MeshProtocol.AddPeer>(add => _neighbourhood.LearnForAll(new(add.Address.KeyId)));
+        Receive<MeshProtocol.AddPeer>(add => _localPeers.LearnForAll(new(add.Address.KeyId)));
         Receive<MeshProtocol.TopicJoined>(OnJoined);
         Receive<Introduced>(introduced =>
         {
-            if (_neighbourhood.Introduce(introduced.Key, introduced.Topics)) foreach (var topic in introduced.Topics) Name(topic);
+            if (_localPeers.Introduce(introduced.Key, introduced.Topics)) foreach (var topic in introduced.Topics) ReportCandidates(topic);
         });
         Receive<Seek>(seek =>
         {
-            foreach (var key in seek.Keys) _neighbourhood.Learn(key, seek.Topic);
-            Name(seek.Topic);
-            _announcer?.Ask(Now);
-            SayInTime();
+            foreach (var key in seek.Keys) _localPeers.Learn(key, seek.Topic);
+            ReportCandidates(seek.Topic);
+            _announcer?.StartQuery(Now);
+            ScheduleAnnouncement();
         });
-        Receive<Known>(known =>
+        Receive<KnownPeersLoaded>(known =>
         {
             foreach (var (topic, keys) in known.Topics.Where(one => _carried.Contains(one.Topic)))
             {
-                foreach (var key in keys) _neighbourhood.Learn(key, topic);
-                Name(topic);
+                foreach (var key in keys) _localPeers.Learn(key, topic);
+                ReportCandidates(topic);
             }
         });
-        Receive<Status.Failure>(unread => _log.Warning("Local discovery recognizes no peers, since the store could not be read: {0}", unread.Cause.Message));
-        Receive<Kept>(_ =>
+        Receive<Status.Failure>(failure => _log.Warning("Local discovery recognizes no peers, since the store could not be read: {0}", failure.Cause.Message));
+        Receive<PeersSaved>(_ =>
         {
-            _isKeeping = false;
-            Keep();
+            _isSaving = false;
+            SavePeers();
         });
     }
 
@@ -158,48 +158,48 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     {
         var before = _carried;
         _carried = [.. carried.Topics];
-        foreach (var gone in before.Except(_carried)) _neighbourhood.Forget(gone);
+        foreach (var removed in before.Except(_carried)) _localPeers.Forget(removed);
         ContentHash[] added = [.. _carried.Except(before)];
         if (added.Length == 0) return;
-        StoreThreads.AskAsync(Context.System, () => new Known([.. added.Select(topic => (topic, _met.KeysOf(topic)))])).PipeTo(Self);
+        StoreThreads.RunAsync(Context.System, () => new KnownPeersLoaded([.. added.Select(topic => (topic, _storedPeers.KeysOf(topic)))])).PipeTo(Self);
     }
 
     private void OnJoined(MeshProtocol.TopicJoined joined)
     {
-        if (!ContentHash.TryParse(joined.Topic, out var topic) || !_neighbourhood.Learn(joined.KeyId, topic)) return;
-        if (!_toKeep.TryGetValue(topic, out var keys)) _toKeep.Add(topic, keys = []);
+        if (!ContentHash.TryParse(joined.Topic, out var topic) || !_localPeers.Learn(joined.KeyId, topic)) return;
+        if (!_unsaved.TryGetValue(topic, out var keys)) _unsaved.Add(topic, keys = []);
         keys.Add(joined.KeyId);
-        Keep();
+        SavePeers();
     }
 
     // Run only one write at a time, because the store may be slow or unavailable.
-    private void Keep()
+    private void SavePeers()
     {
-        if (_isKeeping || _toKeep.Count == 0) return;
-        var keep = _toKeep;
-        (_toKeep, _isKeeping) = ([], true);
-        StoreThreads.AskAsync(Context.System, () =>
+        if (_isSaving || _unsaved.Count == 0) return;
+        var batch = _unsaved;
+        (_unsaved, _isSaving) = ([], true);
+        StoreThreads.RunAsync(Context.System, () =>
         {
-            foreach (var (topic, keys) in keep) _met.Add(topic, keys);
-            return new Kept();
-        }).PipeTo(Self, failure: _ => new Kept());   // A failed write is not retried, because the peers will be met again.
+            foreach (var (topic, keys) in batch) _storedPeers.Add(topic, keys);
+            return new PeersSaved();
+        }).PipeTo(Self, failure: _ => new PeersSaved());   // A failed write is not retried, because the peers will be met again.
     }
 
-    private void Name(ContentHash topic)
+    private void ReportCandidates(ContentHash topic)
     {
-        if (_neighbourhood.Near(topic, Now) is { Count: > 0 } near) _setup.Discovery.Tell(new DiscoveryProtocol.Found(topic, near));
+        if (_localPeers.CandidatesFor(topic, Now) is { Count: > 0 } near) _setup.Discovery.Tell(new DiscoveryProtocol.Found(topic, near));
     }
 
     // Bind the socket first, so that the port can be announced before the web server has started. Early connections wait in the socket's backlog.
     private void Listen()
     {
-        _door = Bind(LanSocket.Port) ?? Bind(0);   // Another node on this machine may already use the default port.
-        if (_door is null) return;
-        _port = ((IPEndPoint)_door.LocalEndPoint!).Port;
+        _listenSocket = Bind(LanSocket.Port) ?? Bind(0);   // Another node on this machine may already use the default port.
+        if (_listenSocket is null) return;
+        _port = ((IPEndPoint)_listenSocket.LocalEndPoint!).Port;
         _announcer = new(_setup.Self, _port.Value, _setup.Random);
-        _announcer.Ask(Now);
-        Say();
-        Timers.StartSingleTimer(nameof(AnswerCallers), AnswerCallers.Instance, _setup.AnswerAfter);
+        _announcer.StartQuery(Now);
+        Announce();
+        Timers.StartSingleTimer(nameof(StartWebServer), StartWebServer.Instance, _setup.WebServerDelay);
     }
 
     private Socket? Bind(int port)
@@ -219,15 +219,15 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         }
     }
 
-    private void OnAnswerCallers()
+    private void OnStartWebServer()
     {
         var mesh = _setup.Mesh;
-        var transport = new WebSocketTransport(_setup.Limits) { Bound = _door, Paths = RefuseStrangers };
+        var transport = new WebSocketTransport(_setup.Limits) { BoundSocket = _listenSocket, PathHandler = RefuseUnknownClients };
         _listeners.Open(transport, new Uri($"ws://0.0.0.0:{_port}"), connection => mesh.Tell(new MeshActor.Accepted(connection)))
-            .PipeTo(Self, success: _ => Answering.Instance, failure: why => new NotAnswering(why.GetBaseException().Message));
+            .PipeTo(Self, success: _ => WebServerStarted.Instance, failure: why => new WebServerFailed(why.GetBaseException().Message));
     }
 
-    private Task? RefuseStrangers(WebSocketRequest request)
+    private Task? RefuseUnknownClients(WebSocketRequest request)
     {
         if (request.Path is [Announcement.KnockPath, var knock] && _announcer?.Knocks.Contains(knock) == true) return null;
         request.Refuse(NotFound);
@@ -240,7 +240,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         {
             var socket = new LanSocket(family);
             _sockets.Add(socket);
-            Hear(socket);
+            ReceiveNext(socket);
         }
         catch (SocketException failure)
         {
@@ -249,68 +249,69 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         }
     }
 
-    private void Hear(LanSocket socket) =>
-        socket.HearAsync().PipeTo(Self, success: heard => new Heard(socket, heard.Said, heard.From), failure: _ => new Deaf(socket));
+    private void ReceiveNext(LanSocket socket) =>
+        socket.ReceiveAsync().PipeTo(Self, success: received => new AnnouncementReceived(socket, received.Said, received.From), failure: _ =>
+            new ReceiveFailed(socket));
 
-    private void OnHeard(Heard heard)
+    private void OnAnnouncementReceived(AnnouncementReceived received)
     {
-        Hear(heard.Socket);
-        var said = heard.Said;
+        ReceiveNext(received.Socket);
+        var announcement = received.Announcement;
         // Ignore packets from outside the local networks, so that a remote sender cannot make this node dial its address.
-        if (!_networks.Any(network => network.Has(heard.From))) return;
-        string host = heard.From.AddressFamily == AddressFamily.InterNetwork ? $"{heard.From}" : $"[{heard.From}]";
-        if (_neighbourhood.Hear(host, said, Now) is { } key)
+        if (!_networks.Any(network => network.Contains(received.From))) return;
+        string host = received.From.AddressFamily == AddressFamily.InterNetwork ? $"{received.From}" : $"[{received.From}]";
+        if (_localPeers.Receive(host, announcement, Now) is { } key)
         {
             _log.Info("{0} was found on this network, at {1}", key.Short, host);
             _setup.Mesh.Tell(new MeshProtocol.ProbePeer(key));   // The peer may have left the network over which it is currently connected.
-            foreach (var topic in _carried.Where(topic => _neighbourhood.TakesPart(key, topic))) Name(topic);
+            foreach (var topic in _carried.Where(topic => _localPeers.SyncsTopic(key, topic))) ReportCandidates(topic);
         }
-        if (!said.Asks || _announcer?.IsOwn(said) != false) return;
-        _announcer.Answer(Now);
-        SayInTime();
+        if (!announcement.IsQuery || _announcer?.IsOwn(announcement) != false) return;
+        _announcer.ScheduleReply(Now);
+        ScheduleAnnouncement();
     }
 
-    private void LookAtNetworks()
+    private void RefreshNetworks()
     {
-        var now = LocalNetwork.Now();
+        var now = LocalNetwork.Current();
         if (now.SequenceEqual(_networks)) return;
         _networks = now;
-        _announcer?.Renew(Now);
-        _announcer?.Ask(Now);
-        SayInTime();
+        _announcer?.RenewNonce(Now);
+        _announcer?.StartQuery(Now);
+        ScheduleAnnouncement();
     }
 
-    private void Say()
+    private void Announce()
     {
         if (_networks.Count == 0) return;   // The announcement is sent as soon as a network is available.
-        if (_announcer?.Next(Now) is { } said)
-            foreach (var network in _networks) foreach (var socket in _sockets) socket.TrySay(network, said.Bytes.Span);
-        SayInTime();
+        if (_announcer?.Next(Now) is { } announcement)
+            foreach (var network in _networks) foreach (var socket in _sockets) socket.TryBroadcast(network, announcement.Bytes.Span);
+        ScheduleAnnouncement();
     }
 
-    private void SayInTime()
+    private void ScheduleAnnouncement()
     {
         if (_announcer is not { } announcer) return;
         var wait = announcer.NextAt - Now;
-        Timers.StartSingleTimer(nameof(SayTick), new SayTick(), wait > TimeSpan.Zero ? wait : TimeSpan.Zero);
+        Timers.StartSingleTimer(nameof(AnnounceTick), new AnnounceTick(), wait > TimeSpan.Zero ? wait : TimeSpan.Zero);
     }
 
     private const int NotFound = 404;
-    private static readonly TimeSpan HearAgainAfter = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ListenersStop = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReceiveRetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ListenerStopTimeout = TimeSpan.FromSeconds(2);
 }
 
 /// <summary>Dependencies and settings of a <see cref="LocalDiscoveryActor"/>.</summary>
 /// <param name="Self">This node's key id.</param>
-/// <param name="Named">The configured peers, which may be asked for every object at any address.</param>
+/// <param name="ConfiguredPeers">The configured peers, which may be asked for every object at any address.</param>
 /// <param name="Random">The source of randomness for nonces.</param>
 /// <param name="Limits">The limits of each connection.</param>
 /// <param name="Mesh">The mesh, which receives inbound connections.</param>
 /// <param name="Discovery">The discovery actor, which receives the nearby peers as candidates.</param>
 /// <param name="Journal">The store, which holds invitations and the keys of earlier peers.</param>
 internal sealed record LocalDiscoverySetup(
-    KeyId Self, IReadOnlyList<KeyId> Named, IRandomSource Random, ConnectionLimits Limits, IActorRef Mesh, IActorRef Discovery, IJournal Journal)
+    KeyId Self, IReadOnlyList<KeyId> ConfiguredPeers, IRandomSource Random, ConnectionLimits Limits, IActorRef Mesh, IActorRef Discovery, IJournal Journal)
 {
     /// <summary>The delay before the web server starts to accept connections. A node that starts with a search uses it to run that search first.</summary>
-    public TimeSpan AnswerAfter { get; init; }
+    public TimeSpan WebServerDelay { get; init; }
 }

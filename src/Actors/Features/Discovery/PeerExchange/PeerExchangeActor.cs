@@ -23,14 +23,14 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     private readonly Introducer _introducer;
     private readonly Dictionary<PeerId, IActorRef> _sessions = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly NetworkWatch _watch;
-    private readonly FirstWords _firstWords = new();
-    private IActorRef _neighbours = ActorRefs.Nobody;
+    private readonly NetworkMonitor _networkMonitor;
+    private readonly PendingIntroductions _pendingIntroductions = new();
+    private IActorRef _localDiscovery = ActorRefs.Nobody;
     private Listening _listening = new([], []);
     private IReadOnlyList<AddressRange> _networks = [];
-    private string _place = "";
-    private TimeSpan _lookAt = TimeSpan.MaxValue;
-    private bool _isKeeping;
+    private string _networkFingerprint = "";
+    private TimeSpan _nextPollAt = TimeSpan.MaxValue;
+    private bool _isSaving;
 
     public static Props Props(PeerExchangeSetup setup) => Akka.Actor.Props.Create(() => new PeerExchangeActor(setup));
 
@@ -38,58 +38,58 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     {
         ActorNote.Begin(Context, "introduces members of the same objects to one another");
         (_setup, _introducer) = (setup, new(setup.Self, setup.PeersWanted));
-        _watch = new(Self);
+        _networkMonitor = new(Self);
         foreach (var member in setup.Members.All()) _introducer.Restore(member, Today);
-        ReceiveNews<DiscoveryProtocol.Carried>(carried => _introducer.Carry(carried.Topics, Now));
+        ReceiveNews<DiscoveryProtocol.Carried>(carried => _introducer.SetObjects(carried.Topics, Now));
         ReceiveNews<MeshProtocol.TopicJoined>(OnJoined);
         ReceiveNews<MeshProtocol.TopicLeft>(OnLeft);
         ReceiveNews<MeshProtocol.Introduced>(introduced =>
         {
-            _introducer.Heard(introduced.Peer, introduced.Whom, Now, Today);
-            _firstWords.Done(introduced.Peer);
+            _introducer.Receive(introduced.Peer, introduced.Whom, Now, Today);
+            _pendingIntroductions.Done(introduced.Peer);
         });
-        ReceiveNews<AwaitFirstWords>(_ => _firstWords.Await(Sender, Now));
-        ReceiveNews<OnLan>(lan =>
+        ReceiveNews<WaitForIntroductions>(_ => _pendingIntroductions.Await(Sender, Now));
+        ReceiveNews<LocalDiscoveryStarted>(lan =>
         {
-            (_neighbours, _introducer.IsNear) = (lan.Neighbours, true);
-            TellNeighbours(_introducer.Keys);
+            (_localDiscovery, _introducer.UsesLocalDiscovery) = (lan.LocalDiscovery, true);
+            NotifyLocalDiscovery(_introducer.Keys);
         });
         ReceiveNews<Listening>(listening =>
         {
             _listening = listening;
-            LookAtNetworks();
+            RefreshNetworks();
         });
-        ReceiveNews<NetworkWatch.Changed>(_ => LookAtNetworks());
+        ReceiveNews<NetworkMonitor.Changed>(_ => RefreshNetworks());
         ReceiveNews<Forget>(forget => _introducer.Forget(forget.Id));
-        ReceiveNews<Judged>(Tell);
-        ReceiveNews<Kept>(_ => _isKeeping = false);
-        Receive<Look>(_ => OnLook());
+        ReceiveNews<IntroductionAudience>(SendIntroductions);
+        ReceiveNews<PeersSaved>(_ => _isSaving = false);
+        Receive<Poll>(_ => OnPoll());
     }
 
     /// <summary>Reports the node's listening addresses and its addresses at blind relays.</summary>
-    internal sealed record Listening(IReadOnlyList<Uri> Addresses, IReadOnlyList<PeerAddress> Doors);
+    internal sealed record Listening(IReadOnlyList<Uri> Addresses, IReadOnlyList<PeerAddress> RelayedAddresses);
 
     /// <summary>Reports that local discovery has started, and names its actor.</summary>
-    internal sealed record OnLan(IActorRef Neighbours);
+    internal sealed record LocalDiscoveryStarted(IActorRef LocalDiscovery);
 
     /// <summary>Waits until the dialled peers have sent their first introductions or have timed out. The reply is <see cref="Status.Success"/>.</summary>
-    internal sealed record AwaitFirstWords;
+    internal sealed record WaitForIntroductions;
 
     /// <summary>Forgets the peers of an object that this node has dropped.</summary>
     internal sealed record Forget(ContentHash Id);
 
-    private sealed record Look
+    private sealed record Poll
     {
-        public static readonly Look Instance = new();
+        public static readonly Poll Instance = new();
     }
 
     /// <summary>
     /// Result of the privacy check before introductions are sent to a peer.
     /// Maps each object to the keys that may learn of each other, or to null if any key may.
     /// </summary>
-    private sealed record Judged(PeerId Peer, IReadOnlyDictionary<ContentHash, IReadOnlySet<KeyId>?> Members);
+    private sealed record IntroductionAudience(PeerId Peer, IReadOnlyDictionary<ContentHash, IReadOnlySet<KeyId>?> Members);
 
-    private sealed record Kept;
+    private sealed record PeersSaved;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -97,11 +97,11 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
 
     protected override void PostStop()
     {
-        _watch.Dispose();
-        _introducer.DayIs(Today);
+        _networkMonitor.Dispose();
+        _introducer.SetDay(Today);
         try
         {
-            Keep(TakeChanged());
+            SavePeers(TakeChanged());
         }
         catch (JournalException failure)
         {
@@ -112,41 +112,41 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     // Any such message may require sending introductions, dialling or saving. A short delay lets one poll handle a burst of messages.
     private void ReceiveNews<T>(Action<T> handler) => Receive<T>(message =>
     {
-        _introducer.DayIs(Today);
+        _introducer.SetDay(Today);
         handler(message);
-        LookAt(Now + GatherFor);
+        SchedulePoll(Now + BatchDelay);
     });
 
-    private void LookAt(TimeSpan at)
+    private void SchedulePoll(TimeSpan at)
     {
-        if (at >= _lookAt) return;
-        _lookAt = at;
-        Timers.StartSingleTimer(nameof(Look), Look.Instance, at - Now > GatherFor ? at - Now : GatherFor);
+        if (at >= _nextPollAt) return;
+        _nextPollAt = at;
+        Timers.StartSingleTimer(nameof(Poll), Poll.Instance, at - Now > BatchDelay ? at - Now : BatchDelay);
     }
 
-    private void OnLook()
+    private void OnPoll()
     {
-        _lookAt = TimeSpan.MaxValue;
+        _nextPollAt = TimeSpan.MaxValue;
         foreach (var (id, candidate, isForDirect) in _introducer.Dial(_networks, Now))
             _setup.Mesh.Tell(new MeshProtocol.Connect(id, candidate, Fresh: isForDirect) { IsQuiet = true });
-        foreach (var peer in _introducer.ToTell(Now))
-            if (_introducer.NewsFor(peer, Now, Today) is { Count: > 0 } news) JudgeAsync(peer, news, Context.System).PipeTo(Self);
-        if (!_isKeeping && _introducer.Changed.Count > 0)
+        foreach (var peer in _introducer.PeersDueForSend(Now))
+            if (_introducer.ChangesFor(peer, Now, Today) is { Count: > 0 } pending) FindAudienceAsync(peer, pending, Context.System).PipeTo(Self);
+        if (!_isSaving && _introducer.Changed.Count > 0)
         {
-            _isKeeping = true;
-            TellNeighbours(_introducer.Changed);
+            _isSaving = true;
+            NotifyLocalDiscovery(_introducer.Changed);
             var changed = TakeChanged();
             // A failed write is not retried, because the peers will be met again.
-            StoreThreads.AskAsync(Context.System, () => Keep(changed)).PipeTo(Self, failure: _ => new Kept());
+            StoreThreads.RunAsync(Context.System, () => SavePeers(changed)).PipeTo(Self, failure: _ => new PeersSaved());
         }
-        if (_introducer.NextAt is { } next) LookAt(next);
-        if (_firstWords.Look(Now) is { } until) LookAt(until);
+        if (_introducer.NextAt is { } next) SchedulePoll(next);
+        if (_pendingIntroductions.Poll(Now) is { } until) SchedulePoll(until);
     }
 
-    private void TellNeighbours(IEnumerable<KeyId> keys)
+    private void NotifyLocalDiscovery(IEnumerable<KeyId> keys)
     {
-        if (_neighbours.IsNobody()) return;
-        foreach (var key in keys) _neighbours.Tell(new LocalDiscoveryActor.Introduced(key, [.. _introducer.Find(key)?.Objects ?? []]));
+        if (_localDiscovery.IsNobody()) return;
+        foreach (var key in keys) _localDiscovery.Tell(new LocalDiscoveryActor.Introduced(key, [.. _introducer.Find(key)?.Objects ?? []]));
     }
 
     private void OnJoined(MeshProtocol.TopicJoined joined)
@@ -156,7 +156,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         if (!_introducer.Has(joined.Peer)) return;
         // Do not wait for a loopback peer, because peers that exist only on this machine have no addresses to share.
         bool mayIntroduce = joined is { TakesIntroductions: true, Dialled: { } at } && !new Uri(at).IsLoopback;
-        if (mayIntroduce && !_sessions.ContainsKey(joined.Peer)) _firstWords.Expect(joined.Peer, Now);
+        if (mayIntroduce && !_sessions.ContainsKey(joined.Peer)) _pendingIntroductions.Expect(joined.Peer, Now);
         _sessions[joined.Peer] = Sender;
     }
 
@@ -166,34 +166,34 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         if (left.IsQuiet) _introducer.Forget(id);
         if (_introducer.Has(left.Peer)) return;
         _sessions.Remove(left.Peer);
-        _firstWords.Done(left.Peer);
+        _pendingIntroductions.Done(left.Peer);
     }
 
-    private void LookAtNetworks()
+    private void RefreshNetworks()
     {
-        _networks = OwnAddress.Networks();
-        var addresses = OwnPlaces.Addresses(_setup.Announce, _listening.Addresses, _listening.Doors, _networks);
-        string place = string.Join(' ', _networks.Select(network => Convert.ToHexString(network.One.Span)).Concat(addresses));
-        if (place == _place) return;
-        _place = place;
-        _introducer.Move(addresses, Now);
+        _networks = LocalAddresses.Networks();
+        var addresses = ExchangeAddresses.Addresses(_setup.Announce, _listening.Addresses, _listening.RelayedAddresses, _networks);
+        string fingerprint = string.Join(' ', _networks.Select(network => Convert.ToHexString(network.Address.Span)).Concat(addresses));
+        if (fingerprint == _networkFingerprint) return;
+        _networkFingerprint = fingerprint;
+        _introducer.SetOwnAddresses(addresses, Now);
     }
 
     // For a private object, only members are introduced, and only to members.
     // The member list must be requested from the object, which may reactivate a passivated object.
-    private async Task<Judged> JudgeAsync(PeerId peer, IReadOnlyList<(ContentHash Object, bool HasOthers)> news, ActorSystem system)
+    private async Task<IntroductionAudience> FindAudienceAsync(PeerId peer, IReadOnlyList<(ContentHash Object, bool HasOthers)> pending, ActorSystem system)
     {
         var members = new Dictionary<ContentHash, IReadOnlySet<KeyId>?>();
-        var isPrivate = await StoreThreads.AskAsync(system, () => news.Where(one => _setup.Journal.Contains(one.Object, one.Object))
-            .ToDictionary(one => one.Object, one => PrivateObjects.Is(_setup.Journal, one.Object))).ConfigureAwait(false);
+        var isPrivate = await StoreThreads.RunAsync(system, () => pending.Where(one => _setup.Journal.Contains(one.Object, one.Object))
+            .ToDictionary(one => one.Object, one => PrivateObjects.IsPrivate(_setup.Journal, one.Object))).ConfigureAwait(false);
         foreach (var (id, _) in isPrivate.Where(one => !one.Value)) members.Add(id, null);
         int asked = 0;
-        foreach (var (id, hasOthers) in news.Where(one => isPrivate.GetValueOrDefault(one.Object)))
+        foreach (var (id, hasOthers) in pending.Where(one => isPrivate.GetValueOrDefault(one.Object)))
         {
             // If the peer is to learn only about this node, one object is enough.
-            bool isOfUse = _setup.IsMember && (hasOthers || members.Count == 0);
-            if (isOfUse && ++asked > PrivateMax) break;
-            members.Add(id, isOfUse ? await MembersOfAsync(id).ConfigureAwait(false) : Nobody);
+            bool needsMembers = _setup.IsMember && (hasOthers || members.Count == 0);
+            if (needsMembers && ++asked > PrivateObjectsMax) break;
+            members.Add(id, needsMembers ? await MembersOfAsync(id).ConfigureAwait(false) : NoMembers);
         }
         return new(peer, members);
     }
@@ -202,42 +202,43 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     {
         try
         {
-            var question = new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new MemberMessages.GetMembers()));
-            var answer = await _setup.Objects.Ask<object>(question, AnswerWithin).ConfigureAwait(false) as ObjectProtocol.Answered;
-            return answer?.Value is MemberList list ? list.Keys() : Nobody;
+            var request = new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new MemberMessages.GetMembers()));
+            var reply = await _setup.Objects.Ask<object>(request, ReplyTimeout).ConfigureAwait(false) as ObjectProtocol.Answered;
+            return reply?.Value is MemberList list ? list.Keys() : NoMembers;
         }
         catch (AskTimeoutException)
         {
-            return Nobody;   // The object is asked again when there is a new introduction to send.
+            return NoMembers;   // The object is asked again when there is a new introduction to send.
         }
     }
 
-    private void Tell(Judged judged)
+    private void SendIntroductions(IntroductionAudience audience)
     {
-        if (!_sessions.TryGetValue(judged.Peer, out var session)) return;
-        var told = _introducer.Tell(judged.Peer, judged.Members.Keys, (id, key) => judged.Members[id]?.Contains(key) != false, Today);
-        foreach (var whom in told) session.Tell(new MeshProtocol.Introduce(whom));
+        if (!_sessions.TryGetValue(audience.Peer, out var session)) return;
+        var introductions = _introducer.BuildIntroductions(audience.Peer, audience.Members.Keys, (id, key) =>
+            audience.Members[id]?.Contains(key) != false, Today);
+        foreach (var introduction in introductions) session.Tell(new MeshProtocol.Introduce(introduction));
     }
 
     private List<(KeyId Key, byte[]? Known)> TakeChanged()
     {
-        var changed = _introducer.Changed.Select(key => (key, ToKeep(_introducer.Find(key)))).ToList();
+        var changed = _introducer.Changed.Select(key => (key, Serialize(_introducer.Find(key)))).ToList();
         _introducer.Changed.Clear();
         return changed;
 
-        byte[]? ToKeep(Acquaintance? member) => member?.CanBeFound(_setup.Self) == true ? member.Write() : null;
+        byte[]? Serialize(KnownMember? member) => member?.CanBeFound(_setup.Self) == true ? member.Write() : null;
     }
 
-    private Kept Keep(List<(KeyId Key, byte[]? Known)> changed)
+    private PeersSaved SavePeers(List<(KeyId Key, byte[]? Known)> changed)
     {
         foreach (var (key, known) in changed) _setup.Members.Put(key, known);
         return new();
     }
 
-    private static readonly IReadOnlySet<KeyId> Nobody = new HashSet<KeyId>();
-    private static readonly TimeSpan GatherFor = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
-    private const int PrivateMax = 32;   // The number of private objects that may be reactivated for one peer in each round of introductions.
+    private static readonly IReadOnlySet<KeyId> NoMembers = new HashSet<KeyId>();
+    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
+    private const int PrivateObjectsMax = 32;   // The number of private objects that may be reactivated for one peer in each round of introductions.
 }
 
 /// <summary>Dependencies and settings of a <see cref="PeerExchangeActor"/>.</summary>
@@ -255,5 +256,5 @@ internal sealed record PeerExchangeSetup(
     KeyId Self, IReadOnlyList<Uri> Announce, bool IsMember, int PeersWanted, TimeProvider Clock, IJournal Journal, IActorRef Mesh, IActorRef Objects)
 {
     /// <summary>The stored list of known peers.</summary>
-    public StoredAcquaintances Members { get; } = new(Journal);
+    public StoredPeers Members { get; } = new(Journal);
 }

@@ -15,7 +15,8 @@ namespace Hhs.Actors.Tracker;
     public static IReadOnlyList<string> Of(IReadOnlyList<Uri> announce, IReadOnlyList<Uri> listening) => Of(announce, listening, []);
 
     /// <summary>Returns the node's dialable addresses, followed by its addresses at blind relays.</summary>
-    internal static IReadOnlyList<string> Of(IReadOnlyList<Uri> announce, IReadOnlyList<Uri> listening, IReadOnlyList<PeerAddress> doors) =>
-        [.. (announce.Count > 0 ? announce : listening).Where(address => !DialableAddresses.IsUnspecified(address)).Concat(doors.Select(door => door.Endpoint))
+    internal static IReadOnlyList<string> Of(IReadOnlyList<Uri> announce, IReadOnlyList<Uri> listening, IReadOnlyList<PeerAddress> relayed) =>
+        [.. (announce.Count > 0 ? announce : listening).Where(address =>
+            !DialableAddresses.IsUnspecified(address)).Concat(relayed.Select(relay => relay.Endpoint))
             .Select(a => a.OriginalString.TrimEnd('/')).Where(DialAddress.IsValid).Distinct(StringComparer.Ordinal).Take(TrackerLimits.AddressesMax)];
 }

@@ -24,9 +24,9 @@ internal sealed class AnnouncedNodeActor : HandlerActor, IWithTimers
         (_addresses, _start) = (addresses, start);
         Receive<AnnounceTo>(to =>
         {
-            if (_trackers.Add(to.Tracker.ToString())) TellWhere();
+            if (_trackers.Add(to.Tracker.ToString())) SendHeartbeat();
         });
-        Receive<Tick>(_ => TellWhere());
+        Receive<Tick>(_ => SendHeartbeat());
     }
 
     /// <summary>Adds a tracker to which the node is announced.</summary>
@@ -42,10 +42,10 @@ internal sealed class AnnouncedNodeActor : HandlerActor, IWithTimers
     protected override void PreStart()
     {
         _announcer = _start(Context);
-        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, TellEvery);
+        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, HeartbeatInterval);
     }
 
-    private void TellWhere() => _announcer.Tell(new AnnouncerProtocol.Here(_addresses, [.. _trackers]));
+    private void SendHeartbeat() => _announcer.Tell(new AnnouncerProtocol.Here(_addresses, [.. _trackers]));
 
-    private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 }

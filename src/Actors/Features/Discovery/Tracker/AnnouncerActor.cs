@@ -30,12 +30,12 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
     {
         ActorNote.Begin(Context, "announces all nodes to the trackers as one");
         (_discovery, _setup) = (discovery, setup);
-        Receive<AnnouncerProtocol.Here>(OnHere);
-        Receive<Terminated>(gone =>
+        Receive<AnnouncerProtocol.Here>(OnHeartbeat);
+        Receive<Terminated>(terminated =>
         {
-            if (_nodes.Remove(gone.ActorRef)) ChangeSoon();
+            if (_nodes.Remove(terminated.ActorRef)) ScheduleUpdate();
         });
-        Receive<Settled>(_ => OnSettled());
+        Receive<UpdateTick>(_ => OnUpdateTick());
         Receive<DiscoveryProtocol.Carried>(carried =>
         {
             _carried = carried;
@@ -44,9 +44,9 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
         Receive<DiscoveryProtocol.Find>(_ => { });   // Each node queries the trackers itself.
     }
 
-    private sealed record Settled
+    private sealed record UpdateTick
     {
-        public static readonly Settled Instance = new();
+        public static readonly UpdateTick Instance = new();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -57,25 +57,25 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(failure => failure is ActorInitializationException ? Directive.Stop : Directive.Resume);
 
-    private void OnHere(AnnouncerProtocol.Here here)
+    private void OnHeartbeat(AnnouncerProtocol.Here heartbeat)
     {
         if (_nodes.TryGetValue(Sender, out var before)
-            && before.Addresses.SequenceEqual(here.Addresses)
-            && before.Trackers.SequenceEqual(here.Trackers)) return;
+            && before.Addresses.SequenceEqual(heartbeat.Addresses)
+            && before.Trackers.SequenceEqual(heartbeat.Trackers)) return;
         if (before is null) Context.Watch(Sender);
-        _nodes[Sender] = here;
-        ChangeSoon();
+        _nodes[Sender] = heartbeat;
+        ScheduleUpdate();
     }
 
     // Wait for more changes, so that one announcement covers all nodes. After the announcer restarts, each node reports separately.
-    private void ChangeSoon()
+    private void ScheduleUpdate()
     {
-        if (!Timers.IsTimerActive(nameof(Settled))) Timers.StartSingleTimer(nameof(Settled), Settled.Instance, SettleFor);
+        if (!Timers.IsTimerActive(nameof(UpdateTick))) Timers.StartSingleTimer(nameof(UpdateTick), UpdateTick.Instance, UpdateDelay);
     }
 
-    private void OnSettled()
+    private void OnUpdateTick()
     {
-        var addresses = Together(_nodes.Values.Select(n => n.Addresses));
+        var addresses = MergeAddresses(_nodes.Values.Select(n => n.Addresses));
         if (!addresses.SequenceEqual(_addresses))
         {
             _addresses = addresses;
@@ -94,7 +94,7 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
     /// Merges the nodes' addresses up to the limit of an announcement: the first address of each node, then the second address of each, and so on.
     /// </summary>
     /// <remarks>The result does not depend on the order of the nodes.</remarks>
-    internal static IReadOnlyList<string> Together(IEnumerable<IReadOnlyList<string>> nodes) =>
+    internal static IReadOnlyList<string> MergeAddresses(IEnumerable<IReadOnlyList<string>> nodes) =>
     [
         .. nodes.SelectMany(addresses => addresses.Select((address, rank) => (address, rank)))
             .OrderBy(a => a.rank).ThenBy(a => a.address, StringComparer.Ordinal)
@@ -102,5 +102,5 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
     ];
 
     private const int Priority = 100;
-    private static readonly TimeSpan SettleFor = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan UpdateDelay = TimeSpan.FromSeconds(2);
 }

@@ -27,14 +27,14 @@ namespace Hhs.Actors.Tracker;
     private readonly RequestQuota<KeyId> _perKey;
     private readonly RequestQuota<string> _perHost;
     private readonly HashSet<IActorRef> _connections = [];   // Includes evicted connections that are still closing.
-    private readonly ConnectionPlaces<IActorRef> _places;
+    private readonly ConnectionPlaces<IActorRef> _slots;
     private readonly Listeners _listeners = new();
     private readonly TimeProvider _clock;
     private readonly long _started;
     private TrackerStore? _store;
     private Task _saving = Task.CompletedTask;
     private bool _changed;
-    private long _number, _counted, _displaced, _turnedAway;
+    private long _connectionNumber, _reportedCount, _displaced, _turnedAway;
 
     /// <summary>Returns the props that start a tracker.</summary>
     public static Props Props(TrackerSetup setup) => Akka.Actor.Props.Create(() => new TrackerActor(setup));
@@ -57,14 +57,14 @@ namespace Hhs.Actors.Tracker;
         _clock = setup.Clock;
         _started = _clock.GetTimestamp();
         _registry = new(setup.Settings.Registry, setup.Random);
-        _places = new(setup.Settings.ConnectionsMax, setup.Settings.ConnectionsPerAddressMax);
+        _slots = new(setup.Settings.ConnectionsMax, setup.Settings.ConnectionsPerAddressMax);
         _perKey = new(setup.Settings.Registry.RequestsPerKeyMax, setup.Settings.Registry.RequestWindow);
         _perHost = new(setup.Settings.Registry.RequestsPerAddressMax, setup.Settings.Registry.RequestWindow);
         Become(_note.Enter(Starting));
     }
 
     /// <summary>A request from an authenticated client. The reply is a <see cref="TrackerResponse"/>.</summary>
-    internal sealed record Asked(KeyId KeyId, string Network, TrackerRequest Request);
+    internal sealed record ClientRequest(KeyId KeyId, string Network, TrackerRequest Request);
 
     private sealed record Listening
     {
@@ -78,7 +78,7 @@ namespace Hhs.Actors.Tracker;
         public static readonly SweepTick Instance = new();
     }
 
-    private sealed record SaveFailed(string Why);
+    private sealed record SaveFailed(string Reason);
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
@@ -109,10 +109,10 @@ namespace Hhs.Actors.Tracker;
     protected override void PostStop()
     {
         // Block until the listeners have closed and the store is saved, so that a new tracker can use the same port and folder immediately.
-        _listeners.Close(StopWithin);
-        if (_store is not null && _saving.Wait(StopWithin)) TrySave();
+        _listeners.Close(StopTimeout);
+        if (_store is not null && _saving.Wait(StopTimeout)) TrySave();
         _store?.Dispose();
-        TrackerMetrics.Announcements(-_counted);
+        TrackerMetrics.Announcements(-_reportedCount);
         TrackerMetrics.Connections(-_connections.Count);
     }
 
@@ -139,10 +139,10 @@ namespace Hhs.Actors.Tracker;
         Receive<TrackerProtocol.GetReady>(_ => Sender.Tell(new TrackerProtocol.Ready(_setup.Handshake.Own.KeyId, _listeners.Addresses)));
         Receive<TrackerProtocol.GetCounts>(_ => Sender.Tell(new TrackerProtocol.Counts(_registry.Count, _connections.Count)));
         Receive<Accepted>(accepted => OnAccepted(accepted.Connection));
-        Receive<Asked>(OnAsked);
+        Receive<ClientRequest>(OnClientRequest);
         Receive<Terminated>(ended => OnEnded(ended.ActorRef));
         Receive<SweepTick>(_ => OnSweep());
-        Receive<SaveFailed>(failed => OnSaveFailed(failed.Why));
+        Receive<SaveFailed>(failed => OnSaveFailed(failed.Reason));
     }
 
     private void Fail(Exception cause)
@@ -169,7 +169,7 @@ namespace Hhs.Actors.Tracker;
                 "{0} lines of {1} in {2} could not be read, and were left out: those peers announce again", damaged, TrackerStore.Name, directory);
         }
         _log.Info("Restored {0} announcements that have not expired", restored);
-        Count();
+        UpdateMetrics();
     }
 
     private void Listen(Uri address)
@@ -187,50 +187,50 @@ namespace Hhs.Actors.Tracker;
     private void OnAccepted(IFrameConnection connection)
     {
         var (host, network) = SourceAddress.Of(connection.Remote);
-        string? why = _places.RefusalFor(host) ?? (_perHost.TryTake(host, Now) ? null : "too many requests of one address");
-        if (why is not null)
+        string? reason = _slots.RefusalFor(host) ?? (_perHost.TryTake(host, Now) ? null : "too many requests of one address");
+        if (reason is not null)
         {
-            TrackerMetrics.ConnectionRefused(why);
-            connection.Refuse(why);
+            TrackerMetrics.ConnectionRefused(reason);
+            connection.Refuse(reason);
             return;
         }
-        var child = Context.Watch(Context.ActorOf(TrackerConnectionActor.Props(_setup, connection, Self), $"connection-{++_number}"));
+        var child = Context.Watch(Context.ActorOf(TrackerConnectionActor.Props(_setup, connection, Self), $"connection-{++_connectionNumber}"));
         _connections.Add(child);
         TrackerMetrics.Connections(1);
-        if (_places.Enter(child, host, network) is not { } loser) return;
+        if (_slots.Enter(child, host, network) is not { } evicted) return;
         TrackerMetrics.ConnectionRefused("gave way before its request");
-        loser.Tell(TrackerConnectionActor.GiveWay.Instance);
+        evicted.Tell(TrackerConnectionActor.Evict.Instance);
     }
 
     private void OnEnded(IActorRef connection)
     {
         if (!_connections.Remove(connection)) return;
-        _places.Leave(connection);
+        _slots.Leave(connection);
         TrackerMetrics.Connections(-1);
     }
 
-    private void OnAsked(Asked asked)
+    private void OnClientRequest(ClientRequest received)
     {
-        _places.Finished(Sender);
-        var response = _perKey.TryTake(asked.KeyId, Now)
-            ? _registry.Answer(new(asked.KeyId, asked.Network), asked.Request, Now)
+        _slots.Finished(Sender);
+        var response = _perKey.TryTake(received.KeyId, Now)
+            ? _registry.Answer(new(received.KeyId, received.Network), received.Request, Now)
             : new TrackerResponse.Error("too many requests");
-        TrackerMetrics.Requested(response is TrackerResponse.Error ? "error" : asked.Request switch
+        TrackerMetrics.Requested(response is TrackerResponse.Error ? "error" : received.Request switch
         {
             TrackerRequest.Announce => "announce",
             TrackerRequest.Leave => "leave",
             _ => "query",
         });
-        if (response is TrackerResponse.Error error) _log.Info("A request of {0} was refused: {1}", asked.KeyId.Short, error.Message);
-        if (asked.Request is not TrackerRequest.Query) _changed = true;
-        Count();
+        if (response is TrackerResponse.Error error) _log.Info("A request of {0} was refused: {1}", received.KeyId.Short, error.Message);
+        if (received.Request is not TrackerRequest.Query) _changed = true;
+        UpdateMetrics();
         Sender.Tell(response);
     }
 
     private void OnSweep()
     {
         if (_registry.Sweep(Now) > 0) _changed = true;
-        Count();
+        UpdateMetrics();
         if (_store is null || !_changed || !_saving.IsCompleted) return;
         _changed = false;
         var (store, now, utc) = (_store, Now, _clock.GetUtcNow());
@@ -262,22 +262,22 @@ namespace Hhs.Actors.Tracker;
         }
     }
 
-    private void OnSaveFailed(string why)
+    private void OnSaveFailed(string reason)
     {
         _changed = true;
         TrackerMetrics.SaveFailed();
-        _log.Error("The announcements could not be saved, and a restart would lose them: {0}", why);
+        _log.Error("The announcements could not be saved, and a restart would lose them: {0}", reason);
     }
 
-    private void Count()
+    private void UpdateMetrics()
     {
-        TrackerMetrics.Announcements(_registry.Count - _counted);
+        TrackerMetrics.Announcements(_registry.Count - _reportedCount);
         TrackerMetrics.WasCrowded("displaced", _registry.Displaced - _displaced);
         TrackerMetrics.WasCrowded("turned away", _registry.TurnedAway - _turnedAway);
-        (_counted, _displaced, _turnedAway) = (_registry.Count, _registry.Displaced, _registry.TurnedAway);
+        (_reportedCount, _displaced, _turnedAway) = (_registry.Count, _registry.Displaced, _registry.TurnedAway);
     }
 
-    private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 }
 
 /// <summary>Dependencies and settings of a <see cref="TrackerActor"/>.</summary>

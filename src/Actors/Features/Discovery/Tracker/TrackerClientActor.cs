@@ -24,8 +24,8 @@ namespace Hhs.Actors.Tracker;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly TrackerSchedule _schedule;
     private readonly TrackerKeys _keys;
-    private readonly Dictionary<string, Dictionary<IActorRef, DiscoveryProtocol.Find>> _askers = new(StringComparer.Ordinal);
-    private string? _trouble;
+    private readonly Dictionary<string, Dictionary<IActorRef, DiscoveryProtocol.Find>> _requesters = new(StringComparer.Ordinal);
+    private string? _lastError;
 
     /// <summary>Returns the props that start a tracker client.</summary>
     public static Props Props(TrackerClientSetup setup) => Akka.Actor.Props.Create(() => new TrackerClientActor(setup));
@@ -37,12 +37,12 @@ namespace Hhs.Actors.Tracker;
         _setup = setup;
         _schedule = new(new(setup.Handshake.Own.KeyId, setup.Announce), setup.Settings, setup.Random) { Instance = setup.Instance };
         _keys = new(setup.Journal, setup.Tracker);
-        Receive<DiscoveryProtocol.Carried>(carried => Carry(new TrackerScheduleInput.Carried([.. carried.Topics.Select(t => t.ToString())], Now)));
-        Receive<SetAddresses>(set => Carry(new TrackerScheduleInput.Addresses(set.Addresses, Now)));
+        Receive<DiscoveryProtocol.Carried>(carried => Advance(new TrackerScheduleInput.Carried([.. carried.Topics.Select(t => t.ToString())], Now)));
+        Receive<SetAddresses>(set => Advance(new TrackerScheduleInput.Addresses(set.Addresses, Now)));
         Receive<DiscoveryProtocol.Find>(OnFind);
         Receive<TrackerExchangeActor.Answered>(OnAnswered);
         Receive<TrackerExchangeActor.Failed>(OnFailed);
-        Receive<TimerTick>(_ => Carry(new TrackerScheduleInput.TimerFired(Now)));
+        Receive<TimerTick>(_ => Advance(new TrackerScheduleInput.TimerFired(Now)));
     }
 
     /// <summary>Replaces the addresses that are announced.</summary>
@@ -59,19 +59,20 @@ namespace Hhs.Actors.Tracker;
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        if (_schedule.Goodbye() is not { } goodbye || _schedule.Failures > 0 || _setup.IsSucceeded()) return;
+        if (_schedule.Goodbye() is not { } goodbye || _schedule.Failures > 0 || _setup.HasSuccessor()) return;
         // Block briefly to withdraw the announcements, because peers would otherwise dial this node in vain until they expire.
         // Use a system actor, because this actor's children have stopped, and the user guardian may be about to stop its children.
-        var said = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var completed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
-            ((ExtendedActorSystem)Context.System).SystemActorOf(TrackerExchangeActor.Props(_setup, _keys.Expected, goodbye, _ => said.TrySetResult()), null);
+            ((ExtendedActorSystem)Context.System)
+                .SystemActorOf(TrackerExchangeActor.Props(_setup, _keys.Expected, goodbye, _ => completed.TrySetResult()), null);
         }
         catch (InvalidOperationException)
         {
             return;   // The actor system is already shutting down.
         }
-        said.Task.Wait(_setup.Settings.LeaveTimeout);
+        completed.Task.Wait(_setup.Settings.LeaveTimeout);
     }
 
     // An exchange actor that throws is stopped, and reports its own failure when it stops.
@@ -81,21 +82,21 @@ namespace Hhs.Actors.Tracker;
     private void OnFind(DiscoveryProtocol.Find find)
     {
         string topic = find.Topic.ToString();
-        if (!_askers.TryGetValue(topic, out var askers)) _askers.Add(topic, askers = []);
-        askers[Sender] = find;
-        Carry(new TrackerScheduleInput.Find(topic, find.Schemes, Now));
+        if (!_requesters.TryGetValue(topic, out var requesters)) _requesters.Add(topic, requesters = []);
+        requesters[Sender] = find;
+        Advance(new TrackerScheduleInput.Find(topic, find.Schemes, Now));
     }
 
     private void OnAnswered(TrackerExchangeActor.Answered answered)
     {
-        if (_keys.TryLearn(answered.KeyId))
+        if (_keys.TryPin(answered.KeyId))
         {
             _log.Info("The tracker {0} has the key {1}, which is pinned from now on", _setup.Tracker, answered.KeyId);
             Context.System.EventStream.Publish(new TrackerProtocol.TrackerLearnt(_setup.Tracker, answered.KeyId));
         }
         TrackerMetrics.Exchanged(answered.Response is TrackerResponse.Error ? "refused" : "answered");
-        if (answered.Response is not TrackerResponse.Error) _trouble = null;
-        Carry(new TrackerScheduleInput.Answered(answered.Response, Now));
+        if (answered.Response is not TrackerResponse.Error) _lastError = null;
+        Advance(new TrackerScheduleInput.Answered(answered.Response, Now));
         Context.System.EventStream.Publish(new TrackerProtocol.TrackerAnswered(_setup.Tracker));
     }
 
@@ -103,8 +104,8 @@ namespace Hhs.Actors.Tracker;
     {
         TrackerMetrics.Exchanged("failed");
         string detail = failed.Why?.Code == RejectCode.UnexpectedRemote ? OtherKeyMessage(failed.Detail) : failed.Detail;
-        Trouble(failed.Why, detail);
-        Carry(new TrackerScheduleInput.Failed(Now));
+        ReportError(failed.Why, detail);
+        Advance(new TrackerScheduleInput.Failed(Now));
     }
 
     private string OtherKeyMessage(string proved)
@@ -116,19 +117,19 @@ namespace Hhs.Actors.Tracker;
     }
 
     // Log a repeated error only once, but publish every occurrence.
-    private void Trouble(Reject? why, string detail)
+    private void ReportError(Reject? why, string detail)
     {
-        if (_trouble != detail) _log.Warning("The tracker {0}: {1}", _setup.Tracker, detail);
-        _trouble = detail;
+        if (_lastError != detail) _log.Warning("The tracker {0}: {1}", _setup.Tracker, detail);
+        _lastError = detail;
         Context.System.EventStream.Publish(new TrackerProtocol.TrackerFailed(_setup.Tracker, why, detail));
     }
 
-    private void Carry(TrackerScheduleInput input)
+    private void Advance(TrackerScheduleInput input)
     {
-        foreach (var effect in _schedule.Advance(input)) CarryOut(effect);
+        foreach (var effect in _schedule.Advance(input)) Execute(effect);
     }
 
-    private void CarryOut(TrackerScheduleEffect effect)
+    private void Execute(TrackerScheduleEffect effect)
     {
         switch (effect)
         {
@@ -138,20 +139,20 @@ namespace Hhs.Actors.Tracker;
                 Context.ActorOf(TrackerExchangeActor.Props(_setup, _keys.Expected, request, outcome => self.Tell(outcome)));
                 break;
             case TrackerScheduleEffect.Found(var topic, var candidates): OnFound(topic, candidates); break;
-            case TrackerScheduleEffect.Refused(var message): Trouble(new(RejectCode.Declined, message), $"it refused a request: {message}"); break;
+            case TrackerScheduleEffect.Refused(var message): ReportError(new(RejectCode.Declined, message), $"it refused a request: {message}"); break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }
     }
 
     private void OnFound(string topic, IReadOnlyList<Protocols.Swarm.SwarmCandidate> candidates)
     {
-        if (!_askers.Remove(topic, out var askers)) return;
-        foreach (var (asker, find) in askers)
+        if (!_requesters.Remove(topic, out var requesters)) return;
+        foreach (var (requester, find) in requesters)
         {
             var dialable = candidates
-                .Where(c => DialAddress.HasScheme(c.Address, find.Schemes) && NamedAddresses.MayName(_setup.Tracker.Endpoint, c.Address))
+                .Where(c => DialAddress.HasScheme(c.Address, find.Schemes) && TrackerAddressFilter.MayDial(_setup.Tracker.Endpoint, c.Address))
                 .ToList();
-            asker.Tell(new DiscoveryProtocol.Found(find.Topic, dialable));
+            requester.Tell(new DiscoveryProtocol.Found(find.Topic, dialable));
         }
     }
 }
@@ -172,5 +173,5 @@ namespace Hhs.Actors.Tracker;
     internal string? Instance { get; init; }
 
     /// <summary>Returns true if another node will continue the announcements after this client stops, so that they must not be withdrawn.</summary>
-    internal Func<bool> IsSucceeded { get; init; } = () => false;
+    internal Func<bool> HasSuccessor { get; init; } = () => false;
 }

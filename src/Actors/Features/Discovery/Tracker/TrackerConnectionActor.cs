@@ -19,7 +19,7 @@ internal sealed class TrackerConnectionActor : SecureLinkActor
     private readonly IFrameConnection _connection;
     private readonly IActorRef _tracker;
     private KeyId _remote;
-    private bool _asked;
+    private bool _hasRequest;
 
     public static Props Props(TrackerSetup setup, IFrameConnection connection, IActorRef tracker) =>
         Akka.Actor.Props.Create(() => new TrackerConnectionActor(setup, connection, tracker));
@@ -32,10 +32,11 @@ internal sealed class TrackerConnectionActor : SecureLinkActor
     protected override void PostStop()
     {
         // TypeScript peers test whether a tracker is reachable by connecting and closing without sending anything. That is not a fault.
-        if (!_asked && (HasHeard || Ending is not null))
+        if (!_hasRequest && (HasReceived || CloseReason is not null))
         {
-            TrackerMetrics.Fault(Ending?.Code.ToString() ?? "Remote");
-            Context.GetLogger().Info("The connection from {0} ended before its request: {1}", _connection.Remote, Ending?.ToString() ?? ClosedBecause);
+            TrackerMetrics.Fault(CloseReason?.Code.ToString() ?? "Remote");
+            Context.GetLogger()
+                .Info("The connection from {0} ended before its request: {1}", _connection.Remote, CloseReason?.ToString() ?? RemoteCloseMessage);
         }
         base.PostStop();
     }
@@ -44,36 +45,36 @@ internal sealed class TrackerConnectionActor : SecureLinkActor
 
     protected override void OnMessage(ReadOnlySpan<byte> message)
     {
-        if (_asked) return;   // Each connection may send only one request.
-        _asked = true;
+        if (_hasRequest) return;   // Each connection may send only one request.
+        _hasRequest = true;
         if (TrackerRequest.TryDecode(message, out var request, out var why))
         {
-            _tracker.Tell(new TrackerActor.Asked(_remote, SourceAddress.Of(_connection.Remote).Network, request));
+            _tracker.Tell(new TrackerActor.ClientRequest(_remote, SourceAddress.Of(_connection.Remote).Network, request));
             return;
         }
         Context.GetLogger().Info("A request from {0} ({1}) cannot be read: {2}", _connection.Remote, _remote.Short, why);
         TrackerMetrics.Fault(why.Code.ToString());
         TrackerMetrics.Requested("error");
-        Answer(TrackerResponse.ToUnreadable(why));
+        Respond(TrackerResponse.ForInvalidRequest(why));
     }
 
     /// <summary>Evicts this connection to free its slot for a new connection, unless its request has already arrived.</summary>
-    internal sealed record GiveWay
+    internal sealed record Evict
     {
-        public static readonly GiveWay Instance = new();
+        public static readonly Evict Instance = new();
     }
 
-    protected override void ReceiveMore()
+    protected override void RegisterOpenHandlers()
     {
-        Receive<TrackerResponse>(Answer);
-        Receive<GiveWay>(_ => { if (!_asked) End(new(RejectCode.OverLimit, "all places are taken, and others wait for this one")); });
+        Receive<TrackerResponse>(Respond);
+        Receive<Evict>(_ => { if (!_hasRequest) End(new(RejectCode.OverLimit, "all places are taken, and others wait for this one")); });
     }
 
-    private void Answer(TrackerResponse response)
+    private void Respond(TrackerResponse response)
     {
         var text = new JsonBuffer();
         response.Write(text);
-        Say(text.Written);
+        Send(text.Written);
         Close();
     }
 }

@@ -30,7 +30,7 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
         (_setup, _expected, _request, _report) = (setup, expected, request, report);
         Receive<Dialled>(dialled =>
             Begin(dialled.Connection.Take(), new InitiatorHandshake(_setup.Handshake, _setup.Random, _expected), _setup.Settings.ExchangeTimeout));
-        ReceiveMore();
+        RegisterOpenHandlers();
     }
 
     /// <summary>The tracker has proved its key and sent a response.</summary>
@@ -43,9 +43,9 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
 
     private sealed record DialFailed(string Why);
 
-    private sealed record TooLate
+    private sealed record ExchangeTimedOut
     {
-        public static readonly TooLate Instance = new();
+        public static readonly ExchangeTimedOut Instance = new();
     }
 
     protected override void PreStart()
@@ -58,7 +58,7 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
             return;
         }
         // This timeout covers the whole exchange, regardless of the timeouts of the transport and the handshake.
-        Timers.StartSingleTimer(nameof(TooLate), TooLate.Instance, _setup.Settings.ExchangeTimeout);
+        Timers.StartSingleTimer(nameof(ExchangeTimedOut), ExchangeTimedOut.Instance, _setup.Settings.ExchangeTimeout);
         DialledConnection.DialAsync(transport, endpoint, _dialling.Token)
             .PipeTo(Self, success: c => new Dialled(c), failure: why => new DialFailed(why.GetBaseException().Message));
     }
@@ -66,7 +66,7 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
     protected override void PostStop()
     {
         _dialling.Cancel();
-        if (!_reported) Report(new Failed(Ending, Ending?.Detail ?? ClosedBecause));
+        if (!_reported) Report(new Failed(CloseReason, CloseReason?.Detail ?? RemoteCloseMessage));
         base.PostStop();
     }
 
@@ -75,7 +75,7 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
         _remote = remote.KeyId;
         var text = new JsonBuffer();
         _request.Write(text);
-        Say(text.Written);
+        Send(text.Written);
     }
 
     protected override void OnMessage(ReadOnlySpan<byte> message)
@@ -85,14 +85,14 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
         Close();
     }
 
-    protected override void ReceiveMore()
+    protected override void RegisterOpenHandlers()
     {
         Receive<DialFailed>(failed =>
         {
             Report(new Failed(null, failed.Why));
             Close();
         });
-        Receive<TooLate>(_ => End(new(RejectCode.TimedOut, $"no answer in {_setup.Settings.ExchangeTimeout.TotalSeconds} s")));
+        Receive<ExchangeTimedOut>(_ => End(new(RejectCode.TimedOut, $"no answer in {_setup.Settings.ExchangeTimeout.TotalSeconds} s")));
     }
 
     private void Report(object outcome)

@@ -17,7 +17,7 @@ internal sealed class TrackerKeys
         _journal = journal;
         _setting = StoreKeys.TrackerKey + tracker.Endpoint.OriginalString.TrimEnd('/');
         IsPinned = tracker.KeyId is not null;
-        Expected = tracker.KeyId ?? Stored();
+        Expected = tracker.KeyId ?? ReadStored();
     }
 
     /// <summary>The key that the tracker must prove, or null if any key is accepted.</summary>
@@ -27,7 +27,7 @@ internal sealed class TrackerKeys
     public bool IsPinned { get; }
 
     /// <summary>Saves the key as the tracker's expected key. Returns false and does nothing if a key is already expected.</summary>
-    public bool TryLearn(KeyId key)
+    public bool TryPin(KeyId key)
     {
         if (Expected is not null) return false;
         _journal.PutSetting(_setting, Encoding.ASCII.GetBytes(key.ToString()));
@@ -35,6 +35,6 @@ internal sealed class TrackerKeys
         return true;
     }
 
-    private KeyId? Stored() =>
+    private KeyId? ReadStored() =>
         _journal.TryGetSetting(_setting, out var value) && KeyId.TryParse(Encoding.ASCII.GetString(value.Span), out var key) ? key : null;
 }

@@ -52,9 +52,9 @@ internal sealed class TrackerStore : IDisposable
     /// <summary>Writes a snapshot, and flushes it to disk before returning.</summary>
     public void Save(IReadOnlyList<TrackerRegistration> registrations, TimeSpan now, DateTimeOffset utc)
     {
-        string draft = _path + ".new";
+        string temporaryPath = _path + ".new";
         var buffer = new JsonBuffer();
-        using (var file = new FileStream(draft, FileMode.Create, FileAccess.Write))
+        using (var file = new FileStream(temporaryPath, FileMode.Create, FileAccess.Write))
         {
             file.Write(Encoding.UTF8.GetBytes(Header + "\n"));
             foreach (var registration in registrations)
@@ -65,7 +65,7 @@ internal sealed class TrackerStore : IDisposable
             }
             FileFlush.Flush(file);
         }
-        File.Move(draft, _path, overwrite: true);
+        File.Move(temporaryPath, _path, overwrite: true);
         FolderFlush.FlushFolderOf(_path);
     }
 
@@ -97,13 +97,13 @@ internal sealed class TrackerStore : IDisposable
             if (item is not Literal.String { Value: var address } || !DialAddress.IsValid(address)) return null;
             addresses.Add(address);
         }
-        double left = Math.Clamp(expires - utc.ToUnixTimeMilliseconds(), -1, FarAhead);
-        return new(topic, new(keyId, addresses), network, now + TimeSpan.FromMilliseconds(left)) { Instance = map.Text("instance") };
+        double remaining = Math.Clamp(expires - utc.ToUnixTimeMilliseconds(), -1, RemainingMillisecondsMax);
+        return new(topic, new(keyId, addresses), network, now + TimeSpan.FromMilliseconds(remaining)) { Instance = map.Text("instance") };
     }
 
     /// <summary>The name of the snapshot file in the data folder.</summary>
     public const string Name = "tracker.announcements";
 
     private const string Header = "hhs tracker announcements, version 1";
-    private const double FarAhead = 1e9;   // In milliseconds. This only prevents an overflow: the registry applies the real limit.
+    private const double RemainingMillisecondsMax = 1e9;   // In milliseconds. This only prevents an overflow: the registry applies the real limit.
 }

@@ -10,48 +10,50 @@ namespace Hhs.Model.States;
 internal sealed class ItemSorter
 {
     private readonly List<JsonBuffer> _chunks = [new()];
-    private readonly List<long> _places = [];   // For each item, its chunk index (high 32 bits) and its offset in the chunk (low 32 bits).
-    private byte[] _shared = [];                // The first key. Its first _sharedLength bytes are the prefix that all keys share.
-    private int _sharedLength;
+    private readonly List<long> _locations = [];   // For each item, its chunk index (high 32 bits) and its offset in the chunk (low 32 bits).
+    private byte[] _firstKey = [];                // The first key. Its first _sharedLength bytes are the prefix that all keys share.
+    private int _prefixLength;
 
     /// <summary>Adds an item. Items can be added in any order.</summary>
     public void Add(in TreeItem item)
     {
-        if (_places.Count == 0) (_shared, _sharedLength) = (item.Key.ToArray(), item.Key.Length);
-        else _sharedLength = item.Key.Span.CommonPrefixLength(_shared.AsSpan(0, _sharedLength));
+        if (_locations.Count == 0) (_firstKey, _prefixLength) = (item.Key.ToArray(), item.Key.Length);
+        else _prefixLength = item.Key.Span.CommonPrefixLength(_firstKey.AsSpan(0, _prefixLength));
         if (_chunks[^1].Length > ChunkBytes - RecordBytes)
         {
             // Once a chunk has filled up, allocate the next at full size instead of growing it by doubling.
             _chunks.Add(new());
             _chunks[^1].Room(ChunkBytes);
         }
-        _places.Add(((long)(_chunks.Count - 1) << 32) | (uint)_chunks[^1].Length);
+        _locations.Add(((long)(_chunks.Count - 1) << 32) | (uint)_chunks[^1].Length);
         item.WriteTo(_chunks[^1]);
-        if (item.IsKept) _chunks[^1].Add(item.Value.Span);
+        if (item.IsValueCached) _chunks[^1].Add(item.Value.Span);
     }
 
     /// <summary>Returns all added items in ascending order of their keys.</summary>
     public IEnumerable<TreeItem> InOrder()
     {
-        long[] places = [.. _places];
-        ulong[] order = new ulong[places.Length];
-        for (int i = 0; i < order.Length; i++) order[i] = NumberOf(ItemAt(places[i]).Key.Span[_sharedLength..]);
-        Array.Sort(order, places);
-        for (int from = 0, to; from < places.Length; from = to)
+        long[] locations = [.. _locations];
+        ulong[] order = new ulong[locations.Length];
+        for (int i = 0; i < order.Length; i++) order[i] = SortKeyOf(ItemAt(locations[i]).Key.Span[_prefixLength..]);
+        Array.Sort(order, locations);
+        for (int from = 0, to; from < locations.Length; from = to)
         {
-            for (to = from + 1; to < places.Length && order[to] == order[from]; to++) { }
-            if (to > from + 1) places.AsSpan(from..to).Sort((one, other) => StateTree.Compare(ItemAt(one).Key, ItemAt(other).Key));
+            for (to = from + 1; to < locations.Length && order[to] == order[from]; to++) { }
+            if (to > from + 1) locations.AsSpan(from..to).Sort((one, other) => StateTree.Compare(ItemAt(one).Key, ItemAt(other).Key));
         }
-        foreach (long place in places) yield return ItemAt(place);
+        foreach (long location in locations) yield return ItemAt(location);
     }
 
-    private TreeItem ItemAt(long place)
+    private TreeItem ItemAt(long location)
     {
-        var bytes = _chunks[(int)(place >> 32)].WrittenMemory[(int)place..];
-        return TreeItem.TryTake(ref bytes, out var item) ? item.With(ref bytes) : throw new System.Diagnostics.UnreachableException("an item of our own");
+        var bytes = _chunks[(int)(location >> 32)].WrittenMemory[(int)location..];
+        return TreeItem.TryTake(ref bytes, out var item)
+            ? item.WithCachedValue(ref bytes)
+            : throw new System.Diagnostics.UnreachableException("an item of our own");
     }
 
-    private static ulong NumberOf(ReadOnlySpan<byte> key)
+    private static ulong SortKeyOf(ReadOnlySpan<byte> key)
     {
         if (key.Length >= sizeof(ulong)) return BinaryPrimitives.ReadUInt64BigEndian(key);
         Span<byte> padded = stackalloc byte[sizeof(ulong)];

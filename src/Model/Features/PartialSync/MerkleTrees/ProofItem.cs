@@ -17,15 +17,15 @@ internal readonly struct ProofItem
 
     public static void Write(in TreeItem item, ReadOnlyMemory<byte>? value, JsonBuffer to)
     {
-        bool isNamedByValue = value is { } named
+        bool isKeyHashOfValue = value is { } named
             && item.Key.Length == ContentHash.SizeBytes
             && SHA256.HashData(named.Span).AsSpan().SequenceEqual(item.Key.Span);
-        Varint.Write(isNamedByValue ? 0 : item.Key.Length + 1, to);
-        if (!isNamedByValue) to.Add(item.Key.Span);
+        Varint.Write(isKeyHashOfValue ? 0 : item.Key.Length + 1, to);
+        if (!isKeyHashOfValue) to.Add(item.Key.Span);
         Varint.Write(item.Size, to);
         Varint.Write(item.Length, to);
-        if (!item.IsShort) to.Add(value is null ? DigestOnly : Whole);
-        to.Add((value ?? item.Held).Span);
+        if (!item.IsShort) to.Add(value is null ? DigestOnly : FullValue);
+        to.Add((value ?? item.ValueOrDigest).Span);
     }
 
     public static bool TryTake(ref ReadOnlyMemory<byte> from, out ProofItem item)
@@ -35,22 +35,22 @@ internal readonly struct ProofItem
         var key = from[..Math.Max(keyCode - 1, 0)];
         from = from[key.Length..];
         if (!RangeProof.TryTakeCount(ref from, out int size) || size < 1 || !RangeProof.TryTakeCount(ref from, out int length)) return false;
-        bool isWhole = length <= TreeItem.ShortMax;
-        if (!isWhole)
+        bool hasFullValue = length <= TreeItem.ShortMax;
+        if (!hasFullValue)
         {
-            if (from.Length == 0 || from.Span[0] > Whole) return false;
-            isWhole = from.Span[0] == Whole;
+            if (from.Length == 0 || from.Span[0] > FullValue) return false;
+            hasFullValue = from.Span[0] == FullValue;
             from = from[1..];
         }
-        int held = isWhole ? length : ContentHash.SizeBytes;
-        if (held > from.Length || (!isWhole && keyCode == 0)) return false;
-        var value = from[..held];
-        from = from[held..];
+        int storedLength = hasFullValue ? length : ContentHash.SizeBytes;
+        if (storedLength > from.Length || (!hasFullValue && keyCode == 0)) return false;
+        var value = from[..storedLength];
+        from = from[storedLength..];
         if (keyCode == 0) key = SHA256.HashData(value.Span);
-        if (isWhole) item = new(TreeItem.Of(new(key, value, size)), value);
+        if (hasFullValue) item = new(TreeItem.Of(new(key, value, size)), value);
         else item = new(TreeItem.OfDigest(key, size, length, value), null);
         return true;
     }
 
-    private const byte DigestOnly = 0, Whole = 1;
+    private const byte DigestOnly = 0, FullValue = 1;
 }

@@ -30,7 +30,7 @@ internal sealed class RangeProof
         Varint.Write(count, to);
         for (int leaf = first; leaf <= last; leaf++)
         {
-            foreach (var item in tree.Leaves[leaf].Items) ProofItem.Write(item, item.IsShort ? item.Held : valueOf(item), to);
+            foreach (var item in tree.Leaves[leaf].Items) ProofItem.Write(item, item.IsShort ? item.ValueOrDigest : valueOf(item), to);
         }
     }
 
@@ -61,16 +61,16 @@ internal sealed class RangeProof
     {
         if (!TryTake(ref bytes, out proof, out why)) return false;
         if (bytes.Length == 0) return true;
-        (proof, why) = (null, Broken);
+        (proof, why) = (null, MalformedError);
         return false;
     }
 
     internal static bool TryTake(ref ReadOnlyMemory<byte> from, [NotNullWhen(true)] out RangeProof? proof, out Reject why)
     {
         proof = null;
-        why = Broken;
+        why = MalformedError;
         if (!TryTakeCount(ref from, out int height)) return false;
-        if (height > StateLimits.LevelsMax) return Over("levels", StateLimits.LevelsMax, out why);
+        if (height > StateLimits.LevelsMax) return RejectOverLimit("levels", StateLimits.LevelsMax, out why);
         var levels = new ProofLevel[height];
         for (int i = 0; i < height; i++)
         {
@@ -78,7 +78,7 @@ internal sealed class RangeProof
             levels[i] = new(before, after);
         }
         if (!TryTakeCount(ref from, out int count)) return false;
-        if (count > StateLimits.ProofItemsMax) return Over("items", StateLimits.ProofItemsMax, out why);
+        if (count > StateLimits.ProofItemsMax) return RejectOverLimit("items", StateLimits.ProofItemsMax, out why);
         if (count > from.Length) return false;   // Each item needs at least one byte, so do not allocate for more items than the input can hold.
         var items = new ProofItem[count];
         for (int i = 0; i < count; i++)
@@ -99,7 +99,7 @@ internal sealed class RangeProof
     public bool TryVerify(ContentHash root, ContentHash objectId, bool isKeyed, [NotNullWhen(true)] out ProvenRange? range, out Reject why)
     {
         range = null;
-        why = Wrong;
+        why = RootMismatchError;
         long size = 0, before = 0;
         foreach (var item in _items) size += item.Item.Size;
         foreach (var level in _levels)
@@ -108,7 +108,7 @@ internal sealed class RangeProof
             foreach (var child in level.After) size += child.Size;
         }
         if (before + size > int.MaxValue) return false;
-        if (!TryRoot(objectId, isKeyed, out var found) || found != root) return false;
+        if (!TryComputeRoot(objectId, isKeyed, out var found) || found != root) return false;
         var neighbour = _levels.FirstOrDefault(level => level.Before.Length > 0);
         ReadOnlyMemory<byte>? keyBefore = neighbour?.Before[^1].LastKey;
         // Check the key order too, because a dishonest peer can sign a tree with unsorted keys.
@@ -120,26 +120,26 @@ internal sealed class RangeProof
         return true;
     }
 
-    private bool TryRoot(ContentHash objectId, bool isKeyed, out ContentHash root)
+    private bool TryComputeRoot(ContentHash objectId, bool isKeyed, out ContentHash root)
     {
         root = default;
         var nodes = new List<TreeNode>();
-        var cutter = new NodeCutter(objectId, isKeyed, 0);
+        var chunker = new NodeChunker(objectId, isKeyed, 0);
         foreach (var item in _items)
         {
-            if (cutter.Add(item.Item)) nodes.Add(cutter.Close(isEnded: true));
+            if (chunker.Add(item.Item)) nodes.Add(chunker.Close(endsAtBoundary: true));
         }
-        if (cutter.Count > 0 || nodes.Count == 0) nodes.Add(cutter.Close(isEnded: false));
+        if (chunker.Count > 0 || nodes.Count == 0) nodes.Add(chunker.Close(endsAtBoundary: false));
         for (int i = 0; i < _levels.Length; i++)
         {
             var children = _levels[i].Before.Concat(nodes.Select(node => node.AsChild)).Concat(_levels[i].After);
-            cutter = new(objectId, isKeyed, i + 1);
+            chunker = new(objectId, isKeyed, i + 1);
             nodes = [];
             foreach (var child in children)
             {
-                if (cutter.Add(child)) nodes.Add(cutter.Close(isEnded: true));
+                if (chunker.Add(child)) nodes.Add(chunker.Close(endsAtBoundary: true));
             }
-            if (cutter.Count > 0) nodes.Add(cutter.Close(isEnded: false));
+            if (chunker.Count > 0) nodes.Add(chunker.Close(endsAtBoundary: false));
         }
         if (nodes.Count != 1) return false;
         root = nodes[0].Hash;
@@ -176,10 +176,11 @@ internal sealed class RangeProof
         return true;
     }
 
-    private static bool Over(string what, int most, out Reject why) => Reject.Refuse(RejectCode.OverLimit, $"a proof with more than {most} {what}", out why);
+    private static bool RejectOverLimit(string what, int limit, out Reject why) =>
+        Reject.Refuse(RejectCode.OverLimit, $"a proof with more than {limit} {what}", out why);
 
-    private static readonly Reject Broken = new(RejectCode.Malformed, "a proof that is not well formed");
-    private static readonly Reject Wrong = new(RejectCode.HashMismatch, "the proof does not lead to the root");
+    private static readonly Reject MalformedError = new(RejectCode.Malformed, "a proof that is not well formed");
+    private static readonly Reject RootMismatchError = new(RejectCode.HashMismatch, "the proof does not lead to the root");
 
     /// <summary>The sibling nodes before and after the proven range, at one level of the tree.</summary>
     private sealed record ProofLevel(TreeChild[] Before, TreeChild[] After);

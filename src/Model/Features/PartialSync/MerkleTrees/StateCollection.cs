@@ -8,7 +8,7 @@ internal sealed record StateCollection(string Name, bool IsKeyed, Func<IEnumerab
 {
     /// <summary>For a keyed collection, returns the keys of all items that may have changed since an earlier version. Keys may repeat.</summary>
     /// <remarks>Null if the changes are unknown. The collection's tree is then rebuilt.</remarks>
-    public Func<DagVersion, IEnumerable<ReadOnlyMemory<byte>>>? TouchedSince { get; init; }
+    public Func<DagVersion, IEnumerable<ReadOnlyMemory<byte>>>? ChangedKeysSince { get; init; }
 
     /// <summary>
     /// The immutable object that the collection is read from, or null if there is none. If two versions have the same source, the collection is unchanged.
@@ -18,7 +18,7 @@ internal sealed record StateCollection(string Name, bool IsKeyed, Func<IEnumerab
     /// <summary>
     /// For a keyed collection of an object in a space, returns the keys of the items that an operation affects. Null if any item may be affected.
     /// </summary>
-    public Func<Literal.Map, IEnumerable<ReadOnlyMemory<byte>>>? TouchedBy { get; init; }
+    public Func<Literal.Map, IEnumerable<ReadOnlyMemory<byte>>>? KeysChangedBy { get; init; }
 
     /// <summary>For a keyed collection, returns the item with the given key, or null if there is none.</summary>
     public Func<ReadOnlyMemory<byte>, StateItem?>? Find { get; init; }
@@ -27,14 +27,14 @@ internal sealed record StateCollection(string Name, bool IsKeyed, Func<IEnumerab
     public Func<string, bool>? IsRemoved { get; init; }
 
     /// <summary>The placeholder collection of a data type that does not describe its contents. It is empty, so it appears in no tree.</summary>
-    public static readonly StateCollection Untold = new("untold", IsKeyed: false, () => []);
+    public static readonly StateCollection Undescribed = new("untold", IsKeyed: false, () => []);
 
     /// <summary>A copy of this collection without items, for a collection that no longer exists.</summary>
-    public StateCollection Emptied => this with { Items = () => [], TouchedSince = null, Find = static _ => null };
+    public StateCollection Emptied => this with { Items = () => [], ChangedKeysSince = null, Find = static _ => null };
 
     /// <summary>A copy of this collection that is built from scratch, for a collection that the earlier version did not have.</summary>
-    public StateCollection Anew => this with { TouchedSince = null };
+    public StateCollection ForRebuild => this with { ChangedKeysSince = null };
 
     /// <summary>Returns this collection as the containing object lists it, with the nested object's id before its name.</summary>
-    public StateCollection Under(string id) => this with { Name = $"{id}/{Name}" };
+    public StateCollection NestedIn(string id) => this with { Name = $"{id}/{Name}" };
 }

@@ -28,8 +28,8 @@ internal abstract record StateRange
         {
             case Keys(var from, var upTo):
                 to.Add(0);
-                to.AddCounted(from.Span);
-                to.AddCounted(upTo.Span);
+                to.AddLengthPrefixed(from.Span);
+                to.AddLengthPrefixed(upTo.Span);
                 break;
             case Last(var count):
                 to.Add(1);

@@ -11,7 +11,7 @@ internal sealed class StateTree
     private readonly ContentHash _objectId;
     private readonly TreeLevel[] _levels;
 
-    internal StateTree(ContentHash objectId, bool isKeyed, TreeNode[] leaves) : this(objectId, isKeyed, [.. Above(objectId, isKeyed, leaves, null)])
+    internal StateTree(ContentHash objectId, bool isKeyed, TreeNode[] leaves) : this(objectId, isKeyed, [.. BuildLevels(objectId, isKeyed, leaves, null)])
     {
     }
 
@@ -48,14 +48,14 @@ internal sealed class StateTree
         if (!IsKeyed) throw new InvalidOperationException("a collection without keys is built anew");
         if (changes.Count == 0) return this;
         var leaves = new List<TreeNode>(Leaves.Length + 16);
-        var cutter = new NodeCutter(_objectId, IsKeyed, 0);
+        var chunker = new NodeChunker(_objectId, IsKeyed, 0);
         int next = 0;
         for (int i = 0; i < Leaves.Length; i++)
         {
             var leaf = Leaves[i];
             bool isLast = i == Leaves.Length - 1;
             bool isTouched = next < changes.Count && (isLast || Compare(changes[next].Key, leaf.LastKey) <= 0);
-            if (!isTouched && cutter.Count == 0)
+            if (!isTouched && chunker.Count == 0)
             {
                 leaves.Add(leaf);
                 continue;
@@ -65,16 +65,16 @@ internal sealed class StateTree
                 int order = -1;
                 while (next < changes.Count && (order = Compare(changes[next].Key, item.Key)) < 0) Add(changes[next++].Item);
                 if (next < changes.Count && order == 0) Add(changes[next++].Item);
-                else if (cutter.Add(item)) leaves.Add(cutter.Close(isEnded: true));
+                else if (chunker.Add(item)) leaves.Add(chunker.Close(endsAtBoundary: true));
             }
             while (isLast && next < changes.Count) Add(changes[next++].Item);
         }
-        if (cutter.Count > 0 || leaves.Count == 0) leaves.Add(cutter.Close(isEnded: false));
-        return new(_objectId, IsKeyed, [.. Above(_objectId, IsKeyed, [.. leaves], _levels)]);
+        if (chunker.Count > 0 || leaves.Count == 0) leaves.Add(chunker.Close(endsAtBoundary: false));
+        return new(_objectId, IsKeyed, [.. BuildLevels(_objectId, IsKeyed, [.. leaves], _levels)]);
 
         void Add(StateItem? item)
         {
-            if (item is { } added && cutter.Add(TreeItem.Of(added))) leaves.Add(cutter.Close(isEnded: true));
+            if (item is { } added && chunker.Add(TreeItem.Of(added))) leaves.Add(chunker.Close(endsAtBoundary: true));
         }
     }
 
@@ -104,18 +104,18 @@ internal sealed class StateTree
     internal static int Compare(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) => one.Span.SequenceCompareTo(other.Span);
 
     // Builds the levels from the leaves up to the root. A parent whose children are all unchanged is reused from the old tree.
-    private static IEnumerable<TreeLevel> Above(ContentHash objectId, bool isKeyed, TreeNode[] leaves, TreeLevel[]? before)
+    private static IEnumerable<TreeLevel> BuildLevels(ContentHash objectId, bool isKeyed, TreeNode[] leaves, TreeLevel[]? before)
     {
         var below = new TreeLevel(leaves, []);
         yield return below;
         for (int level = 1; below.Nodes.Length > 1; level++)
         {
-            below = Group(new(objectId, isKeyed, level), below.Nodes, before?.Length > level ? (before[level], before[level - 1].Nodes) : null);
+            below = BuildParents(new(objectId, isKeyed, level), below.Nodes, before?.Length > level ? (before[level], before[level - 1].Nodes) : null);
             yield return below;
         }
     }
 
-    private static TreeLevel Group(NodeCutter cutter, TreeNode[] children, (TreeLevel Level, TreeNode[] Children)? before)
+    private static TreeLevel BuildParents(NodeChunker chunker, TreeNode[] children, (TreeLevel Level, TreeNode[] Children)? before)
     {
         var nodes = new List<TreeNode>(children.Length / 16);
         var starts = new List<int>(children.Length / 16);
@@ -127,24 +127,24 @@ internal sealed class StateTree
         for (int at = 0; at < children.Length;)
         {
             starts.Add(at);
-            if (before is { } last && known.TryGetValue(children[at], out int same) && IsSame(last, same, children, at))
+            if (before is { } last && known.TryGetValue(children[at], out int same) && CanReuseParent(last, same, children, at))
             {
                 nodes.Add(last.Level.Nodes[same]);
                 at += last.Level.Nodes[same].Count;
                 continue;
             }
-            bool isEnded = false;
-            while (at < children.Length && !isEnded) isEnded = cutter.Add(children[at++].AsChild);
-            nodes.Add(cutter.Close(isEnded));
+            bool endsAtBoundary = false;
+            while (at < children.Length && !endsAtBoundary) endsAtBoundary = chunker.Add(children[at++].AsChild);
+            nodes.Add(chunker.Close(endsAtBoundary));
         }
         return new([.. nodes], [.. starts]);
     }
 
-    private static bool IsSame((TreeLevel Level, TreeNode[] Children) before, int parent, TreeNode[] children, int at)
+    private static bool CanReuseParent((TreeLevel Level, TreeNode[] Children) before, int parent, TreeNode[] children, int at)
     {
         var node = before.Level.Nodes[parent];
         int start = before.Level.Starts[parent], end = at + node.Count;
-        if (end > children.Length || (end < children.Length && !node.IsEnded)) return false;
+        if (end > children.Length || (end < children.Length && !node.EndsAtBoundary)) return false;
         for (int i = 0; i < node.Count; i++)
         {
             if (!ReferenceEquals(before.Children[start + i], children[at + i])) return false;

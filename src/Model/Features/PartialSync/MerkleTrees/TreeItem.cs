@@ -7,8 +7,8 @@ namespace Hhs.Model.States;
 /// <remarks>Source: docs/protocol/states.md#the-tree.</remarks>
 internal readonly struct TreeItem
 {
-    private TreeItem(ReadOnlyMemory<byte> key, int size, int length, ReadOnlyMemory<byte> held, ReadOnlyMemory<byte> value = default) =>
-        (Key, Size, Length, Held, Value) = (key, size, length, held, value);
+    private TreeItem(ReadOnlyMemory<byte> key, int size, int length, ReadOnlyMemory<byte> valueOrDigest, ReadOnlyMemory<byte> value = default) =>
+        (Key, Size, Length, ValueOrDigest, Value) = (key, size, length, valueOrDigest, value);
 
     public ReadOnlyMemory<byte> Key { get; }
 
@@ -18,7 +18,7 @@ internal readonly struct TreeItem
     public int Length { get; }
 
     /// <summary>The bytes that the leaf stores: a short value itself, or the digest of a long value.</summary>
-    public ReadOnlyMemory<byte> Held { get; }
+    public ReadOnlyMemory<byte> ValueOrDigest { get; }
 
     /// <summary>The full value if it is long and available in memory. Otherwise empty.</summary>
     public ReadOnlyMemory<byte> Value { get; }
@@ -29,7 +29,7 @@ internal readonly struct TreeItem
     /// True if the tree caches the value next to its digest.
     /// Reading the value from the log again would cost as much as reading all the data stored around it.
     /// </summary>
-    public bool IsKept => Length is > ShortMax and <= KeptBytes;
+    public bool IsValueCached => Length is > ShortMax and <= CachedValueBytes;
 
     public static TreeItem Of(in StateItem item) =>
         item.Value.Length <= ShortMax
@@ -37,15 +37,15 @@ internal readonly struct TreeItem
             : new(item.Key, item.Size, item.Value.Length, SHA256.HashData(item.Value.Span), item.Value);
 
     /// <summary>
-    /// Returns the item with its cached value, which is consumed from the start of <paramref name="kept"/>.
+    /// Returns the item with its cached value, which is consumed from the start of <paramref name="cached"/>.
     /// Returns the item unchanged if it has no cached value.
     /// </summary>
-    public TreeItem With(ref ReadOnlyMemory<byte> kept)
+    public TreeItem WithCachedValue(ref ReadOnlyMemory<byte> cached)
     {
-        if (!IsKept || kept.Length == 0) return this;
-        var value = kept[..Length];
-        kept = kept[Length..];
-        return new(Key, Size, Length, Held, value);
+        if (!IsValueCached || cached.Length == 0) return this;
+        var value = cached[..Length];
+        cached = cached[Length..];
+        return new(Key, Size, Length, ValueOrDigest, value);
     }
 
     /// <summary>Creates an item for a long value of which only the digest is known.</summary>
@@ -53,34 +53,34 @@ internal readonly struct TreeItem
 
     public void WriteTo(JsonBuffer to)
     {
-        to.AddCounted(Key.Span);
+        to.AddLengthPrefixed(Key.Span);
         Varint.Write(Size, to);
         Varint.Write(Length, to);
-        to.Add(Held.Span);
+        to.Add(ValueOrDigest.Span);
     }
 
     /// <summary>Reads an item from the start of the bytes and advances past it. Returns false if the item is missing, malformed or exceeds a limit.</summary>
     public static bool TryTake(ref ReadOnlyMemory<byte> from, out TreeItem item)
     {
         item = default;
-        var behind = from;
-        if (!TryTakeKey(ref behind, out var key)) return false;
-        var rest = behind.Span;
+        var remaining = from;
+        if (!TryTakeKey(ref remaining, out var key)) return false;
+        var rest = remaining.Span;
         if (!Varint.TryTake(ref rest, out int size) || size < 1 || !Varint.TryTake(ref rest, out int length)) return false;
-        int held = length <= ShortMax ? length : ContentHash.SizeBytes;
-        if (held > rest.Length) return false;
-        item = new(key, size, length, from.Slice(from.Length - rest.Length, held));
-        from = from[(from.Length - rest.Length + held)..];
+        int storedLength = length <= ShortMax ? length : ContentHash.SizeBytes;
+        if (storedLength > rest.Length) return false;
+        item = new(key, size, length, from.Slice(from.Length - rest.Length, storedLength));
+        from = from[(from.Length - rest.Length + storedLength)..];
         return true;
     }
 
     public static bool TryTakeKey(ref ReadOnlyMemory<byte> from, out ReadOnlyMemory<byte> key) =>
-        BinaryFields.TryTake(ref from, out key, StateLimits.KeyBytesMax);
+        BinaryFields.TryReadLengthPrefixed(ref from, out key, StateLimits.KeyBytesMax);
 
     /// <summary>The maximum length of a value that a leaf stores in full, in bytes.</summary>
     public const int ShortMax = 64;
 
-    private const int KeptBytes = 256;
+    private const int CachedValueBytes = 256;
 }
 
 /// <summary>The reference to a child that an inner node of a Merkle tree stores.</summary>
@@ -92,7 +92,7 @@ internal readonly record struct TreeChild(ContentHash Hash, ReadOnlyMemory<byte>
     public void WriteTo(JsonBuffer to)
     {
         to.AddHash(Hash);
-        to.AddCounted(LastKey.Span);
+        to.AddLengthPrefixed(LastKey.Span);
         Varint.Write(Size, to);
     }
 
@@ -101,9 +101,9 @@ internal readonly record struct TreeChild(ContentHash Hash, ReadOnlyMemory<byte>
         child = default;
         if (from.Length < ContentHash.SizeBytes) return false;
         var hash = ContentHash.FromDigest(from.Span[..ContentHash.SizeBytes]);
-        var behind = from[ContentHash.SizeBytes..];
-        if (!TreeItem.TryTakeKey(ref behind, out var key)) return false;
-        var rest = behind.Span;
+        var remaining = from[ContentHash.SizeBytes..];
+        if (!TreeItem.TryTakeKey(ref remaining, out var key)) return false;
+        var rest = remaining.Span;
         if (!Varint.TryTake(ref rest, out int size) || size < 1) return false;
         child = new(hash, key, size);
         from = from[^rest.Length..];

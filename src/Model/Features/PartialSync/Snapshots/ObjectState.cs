@@ -28,7 +28,7 @@ internal sealed class ObjectState
     internal required Dictionary<string, StateTree> Trees { get; init; }
 
     /// <summary>The long values of each collection without keys, by digest. They are stored because there is no key by which to look them up again.</summary>
-    internal required Dictionary<string, Dictionary<ContentHash, ReadOnlyMemory<byte>>> Rows { get; init; }
+    internal required Dictionary<string, Dictionary<ContentHash, ReadOnlyMemory<byte>>> LongValues { get; init; }
 
     /// <summary>The source object of each collection, by name. See <see cref="StateCollection.Source"/>.</summary>
     internal required Dictionary<string, object> Sources { get; init; }
@@ -37,22 +37,22 @@ internal sealed class ObjectState
     public bool TryGet(string collection, [NotNullWhen(true)] out StateTree? tree) => Trees.TryGetValue(collection, out tree);
 
     /// <summary>Builds the snapshot of an object at a version.</summary>
-    /// <param name="of">A top-level object, not a nested object.</param>
+    /// <param name="source">A top-level object, not a nested object.</param>
     /// <param name="at">The version, which must not be empty.</param>
     /// <param name="before">The snapshot of an earlier version to update, or null to build from scratch.</param>
     /// <exception cref="MissingDependencyException">A referenced object, such as the permissions object, is not available locally.</exception>
-    public static ObjectState Of(ReplicatedObject of, DagVersion at, ObjectState? before = null)
+    public static ObjectState Of(ReplicatedObject source, DagVersion at, ObjectState? before = null)
     {
-        var maker = new StateMaker(of, at, before);
-        while (!maker.GoOn(int.MaxValue)) { }
-        return maker.State!;
+        var builder = new SnapshotBuilder(source, at, before);
+        while (!builder.Advance(int.MaxValue)) { }
+        return builder.State!;
     }
 
     /// <summary>Returns a function that looks up the full value of an item, for long values of which the tree stores only the digest.</summary>
-    internal Func<TreeItem, ReadOnlyMemory<byte>> ValuesOf(ReplicatedObject of, string collection)
+    internal Func<TreeItem, ReadOnlyMemory<byte>> ValuesOf(ReplicatedObject source, string collection)
     {
-        if (Rows.TryGetValue(collection, out var values)) return item => values[ContentHash.FromDigest(item.Held.Span)];
-        var find = of.CollectionAt(Version, collection)!.Find!;
+        if (LongValues.TryGetValue(collection, out var values)) return item => values[ContentHash.FromDigest(item.ValueOrDigest.Span)];
+        var find = source.CollectionAt(Version, collection)!.Find!;
         return item => find(item.Key)!.Value.Value;
     }
 }

@@ -12,7 +12,7 @@ namespace Hhs.Model.States;
 internal static class StateAnswer
 {
     /// <summary>Writes the response for a range. If the range is too large, only its first leaves are written, but at least one.</summary>
-    /// <param name="of">The object, whose log must contain the whole version.</param>
+    /// <param name="obj">The object, whose log must contain the whole version.</param>
     /// <param name="state">The object's snapshot at that version.</param>
     /// <param name="collection">The collection's name.</param>
     /// <param name="range">The requested items.</param>
@@ -21,12 +21,12 @@ internal static class StateAnswer
     /// The first long value of the response is always sent.
     /// </param>
     /// <param name="to">The output buffer.</param>
-    public static void Write(ReplicatedObject of, ObjectState state, string collection, StateRange range, int bytesMax, JsonBuffer to)
+    public static void Write(ReplicatedObject obj, ObjectState state, string collection, StateRange range, int bytesMax, JsonBuffer to)
     {
-        WriteName(state, collection, to);
+        WriteCollectionProof(state, collection, to);
         if (!state.TryGet(collection, out var tree)) return;
         var (first, last) = LeavesOf(tree, range);
-        var valueOf = state.ValuesOf(of, collection);
+        var valueOf = state.ValuesOf(obj, collection);
         // Look up long values leaf by leaf, because the size of the response is only known as they are added.
         var values = new Dictionary<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>();
         long length = to.Length, place = tree.Leaves.Take(first).Sum(leaf => (long)leaf.Size);
@@ -38,16 +38,16 @@ internal static class StateAnswer
                 length += item.Key.Length + Math.Min(item.Length, TreeItem.ShortMax);
                 place += item.Size;
                 if (item.IsShort || !IsIn(range, item, place, tree.Size) || (length >= bytesMax && values.Count > 0)) continue;
-                values[item.Held] = item.Value.Length > 0 ? item.Value : valueOf(item);
+                values[item.ValueOrDigest] = item.Value.Length > 0 ? item.Value : valueOf(item);
                 length += item.Length;
             }
         }
         // The cast is needed, because a plain null would convert to an empty value.
-        RangeProof.Write(tree, first, end - 1, item => values.TryGetValue(item.Held, out var value) ? (ReadOnlyMemory<byte>?)value : null, to);
+        RangeProof.Write(tree, first, end - 1, item => values.TryGetValue(item.ValueOrDigest, out var value) ? (ReadOnlyMemory<byte>?)value : null, to);
     }
 
     /// <summary>Writes the proof of a collection's root hash, or the proof that the collection does not exist.</summary>
-    internal static void WriteName(ObjectState state, string collection, JsonBuffer to)
+    internal static void WriteCollectionProof(ObjectState state, string collection, JsonBuffer to)
     {
         int leaf = state.Names.LeafOf(Encoding.UTF8.GetBytes(collection));
         RangeProof.Write(state.Names, leaf, leaf, _ => null, to);

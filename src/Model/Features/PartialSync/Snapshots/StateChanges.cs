@@ -14,19 +14,19 @@ namespace Hhs.Model.States;
 internal static class StateChanges
 {
     /// <summary>Writes the changes of a range. Returns false if a full response must be sent instead.</summary>
-    /// <param name="of">The object, whose log must contain the whole version.</param>
+    /// <param name="obj">The object, whose log must contain the whole version.</param>
     /// <param name="state">The object's snapshot at that version.</param>
     /// <param name="collection">The name of a keyed collection.</param>
     /// <param name="range">A range of keys, or all items.</param>
     /// <param name="since">The earlier version.</param>
     /// <param name="bytesMax">The maximum size of the changes. The method returns false if they are larger.</param>
     /// <param name="to">The output buffer.</param>
-    public static bool TryWrite(ReplicatedObject of, ObjectState state, string collection, StateRange range, DagVersion since, int bytesMax, JsonBuffer to)
+    public static bool TryWrite(ReplicatedObject obj, ObjectState state, string collection, StateRange range, DagVersion since, int bytesMax, JsonBuffer to)
     {
-        if (!IsFor(range) || !state.TryGet(collection, out var tree) || !tree.IsKeyed) return false;
+        if (!SupportsRange(range) || !state.TryGet(collection, out var tree) || !tree.IsKeyed) return false;
         // Limit the number of new entries, because finding the changed keys reads each of them.
         if (HistoryClock.Differences(since.Clock, state.Version.Clock).Sum(part => (long)part.Right - part.Left) > EntriesMax) return false;
-        if (!TryTouched(of, state, collection, since, out var touched, out var find)) return false;
+        if (!TryGetChangedKeys(obj, state, collection, since, out var touched, out var find)) return false;
         var keys = new SortedSet<ReadOnlyMemory<byte>>(StateTree.ByKey);
         foreach (var key in touched)
         {
@@ -34,9 +34,9 @@ internal static class StateChanges
         }
         var (first, last) = StateAnswer.LeavesOf(tree, range);
         var proof = new JsonBuffer();
-        StateAnswer.WriteName(state, collection, proof);
+        StateAnswer.WriteCollectionProof(state, collection, proof);
         RangeProof.WriteLevels(tree, first, last, proof);
-        to.AddCounted(proof.Written);
+        to.AddLengthPrefixed(proof.Written);
         WriteEdge(tree.Leaves[first].Items.TakeWhile(item => IsBefore(range, item.Key)), to);
         WriteEdge(tree.Leaves[last].Items.SkipWhile(item => IsBefore(range, item.Key) || IsIn(range, item.Key)), to);
         Varint.Write(keys.Count, to);
@@ -44,8 +44,8 @@ internal static class StateChanges
         {
             if (to.Length > bytesMax) return false;
             var item = find(key);
-            to.Add(item is null ? Gone : There);
-            if (item is { } there) ProofItem.Write(TreeItem.Of(there), there.Value, to);
+            to.Add(item is null ? Removed : Present);
+            if (item is { } present) ProofItem.Write(TreeItem.Of(present), present.Value, to);
             else ProofItem.Write(TreeItem.Of(new(key, default)), null, to);
         }
         return to.Length <= bytesMax;
@@ -69,7 +69,7 @@ internal static class StateChanges
         for (; count > 0; count--)
         {
             if (changes.Length == 0) return false;
-            bool isThere = changes.Span[0] == There;
+            bool isPresent = changes.Span[0] == Present;
             changes = changes[1..];
             if (!ProofItem.TryTake(ref changes, out var changed)) return false;
             var key = changed.Item.Key;
@@ -77,7 +77,7 @@ internal static class StateChanges
             last = key;
             while (next < before.Count && StateTree.Compare(before[next].Key, key) < 0) Write(before[next++]);
             if (next < before.Count && StateTree.Compare(before[next].Key, key) == 0) next++;
-            if (!isThere) continue;
+            if (!isPresent) continue;
             ProofItem.Write(changed.Item, changed.Value, items);
             written++;
         }
@@ -99,10 +99,10 @@ internal static class StateChanges
     /// <summary>
     /// Returns true if changes can be requested for the range. Ranges by position do not qualify, because they cover different items at each version.
     /// </summary>
-    public static bool IsFor(StateRange range) => range is StateRange.Keys or StateRange.Places(0, int.MaxValue);
+    public static bool SupportsRange(StateRange range) => range is StateRange.Keys or StateRange.Places(0, int.MaxValue);
 
-    private static bool TryTouched(
-        ReplicatedObject of,
+    private static bool TryGetChangedKeys(
+        ReplicatedObject obj,
         ObjectState state,
         string collection,
         DagVersion since,
@@ -110,10 +110,10 @@ internal static class StateChanges
         out Func<ReadOnlyMemory<byte>, StateItem?> find)
     {
         (keys, find) = ([], static _ => null);
-        var changed = of.StateSince(since, state.Version);
-        var now = changed is null ? of.CollectionAt(state.Version, collection) : changed.FirstOrDefault(each => each.Name == collection);
+        var changed = obj.StateSince(since, state.Version);
+        var now = changed is null ? obj.CollectionAt(state.Version, collection) : changed.FirstOrDefault(each => each.Name == collection);
         if (now is null) return changed is not null;   // If the type lists its changed collections, this collection is unchanged.
-        if (now is not { TouchedSince: { } touched, Find: { } found }) return false;
+        if (now is not { ChangedKeysSince: { } touched, Find: { } found }) return false;
         (keys, find) = (touched(since), found);
         return true;
     }
@@ -123,7 +123,7 @@ internal static class StateChanges
     {
         TreeItem[] edge = [.. items];
         Varint.Write(edge.Length, to);
-        foreach (var item in edge) ProofItem.Write(item, item.IsShort ? (ReadOnlyMemory<byte>?)item.Held : null, to);
+        foreach (var item in edge) ProofItem.Write(item, item.IsShort ? (ReadOnlyMemory<byte>?)item.ValueOrDigest : null, to);
     }
 
     private static bool TryTakeEdge(ref ReadOnlyMemory<byte> from, out int count, out ReadOnlyMemory<byte> items)
@@ -143,5 +143,5 @@ internal static class StateChanges
 
     private const int EntriesMax = 1 << 17;
     private const int KeyBytesMin = 8;
-    private const byte Gone = 0, There = 1;
+    private const byte Removed = 0, Present = 1;
 }

@@ -20,7 +20,7 @@ public sealed class Condition
     /// The function is called for operations that the type has admitted, and must not throw for other operations.
     /// </param>
     public Condition(Func<DagVersion, DagVersion, (bool Holds, Literal Seen)> look, Func<Literal.Map, bool> isFalsifiedBy)
-        : this((at, from) => Decided(look(at, from)), isFalsifiedBy)
+        : this((at, from) => ToOutcome(look(at, from)), isFalsifiedBy)
     {
     }
 
@@ -59,23 +59,23 @@ public sealed class Condition
     }, operation => parts.Any(part => part.CanFalsify(operation)));
 
     /// <summary>Adapts a nested object's condition to its container. Only container operations that update the given child can falsify the result.</summary>
-    internal Condition Within(ContentHash child) => new(_evaluate, operation =>
+    internal Condition ForContainer(ContentHash child) => new(_evaluate, operation =>
         operation.Text("elementHash") == child.ToString() && operation["updatePayload"] is Literal.Map inner && CanFalsify(inner));
 
     /// <summary>
     /// Adapts the condition to an object that has permissions or is nested in such an object.
     /// The object may be unreadable, and a ref-advance can change any result.
     /// </summary>
-    internal Condition Under(Func<DagVersion, Verdict?> checkReadable, Func<Literal.Map, bool> isFalsifiedBy) => new((at, from) =>
+    internal Condition WithAuthority(Func<DagVersion, Verdict?> checkReadable, Func<Literal.Map, bool> isFalsifiedBy) => new((at, from) =>
         (checkReadable(from) ?? checkReadable(at)) switch
         {
             null => Evaluate(at, from),
             Verdict.Waiting(var on) => new ConditionOutcome.Waiting(on),
             // The capabilityRef is invalid, permanently and on every replica. So no condition can hold.
-            Verdict.Refused(var why) => Decided((false, why.Detail)),
+            Verdict.Refused(var why) => ToOutcome((false, why.Detail)),
             var other => throw new System.Diagnostics.UnreachableException(other.ToString()),
         }, operation => isFalsifiedBy(operation) || CanFalsify(operation));
 
-    private static ConditionOutcome Decided((bool Holds, Literal Seen) look) =>
-        ConditionOutcome.Of(look.Holds, SeenValue.Short(look.Seen, Limits.ConditionSeenBytesMax));
+    private static ConditionOutcome ToOutcome((bool Holds, Literal Seen) result) =>
+        ConditionOutcome.Of(result.Holds, ObservedValue.Limit(result.Seen, Limits.ConditionSeenBytesMax));
 }

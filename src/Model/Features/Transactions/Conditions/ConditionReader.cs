@@ -19,7 +19,7 @@ internal sealed class ConditionReader<TCondition> where TCondition : class
     /// <summary>
     /// Returns a rejection if a condition, or a list of conditions, exceeds the size limit. Returns null otherwise. Call this before parsing.
     /// </summary>
-    public static Reject? WhyTooLong(Literal conditions) =>
+    public static Reject? CheckSize(Literal conditions) =>
         CanonicalJson.Write(conditions).Length > Limits.ConditionBytesMax
             ? new(RejectCode.OverLimit, $"conditions have at most {Limits.ConditionBytesMax} bytes")
             : null;

@@ -16,22 +16,22 @@ internal sealed class CandidateList
     public static CandidateList Initial(int entry, ContentHash id, Literal value) => new([(entry, new(id, null, value))]);
 
     /// <summary>Returns the same writes, each with the given author.</summary>
-    public CandidateList MadeBy(string author) => new([.. _items.Select(item => (item.Entry, item.Candidate with { Author = author }))]);
+    public CandidateList WithAuthor(string author) => new([.. _items.Select(item => (item.Entry, item.Candidate with { Author = author }))]);
 
     /// <summary>The candidates, in the form in which views list them.</summary>
     public IReadOnlyList<ConflictCandidate> Candidates => field ??= [.. _items.Select(item => item.Candidate)];
 
     /// <summary>Returns the list after a write. A null value means a removal.</summary>
-    public CandidateList With(in MemberOperation by, Literal? value)
+    public CandidateList With(in MemberOperation operation, Literal? value)
     {
         var items = ImmutableArray.CreateBuilder<(int Entry, ConflictCandidate Candidate)>(1);
         foreach (var item in _items)
         {
-            if (!by.Supersedes(item.Entry)) items.Add(item);
+            if (!operation.Supersedes(item.Entry)) items.Add(item);
         }
-        var added = (by.Entry, new ConflictCandidate(by.Id, by.Author, value));
+        var added = (operation.Entry, new ConflictCandidate(operation.Id, operation.Author, value));
         int at = 0;
-        while (at < items.Count && items[at].Candidate.Entry.CompareTo(by.Id) < 0) at++;
+        while (at < items.Count && items[at].Candidate.Entry.CompareTo(operation.Id) < 0) at++;
         items.Insert(at, added);
         return new(items.ToImmutable());
     }
@@ -41,17 +41,17 @@ internal sealed class CandidateList
     /// A value is shown as <c>{"value": v}</c>, a nested object as <c>{"object": id}</c>, and a removal as <c>{}</c>.
     /// At most eight are shown, in ascending hash order.
     /// </remarks>
-    public static Literal Seen(IReadOnlyList<ConflictCandidate> candidates)
+    public static Literal ToObserved(IReadOnlyList<ConflictCandidate> candidates)
     {
-        var seen = candidates.Take(SeenMax).Select(Seen);
-        if (candidates.Count > SeenMax) seen = seen.Append(candidates.Count - SeenMax);
-        return new Literal.Array([.. seen]);
+        var observed = candidates.Take(ObservedMax).Select(ToObserved);
+        if (candidates.Count > ObservedMax) observed = observed.Append(candidates.Count - ObservedMax);
+        return new Literal.Array([.. observed]);
     }
 
-    private static Literal Seen(ConflictCandidate candidate) =>
-        candidate.Value is { } value ? Literal.Map.Of(("value", SeenValue.Short(value)))
+    private static Literal ToObserved(ConflictCandidate candidate) =>
+        candidate.Value is { } value ? Literal.Map.Of(("value", ObservedValue.Limit(value)))
         : candidate.Child is { } child ? Literal.Map.Of(("object", child.ToString()))
         : Literal.Map.Empty;
 
-    public const int SeenMax = 8;
+    public const int ObservedMax = 8;
 }

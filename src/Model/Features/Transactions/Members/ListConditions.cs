@@ -36,18 +36,18 @@ internal static class ListConditions
         (index, value) = (0, Literal.Boolean.False);
         if (!Element.Accepts(argument)) return false;
         value = ((Literal.Map)argument)["value"]!;
-        return PayloadValue.TryReadWhole(((Literal.Map)argument)["index"]!, 0, int.MaxValue - 1, out index);
+        return PayloadValue.TryReadInteger(((Literal.Map)argument)["index"]!, 0, int.MaxValue - 1, out index);
     }
 
     /// <summary>Returns the observed value of <c>elementAt</c>: the list's length, and the element if there is one.</summary>
-    public static Literal SeenElement(int length, Literal? value) =>
-        Literal.Map.Of(("length", length)).WithIf("value", value is null ? null : SeenValue.Short(value));
+    public static Literal ObservedElement(int length, Literal? value) =>
+        Literal.Map.Of(("length", length)).WithIf("value", value is null ? null : ObservedValue.Limit(value));
 
     private static bool TryBound(Literal.Map bounds, string name, out int? bound)
     {
         bound = null;
         if (!bounds.TryGet(name, out var literal)) return true;
-        if (!PayloadValue.TryReadWhole(literal, 0, int.MaxValue - 1, out int whole)) return false;
+        if (!PayloadValue.TryReadInteger(literal, 0, int.MaxValue - 1, out int whole)) return false;
         bound = whole;
         return true;
     }

@@ -22,7 +22,7 @@ internal sealed class MemberReplay : IPayloadSource
     public Literal.Map PayloadOf(ContentHash entry) => _payloads[entry];
 
     /// <summary>Returns the version of this log that an operation is based on.</summary>
-    public DagVersion Below(in MemberOperation operation)
+    public DagVersion BaseVersionOf(in MemberOperation operation)
     {
         if (operation.IsBelow is not { } isBelow) return _log.FrontierVersion;
         var below = _log.Cover(_log.FrontierVersion, TagFilter.Any, entry => _sources[entry] < 0 || isBelow(_sources[entry]));
@@ -31,7 +31,7 @@ internal sealed class MemberReplay : IPayloadSource
 
     public Reject? Check(Literal.Map operation, DagVersion at)
     {
-        if (MakesGuarded(operation))
+        if (CreatesGuardedObject(operation))
             return new(RejectCode.InvalidOperation, "an object nested in a member of a space has no authority of its own: use requires");
         return Object.Check(operation, at) switch
         {
@@ -42,18 +42,18 @@ internal sealed class MemberReplay : IPayloadSource
     }
 
     // Returns true if the operation creates a nested object with permissions. Such an object would wait for a capability object outside the space.
-    private static bool MakesGuarded(Literal.Map operation)
+    private static bool CreatesGuardedObject(Literal.Map operation)
     {
         var inner = operation;
         while (inner["updatePayload"] is Literal.Map update) inner = update;
-        return inner["element"] is Literal.Map made && made.Has("capabilityRef");
+        return inner["element"] is Literal.Map create && create.Has("capabilityRef");
     }
 
     public void Append(in MemberOperation operation) =>
         Append(
             operation.Id,
             operation.Payload,
-            _log.PositionOf(Below(operation)),
+            _log.PositionOf(BaseVersionOf(operation)),
             operation.Entry,
             operation.Author,
             [.. Object.Describe(operation.Payload, operation.Id)]);

@@ -26,9 +26,9 @@ public abstract class MemberState
     public virtual IReadOnlyList<Conflict> Conflicts => [];
 
     /// <summary>Returns a new member's state with the given author recorded for its initial values.</summary>
-    internal virtual MemberState MadeBy(string author) => this;
+    internal virtual MemberState WithAuthor(string author) => this;
 
     /// <summary>The member's state collections, with the same bytes as for a standalone object of the type. By default the type exposes no state.</summary>
     /// <remarks>Source: docs/protocol/states.md.</remarks>
-    internal virtual IEnumerable<StateCollection> Collections => [StateCollection.Untold];
+    internal virtual IEnumerable<StateCollection> Collections => [StateCollection.Undescribed];
 }

@@ -7,19 +7,19 @@ internal static class NestedCollections
 {
     /// <summary>Returns the nested object's collections at a version, each named under the object's id.</summary>
     public static IEnumerable<StateCollection> Of(ReplicatedObject nested, DagVersion at) =>
-        nested.StateAt(at).Select(each => each.Under(nested.Id.ToString()));
+        nested.StateAt(at).Select(each => each.NestedIn(nested.Id.ToString()));
 
     /// <summary>Returns the nested object's collections that may differ from those of an earlier version.</summary>
     /// <param name="nested">The nested object.</param>
-    /// <param name="wasThere">True if the object existed at the earlier version.</param>
-    /// <param name="isThere">True if the object exists at the current version.</param>
+    /// <param name="existed">True if the object existed at the earlier version.</param>
+    /// <param name="exists">True if the object exists at the current version.</param>
     /// <param name="before">The earlier version.</param>
     /// <param name="at">The current version.</param>
-    public static IEnumerable<StateCollection> Since(ReplicatedObject nested, bool wasThere, bool isThere, DagVersion before, DagVersion at)
+    public static IEnumerable<StateCollection> Since(ReplicatedObject nested, bool existed, bool exists, DagVersion before, DagVersion at)
     {
-        if (!wasThere) return isThere ? Of(nested, at).Select(each => each.Anew) : [];
-        if (!isThere) return Of(nested, before).Select(each => each.Emptied);
+        if (!existed) return exists ? Of(nested, at).Select(each => each.ForRebuild) : [];
+        if (!exists) return Of(nested, before).Select(each => each.Emptied);
         // A type that returns null from StateSince has the same set of collections at every version.
-        return (nested.StateSince(before, at) ?? nested.StateAt(at)).Select(each => each.Under(nested.Id.ToString()));
+        return (nested.StateSince(before, at) ?? nested.StateAt(at)).Select(each => each.NestedIn(nested.Id.ToString()));
     }
 }

@@ -36,7 +36,7 @@ internal static class PersistentCollection
         Func<ReadOnlyMemory<byte>, TValue, StateItem?> item, Func<Literal.Map, IEnumerable<TKey>> touched) =>
         new(name, IsKeyed: true, () => map.Where(each => isKey(each.Key)).Select(each => item(write(each.Key), each.Value)).OfType<StateItem>())
         {
-            TouchedBy = operation => touched(operation).Where(isKey).Select(key => (ReadOnlyMemory<byte>)write(key)),
+            KeysChangedBy = operation => touched(operation).Where(isKey).Select(key => (ReadOnlyMemory<byte>)write(key)),
             Find = key => map.TryGetValue(read(key), out var value) ? item(key, value) : null,
         };
 }

@@ -10,12 +10,12 @@ namespace Hhs.Model.Types.Members;
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ReplayedState : MemberState
 {
-    private readonly ReplayedState? _before;
-    private readonly MemberOperation _last;
+    private readonly ReplayedState? _previous;
+    private readonly MemberOperation _lastOperation;
     private readonly Func<MemberReplay> _open;
     private MemberReplay? _replay;
 
-    private ReplayedState(ReplayedState? before, in MemberOperation last, Func<MemberReplay> open) => (_before, _last, _open) = (before, last, open);
+    private ReplayedState(ReplayedState? before, in MemberOperation last, Func<MemberReplay> open) => (_previous, _lastOperation, _open) = (before, last, open);
 
     internal static ReplayedState Initial(IReplicatedType type, Literal.Map create, ContentHash id, TypeRegistry types, string? author = null) =>
         new(null, default, () => new MemberReplay(type, create, id, types, author));
@@ -30,7 +30,8 @@ namespace Hhs.Model.Types.Members;
     public override IReadOnlyList<Conflict> Conflicts => Object is IConflictView view ? view.Conflicts(Version, Version) : [];
 
     // Drop the change tracking, because versions of the replayed log have no meaning for other states of the member.
-    internal override IEnumerable<StateCollection> Collections => Object.StateAt(Version).Select(each => each with { TouchedSince = null, TouchedBy = null });
+    internal override IEnumerable<StateCollection> Collections =>
+        Object.StateAt(Version).Select(each => each with { ChangedKeysSince = null, KeysChangedBy = null });
 
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => Replay().Check(operation, Version);
@@ -39,7 +40,7 @@ namespace Hhs.Model.Types.Members;
     public override MemberState? Apply(in MemberOperation operation, out Reject why)
     {
         var replay = Replay();
-        why = replay.Check(operation.Payload, replay.Below(operation)) ?? default;
+        why = replay.Check(operation.Payload, replay.BaseVersionOf(operation)) ?? default;
         return why.Detail is null ? new ReplayedState(this, operation, _open) : null;
     }
 
@@ -47,10 +48,10 @@ namespace Hhs.Model.Types.Members;
     public override MemberCondition? ConditionOf(string kind, Literal argument)
     {
         if (kind == "inside" || Object.ReadOneCondition(Literal.Map.Of((kind, argument)), Version) is not { } condition) return null;
-        return new(state => ((ReplayedState)state).Look(kind, argument), condition.CanFalsify);
+        return new(state => ((ReplayedState)state).Evaluate(kind, argument), condition.CanFalsify);
     }
 
-    private (bool, Literal) Look(string kind, Literal argument) =>
+    private (bool, Literal) Evaluate(string kind, Literal argument) =>
         Object.ReadOneCondition(Literal.Map.Of((kind, argument)), Version)?.Evaluate(Version, Version) switch
         {
             ConditionOutcome.Holds(var seen) => (true, seen),
@@ -67,12 +68,12 @@ namespace Hhs.Model.Types.Members;
         while (state is not null && state._replay?.At != state)
         {
             missing.Push(state);
-            state = state._before;
+            state = state._previous;
         }
         var replay = state?._replay ?? _open();
         while (missing.TryPop(out var next))
         {
-            if (next._before is not null) replay.Append(next._last);
+            if (next._previous is not null) replay.Append(next._lastOperation);
         }
         replay.At = this;
         return _replay = replay;

@@ -9,10 +9,10 @@ namespace Hhs.Model.Settling;
 {
     internal Settled(Settled<TState>? before, int entry, bool isSeal, DagVersion authority, SettledVerdict verdict, TState state)
     {
-        (Before, Entry, Authority, Verdict, Kept) = (before, entry, authority, verdict, state);
+        (Before, Entry, Authority, Verdict, CachedState) = (before, entry, authority, verdict, state);
         Place = before is null ? 0 : before.Place + 1;
         Seal = isSeal ? this : before?.Seal;
-        Mark = Place % MarkEvery == 0 ? this : before!.Mark;
+        Checkpoint = Place % CheckpointInterval == 0 ? this : before!.Checkpoint;
     }
 
     /// <summary>The previous node, or null for the first entry.</summary>
@@ -34,10 +34,10 @@ namespace Hhs.Model.Settling;
     internal DagVersion Authority { get; }
 
     /// <summary>The cached state after this entry. Null if it was dropped, and must be recomputed from a nearby earlier node.</summary>
-    internal TState? Kept { get; set; }
+    internal TState? CachedState { get; set; }
 
     /// <summary>The last checkpoint at or before this position. A checkpoint's state is never dropped.</summary>
-    internal Settled<TState> Mark { get; }
+    internal Settled<TState> Checkpoint { get; }
 
-    internal const int MarkEvery = 64;
+    internal const int CheckpointInterval = 64;
 }

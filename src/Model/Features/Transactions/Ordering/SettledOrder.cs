@@ -11,31 +11,31 @@ internal static class SettledOrder
     public static List<int> Sort(DagLog log, IReadOnlyList<int> entries, Func<int, Rank> rankOf)
     {
         if (entries.Count < 2) return [.. entries];
-        var at = new Dictionary<int, int>(entries.Count);
-        for (int i = 0; i < entries.Count; i++) at.Add(entries[i], i);
-        int[] waitsFor = new int[entries.Count];
-        var followers = new List<int>?[entries.Count];
+        var indexOf = new Dictionary<int, int>(entries.Count);
+        for (int i = 0; i < entries.Count; i++) indexOf.Add(entries[i], i);
+        int[] pendingCount = new int[entries.Count];
+        var successors = new List<int>?[entries.Count];
         for (int i = 0; i < entries.Count; i++)
         {
             foreach (int prev in log.PrevOf(entries[i]))
             {
-                if (!at.TryGetValue(prev, out int p)) continue;
-                waitsFor[i]++;
-                (followers[p] ??= new(1)).Add(i);
+                if (!indexOf.TryGetValue(prev, out int p)) continue;
+                pendingCount[i]++;
+                (successors[p] ??= new(1)).Add(i);
             }
         }
         var ready = new PriorityQueue<int, Rank>();
         for (int i = 0; i < entries.Count; i++)
         {
-            if (waitsFor[i] == 0) ready.Enqueue(i, rankOf(entries[i]));
+            if (pendingCount[i] == 0) ready.Enqueue(i, rankOf(entries[i]));
         }
         var order = new List<int>(entries.Count);
         while (ready.TryDequeue(out int next, out _))
         {
             order.Add(entries[next]);
-            foreach (int follower in followers[next] ?? [])
+            foreach (int successor in successors[next] ?? [])
             {
-                if (--waitsFor[follower] == 0) ready.Enqueue(follower, rankOf(entries[follower]));
+                if (--pendingCount[successor] == 0) ready.Enqueue(successor, rankOf(entries[successor]));
             }
         }
         return order;
@@ -51,11 +51,11 @@ internal static class SettledOrder
         bool isChain = true;
         for (int i = 1; i < left.Count && isChain; i++) isChain = log.Precedes(left[i - 1], left[i]);
         if (isChain) return left;
-        int[] waitsFor = [.. left.Select(seal => left.Count(other => other != seal && log.Precedes(other, seal)))];
+        int[] pendingCount = [.. left.Select(seal => left.Count(other => other != seal && log.Precedes(other, seal)))];
         var ready = new PriorityQueue<int, Rank>();
         for (int i = 0; i < left.Count; i++)
         {
-            if (waitsFor[i] == 0) ready.Enqueue(i, rankOf(left[i]));
+            if (pendingCount[i] == 0) ready.Enqueue(i, rankOf(left[i]));
         }
         var order = new List<int>(left.Count);
         while (ready.TryDequeue(out int next, out _))
@@ -63,7 +63,7 @@ internal static class SettledOrder
             order.Add(left[next]);
             for (int i = 0; i < left.Count; i++)
             {
-                if (i != next && log.Precedes(left[next], left[i]) && --waitsFor[i] == 0) ready.Enqueue(i, rankOf(left[i]));
+                if (i != next && log.Precedes(left[next], left[i]) && --pendingCount[i] == 0) ready.Enqueue(i, rankOf(left[i]));
             }
         }
         return order;

@@ -9,7 +9,7 @@ namespace Hhs.Model.Settling;
 /// <typeparam name="TState">The immutable state that entries are applied to.</typeparam>
 [EditorBrowsable(Never)] public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class
 {
-    private readonly List<Settled<TState>?> _own = [];   // Maps an entry number to the settled order of that entry and its history, if known.
+    private readonly List<Settled<TState>?> _orderByEntry = [];   // Maps an entry number to the settled order of that entry and its history, if known.
     private readonly List<long> _historySizes = [];
     private readonly List<(DagVersion Version, Settled<TState> Last)> _recent = [];
 
@@ -19,7 +19,7 @@ namespace Hhs.Model.Settling;
         CatchUp();
         version = log.MinimalCover(version);
         if (version.Tips.Length == 0) return null;
-        if (version.Tips.Length == 1 && _own[version.Tips[0]] is { } own) return own;
+        if (version.Tips.Length == 1 && _orderByEntry[version.Tips[0]] is { } own) return own;
         for (int i = 0; i < _recent.Count; i++)
         {
             if (!_recent[i].Version.Tips.SequenceEqual(version.Tips)) continue;
@@ -40,20 +40,20 @@ namespace Hhs.Model.Settling;
     /// </summary>
     public TState StateOf(Settled<TState> settled)
     {
-        if (settled.Kept is { } kept) return kept;
+        if (settled.CachedState is { } cached) return cached;
         var since = new Stack<Settled<TState>>();
         var node = settled;
-        for (; node.Kept is null; node = node.Before!) since.Push(node);
-        var state = node.Kept;
+        for (; node.CachedState is null; node = node.Before!) since.Push(node);
+        var state = node.CachedState;
         while (since.TryPop(out var next)) state = rules.Settle(next.Entry, next.Place, state, next.Authority).After;
         return state;
     }
 
     private void CatchUp()
     {
-        for (int entry = _own.Count; entry < log.Count; entry++)
+        for (int entry = _orderByEntry.Count; entry < log.Count; entry++)
         {
-            _own.Add(null);
+            _orderByEntry.Add(null);
             var prev = log.PrevOf(entry);
             _historySizes.Add(prev.Length == 1 ? _historySizes[prev[0]] + 1 : log.HistorySizeOf(entry));
         }
@@ -72,8 +72,8 @@ namespace Hhs.Model.Settling;
             if (_historySizes[tip] - 1 <= (best.Last?.Place ?? -1)) continue;
             int at = tip;
             // Most entries have a cached order of their own history. Otherwise a nearby ancestor usually has one.
-            for (int step = 0; step < StepsDownMax && _own[at] is null && log.PrevOf(at).Length > 0; step++) at = log.PrevOf(at)[0];
-            if (_own[at] is { } own && own.Place > (best.Last?.Place ?? -1)) best = (log.VersionOf(at), own);
+            for (int step = 0; step < StepsDownMax && _orderByEntry[at] is null && log.PrevOf(at).Length > 0; step++) at = log.PrevOf(at)[0];
+            if (_orderByEntry[at] is { } own && own.Place > (best.Last?.Place ?? -1)) best = (log.VersionOf(at), own);
         }
         return best;
     }
@@ -82,43 +82,44 @@ namespace Hhs.Model.Settling;
     {
         var difference = new AuthorityDifference(log, rules, known.Version);
         var added = log.EntriesBetween(known.Version, version);
-        bool isMoved = known.Last is { } end && difference.Between(end.Authority, version);
+        bool haveRightsChanged = known.Last is { } end && difference.Between(end.Authority, version);
         var newSeals = added.Where(rules.IsSeal).ToList();
-        var kept = (newSeals.Count, isMoved) switch
+        var prefix = (newSeals.Count, haveRightsChanged) switch
         {
             (> 0, _) => LastSealBelow(known.Last, newSeals),
             (_, true) => known.Last!.Seal,
             _ => LastUnmoved(known.Last, added),
         };
-        var old = After(known.Last, kept);
-        var order = newSeals.Count > 0 ? InParts(kept, old.Select(node => node.Entry).Where(rules.IsSeal).Concat(newSeals), version)
+        var old = NodesAfter(known.Last, prefix);
+        var order = newSeals.Count > 0 ? OrderBySeals(prefix, old.Select(node => node.Entry).Where(rules.IsSeal).Concat(newSeals), version)
             : [.. SettledOrder.Sort(log, [.. old.Select(node => node.Entry), .. added], rules.RankOf).Select(entry => (entry, version))];
 
         int next = 0;
         while (next < old.Count && old[next].Entry == order[next].Entry
-            && !(difference.Between(old[next].Authority, order[next].Authority) && rules.RestsOnAuthority(old[next].Entry))) kept = old[next++];
-        for (; next < order.Count; next++) kept = Next(kept, order[next].Entry, order[next].Authority);
-        return kept!;
+            && !(difference.Between(old[next].Authority, order[next].Authority) && rules.RestsOnAuthority(old[next].Entry))) prefix = old[next++];
+        for (; next < order.Count; next++) prefix = AppendNode(prefix, order[next].Entry, order[next].Authority);
+        return prefix!;
     }
 
-    private Settled<TState> Next(Settled<TState>? before, int entry, DagVersion authority)
+    private Settled<TState> AppendNode(Settled<TState>? before, int entry, DagVersion authority)
     {
         int place = before is null ? 0 : before.Place + 1;
         var (verdict, after) = rules.Settle(entry, place, before is null ? null : StateOf(before), authority);
         var settled = new Settled<TState>(before, entry, rules.IsSeal(entry), authority, verdict, after);
         // If exactly the entry's history precedes it and no right was taken since, this node is also the settled order of the entry's own version.
-        if (_own[entry] is null && _historySizes[entry] == place + 1 && !rules.BarriersBetween(log.VersionOf(entry), authority).Any())
-            _own[entry] = settled;
-        if (settled.Mark == settled) Thin(settled);
+        if (_orderByEntry[entry] is null && _historySizes[entry] == place + 1 && !rules.BarriersBetween(log.VersionOf(entry), authority).Any())
+            _orderByEntry[entry] = settled;
+        if (settled.Checkpoint == settled) DropOldStates(settled);
         return settled;
     }
 
     // Drops old cached states between checkpoints, because states are large and old states are rarely needed.
-    private static void Thin(Settled<TState> last)
+    private static void DropOldStates(Settled<TState> last)
     {
-        var mark = last;
-        for (int i = 0; i < MarksKept && mark.Before is not null; i++) mark = mark.Before.Mark;
-        for (var node = mark.Before; node is not null && node.Mark != node && node.Kept is not null; node = node.Before) node.Kept = null;
+        var checkpoint = last;
+        for (int i = 0; i < RecentCheckpoints && checkpoint.Before is not null; i++) checkpoint = checkpoint.Before.Checkpoint;
+        for (var node = checkpoint.Before; node is not null && node.Checkpoint != node && node.CachedState is not null; node = node.Before)
+            node.CachedState = null;
     }
 
     // Returns the last node that keeps its position.
@@ -145,8 +146,8 @@ namespace Hhs.Model.Settling;
         var node = last;
         for (; node is not null && node.Seal != node; node = node.Before)
         {
-            if (!waiting.TryGetValue(node.Entry, out var met)) continue;
-            heads.ExceptWith(met);
+            if (!waiting.TryGetValue(node.Entry, out var satisfied)) continue;
+            heads.ExceptWith(satisfied);
             if (heads.Count == 0) break;
         }
         return node;
@@ -160,19 +161,19 @@ namespace Hhs.Model.Settling;
         return seal;
     }
 
-    private static List<Settled<TState>> After(Settled<TState>? last, Settled<TState>? kept)
+    private static List<Settled<TState>> NodesAfter(Settled<TState>? last, Settled<TState>? prefix)
     {
         var nodes = new List<Settled<TState>>();
-        for (var node = last; node != kept; node = node!.Before) nodes.Add(node!);
+        for (var node = last; node != prefix; node = node!.Before) nodes.Add(node!);
         nodes.Reverse();
         return nodes;
     }
 
-    private List<(int Entry, DagVersion Authority)> InParts(Settled<TState>? kept, IEnumerable<int> seals, DagVersion version)
+    private List<(int Entry, DagVersion Authority)> OrderBySeals(Settled<TState>? prefix, IEnumerable<int> seals, DagVersion version)
     {
         var order = new List<(int, DagVersion)>();
         var taken = new List<int>();
-        for (var seal = kept; seal is not null; seal = seal.Before?.Seal) taken.Add(seal.Entry);
+        for (var seal = prefix; seal is not null; seal = seal.Before?.Seal) taken.Add(seal.Entry);
         var covered = log.VersionOf([.. taken]);
         foreach (int seal in SettledOrder.SortSeals(log, seals, rules.RankOf))
         {
@@ -206,7 +207,7 @@ namespace Hhs.Model.Settling;
         }
     }
 
-    private const int MarksKept = 16;
+    private const int RecentCheckpoints = 16;
     private const int RecentMax = 8;
     private const int StepsDownMax = 4096;
 }

@@ -16,7 +16,7 @@ internal static class RelayedAddress
     public const int SecretBytes = 16;
 
     /// <summary>The path at which nodes register to receive calls.</summary>
-    public const string StandPath = "stand";
+    public const string RegisterPath = "stand";
 
     /// <summary>The path segment that precedes a door's name in the address that callers dial.</summary>
     public const string CallPath = "to";
@@ -42,7 +42,7 @@ internal static class RelayedAddress
     /// <summary>
     /// Returns the address that <paramref name="door"/> would have at the relay of the door <paramref name="other"/>, or null if its name is invalid.
     /// </summary>
-    public static string? Beside(string other, Uri door)
+    public static string? AtSameRelay(string other, Uri door)
     {
         string name = door.Segments[^1];
         bool isName = name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');

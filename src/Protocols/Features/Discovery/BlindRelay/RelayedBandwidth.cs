@@ -7,28 +7,28 @@ namespace Hhs.Protocols.Doors;
 /// <param name="bytesPerSecond">The total bandwidth of all connections.</param>
 internal sealed class RelayedBandwidth(int bytesPerSecond)
 {
-    private readonly Pace _all = new(AtOnce);
+    private readonly TokenBucket _total = new(Burst);
     private int _connections;
 
     /// <summary>Registers a new connection and returns the token bucket for its share.</summary>
-    public Pace Enter()
+    public TokenBucket AddConnection()
     {
         _connections++;
-        return new(AtOnce);
+        return new(Burst);
     }
 
     /// <summary>Records that a connection has ended.</summary>
-    public void Leave() => _connections--;
+    public void RemoveConnection() => _connections--;
 
     /// <summary>Counts bytes that a connection is about to forward, and returns how long the connection must wait first.</summary>
-    public TimeSpan Take(Pace share, int bytes, TimeSpan now)
+    public TimeSpan Take(TokenBucket share, int bytes, TimeSpan now)
     {
         var cost = TimeSpan.FromSeconds(bytes / (double)bytesPerSecond);
-        _all.Spend(cost, now);
+        _total.Spend(cost, now);
         share.Spend(cost * _connections, now);
-        return share.IsOverdrawn(now) && _all.IsOverdrawn(now) ? _all.NextAt - now : TimeSpan.Zero;
+        return share.IsOverdrawn(now) && _total.IsOverdrawn(now) ? _total.NextAt - now : TimeSpan.Zero;
     }
 
     /// <summary>The allowed burst: data that takes at most this long at the configured rate is forwarded without delay.</summary>
-    public static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(20);
 }

@@ -28,11 +28,11 @@ internal sealed class Announcement
     /// <param name="self">The key id of the announcing node.</param>
     /// <param name="nonce">A random value that prevents linking this announcement to the node's later ones on other networks.</param>
     /// <param name="port">The TCP port on which the node listens.</param>
-    /// <param name="asks">True to ask all receivers to announce themselves now.</param>
-    public static Announcement Make(KeyId self, ReadOnlySpan<byte> nonce, int port, bool asks)
+    /// <param name="isQuery">True to ask all receivers to announce themselves now.</param>
+    public static Announcement Create(KeyId self, ReadOnlySpan<byte> nonce, int port, bool isQuery)
     {
-        byte[] bytes = [.. Magic, .. nonce, (byte)(port >> 8), (byte)port, asks ? Question : (byte)0, 0];
-        return new([.. bytes, .. KeyProof.Of(self, Purpose, bytes)]);
+        byte[] bytes = [.. Magic, .. nonce, (byte)(port >> 8), (byte)port, isQuery ? QueryFlag : (byte)0, 0];
+        return new([.. bytes, .. KeyProof.Compute(self, Purpose, bytes)]);
     }
 
     /// <summary>Parses a received announcement. Returns false and the reason if the bytes are invalid.</summary>
@@ -51,17 +51,17 @@ internal sealed class Announcement
 
     public int Port => BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(PortAt));
 
-    public bool Asks => (_bytes[QuestionAt] & Question) != 0;
+    public bool IsQuery => (_bytes[FlagsAt] & QueryFlag) != 0;
 
     /// <summary>
     /// Returns true if the announcement matches a key id. This is no authentication, because anyone who knows the key id can create a match.
     /// </summary>
-    public bool IsOf(KeyId key) => KeyProof.Of(key, Purpose, _bytes.AsSpan(0, ProofAt)).AsSpan().SequenceEqual(_bytes.AsSpan(ProofAt));
+    public bool Matches(KeyId key) => KeyProof.Compute(key, Purpose, _bytes.AsSpan(0, ProofAt)).AsSpan().SequenceEqual(_bytes.AsSpan(ProofAt));
 
     /// <summary>
     /// Returns the knock: the token at the end of the path at which a node is dialled. It shows that the caller knows the node's nonce and key id.
     /// </summary>
-    public static string KnockOf(KeyId called, ReadOnlySpan<byte> nonce) => Base64Url.EncodeToString(KeyProof.Of(called, KnockPurpose, nonce));
+    public static string KnockOf(KeyId called, ReadOnlySpan<byte> nonce) => Base64Url.EncodeToString(KeyProof.Compute(called, KnockPurpose, nonce));
 
     /// <summary>The path segment that precedes the knock token.</summary>
     public const string KnockPath = SwarmCandidate.KnockPath;
@@ -69,6 +69,6 @@ internal sealed class Announcement
     private static ReadOnlySpan<byte> Magic => "hhs1"u8;
     private static ReadOnlySpan<byte> Purpose => "hhs-actors/lan/1\0"u8;
     private static ReadOnlySpan<byte> KnockPurpose => "hhs-actors/knock/1\0"u8;
-    private const int PortAt = 12, QuestionAt = 14, ProofAt = 16;
-    private const byte Question = 1;
+    private const int PortAt = 12, FlagsAt = 14, ProofAt = 16;
+    private const byte QueryFlag = 1;
 }

@@ -10,9 +10,9 @@ namespace Hhs.Protocols.LocalDiscovery;
 internal sealed class Announcer(KeyId self, int port, IRandomSource random)
 {
     private readonly byte[] _nonce = new byte[Announcement.NonceBytes];
-    private readonly List<(string Text, TimeSpan Until)> _former = [];
-    private TimeSpan _renewedAt, _saidAt = -ShortestPause;
-    private int _questions;
+    private readonly List<(string Text, TimeSpan Until)> _previousKnocks = [];
+    private TimeSpan _renewedAt, _sentAt = -MinInterval;
+    private int _queriesLeft;
 
     /// <summary>When the next announcement is due.</summary>
     public TimeSpan NextAt { get; private set; }
@@ -21,39 +21,39 @@ internal sealed class Announcer(KeyId self, int port, IRandomSource random)
     public IReadOnlyCollection<string> Knocks { get; private set; } = [];
 
     /// <summary>Changes the nonce, so that an observer cannot track this node from one network to another.</summary>
-    public void Renew(TimeSpan now)
+    public void RenewNonce(TimeSpan now)
     {
-        if (Knocks.Count > 0) _former.Add((Knock, now + NonceLasts));
-        if (_former.Count > FormerMax) _former.RemoveAt(0);
+        if (Knocks.Count > 0) _previousKnocks.Add((Knock, now + NonceLifetime));
+        if (_previousKnocks.Count > PreviousKnocksMax) _previousKnocks.RemoveAt(0);
         random.Fill(_nonce);
         _renewedAt = now;
-        Knocks = [Knock, .. _former.Select(former => former.Text)];
+        Knocks = [Knock, .. _previousKnocks.Select(former => former.Text)];
     }
 
     /// <summary>Asks all nodes to announce themselves. The query is sent several times, because wireless networks lose many packets.</summary>
-    public void Ask(TimeSpan now)
+    public void StartQuery(TimeSpan now)
     {
-        _questions = Questions;
-        Answer(now);
+        _queriesLeft = QueryRepeats;
+        ScheduleReply(now);
     }
 
     /// <summary>Schedules an announcement as soon as the rate limit allows, in reply to a query.</summary>
-    public void Answer(TimeSpan now) => NextAt = Earlier(NextAt, Later(now, _saidAt + ShortestPause));
+    public void ScheduleReply(TimeSpan now) => NextAt = Earlier(NextAt, Later(now, _sentAt + MinInterval));
 
     /// <summary>Returns true if a received announcement has this node's current nonce.</summary>
-    public bool IsOwn(Announcement said) => said.Nonce.SequenceEqual(_nonce);
+    public bool IsOwn(Announcement announcement) => announcement.Nonce.SequenceEqual(_nonce);
 
     /// <summary>Returns the announcement to send now, or null if none is due.</summary>
     public Announcement? Next(TimeSpan now)
     {
         if (now < NextAt) return null;
-        if (Knocks.Count == 0 || now - _renewedAt >= NonceLasts) Renew(now);
-        if (_former.RemoveAll(former => former.Until <= now) > 0) Knocks = [Knock, .. _former.Select(former => former.Text)];
-        bool asks = _questions > 0;
-        if (asks) _questions--;
-        _saidAt = now;
-        NextAt = now + (_questions > 0 ? ShortestPause : UsualPause);
-        return Announcement.Make(self, _nonce, port, asks);
+        if (Knocks.Count == 0 || now - _renewedAt >= NonceLifetime) RenewNonce(now);
+        if (_previousKnocks.RemoveAll(former => former.Until <= now) > 0) Knocks = [Knock, .. _previousKnocks.Select(former => former.Text)];
+        bool isQuery = _queriesLeft > 0;
+        if (isQuery) _queriesLeft--;
+        _sentAt = now;
+        NextAt = now + (_queriesLeft > 0 ? MinInterval : DefaultInterval);
+        return Announcement.Create(self, _nonce, port, isQuery);
     }
 
     private string Knock => Announcement.KnockOf(self, _nonce);
@@ -63,14 +63,14 @@ internal sealed class Announcer(KeyId self, int port, IRandomSource random)
     private static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
     /// <summary>The interval between announcements while no node sends a query.</summary>
-    public static readonly TimeSpan UsualPause = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan DefaultInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>The minimum interval between announcements, regardless of the number of queries.</summary>
-    public static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(2);
 
     /// <summary>The lifetime of a nonce. After a nonce is replaced, its URL token stays valid for the same time again.</summary>
-    public static readonly TimeSpan NonceLasts = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan NonceLifetime = TimeSpan.FromMinutes(10);
 
-    private const int FormerMax = 8;   // The list needs a limit, because an unstable network causes many nonce changes.
-    private const int Questions = 3;
+    private const int PreviousKnocksMax = 8;   // The list needs a limit, because an unstable network causes many nonce changes.
+    private const int QueryRepeats = 3;
 }

@@ -12,10 +12,10 @@ internal static class KeyProof
     /// <summary>Computes the proof for some data.</summary>
     /// <param name="key">The key id.</param>
     /// <param name="purpose">A domain separator, so that a proof for one purpose is invalid for another.</param>
-    /// <param name="said">The data that the proof covers.</param>
-    public static byte[] Of(KeyId key, ReadOnlySpan<byte> purpose, ReadOnlySpan<byte> said)
+    /// <param name="data">The data that the proof covers.</param>
+    public static byte[] Compute(KeyId key, ReadOnlySpan<byte> purpose, ReadOnlySpan<byte> data)
     {
-        byte[] message = [.. purpose, .. said];
+        byte[] message = [.. purpose, .. data];
         return HMACSHA256.HashData(key.Hash.ToBytes(), message)[..Length];
     }
 }

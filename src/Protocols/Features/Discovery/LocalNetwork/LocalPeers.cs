@@ -15,32 +15,32 @@ internal sealed class LocalPeers(KeyId self)
     private readonly KnownKeys _known = new(KeysMax);
     // Keys from peer exchange are stored separately, so that they cannot evict known keys.
     private readonly Dictionary<KeyId, HashSet<ContentHash>> _introduced = [];
-    private readonly Dictionary<(string Host, int Port), Heard> _heard = [];
-    private TimeSpan _countedFrom;
-    private int _computed;
+    private readonly Dictionary<(string Host, int Port), SeenNode> _seen = [];
+    private TimeSpan _windowStart;
+    private int _proofsInWindow;
 
     /// <summary>The number of nodes that have announced themselves recently.</summary>
-    public int Count => _heard.Count;
+    public int Count => _seen.Count;
 
     /// <summary>Handles a received announcement. Returns the sender's key id if the key is known and the announcement is new, otherwise null.</summary>
     /// <param name="host">The sender's address, formatted as the host of a URI.</param>
-    /// <param name="said">The announcement.</param>
+    /// <param name="announcement">The announcement.</param>
     /// <param name="now">The current time.</param>
-    public KeyId? Hear(string host, Announcement said, TimeSpan now)
+    public KeyId? Receive(string host, Announcement announcement, TimeSpan now)
     {
-        var place = (host, said.Port);
-        if (_heard.TryGetValue(place, out var before) && before.Said.Nonce.SequenceEqual(said.Nonce))
+        var endpoint = (host, announcement.Port);
+        if (_seen.TryGetValue(endpoint, out var before) && before.Announcement.Nonce.SequenceEqual(announcement.Nonce))
         {
-            if (before.Key is not { } known || said.IsOf(known)) before.At = now;
+            if (before.Key is not { } known || announcement.Matches(known)) before.At = now;
             return null;
         }
-        if (!MayCompute(now) || said.IsOf(self)) return null;
-        var key = _known.Find(said.IsOf) ?? _introduced.Keys.Where(said.IsOf).Cast<KeyId?>().FirstOrDefault();
-        foreach (var (silent, heard) in _heard) if (now - heard.At > HeardLasts) _heard.Remove(silent);
+        if (!TrySpendProofs(now) || announcement.Matches(self)) return null;
+        var key = _known.Find(announcement.Matches) ?? _introduced.Keys.Where(announcement.Matches).Cast<KeyId?>().FirstOrDefault();
+        foreach (var (silent, seen) in _seen) if (now - seen.At > SeenTimeout) _seen.Remove(silent);
         // A stranger must not replace a known node by using that node's address.
-        if (key is null && _heard.GetValueOrDefault(place)?.Key is not null) return null;
-        if (_heard.Count >= HeardMax && !_heard.ContainsKey(place)) _heard.Remove(_heard.MinBy(h => (h.Value.Key is not null, h.Value.At)).Key);
-        _heard[place] = new(said, key, now);
+        if (key is null && _seen.GetValueOrDefault(endpoint)?.Key is not null) return null;
+        if (_seen.Count >= SeenMax && !_seen.ContainsKey(endpoint)) _seen.Remove(_seen.MinBy(h => (h.Value.Key is not null, h.Value.At)).Key);
+        _seen[endpoint] = new(announcement, key, now);
         return key;
     }
 
@@ -67,52 +67,52 @@ internal sealed class LocalPeers(KeyId self)
         if (topics.Count == 0 || _introduced.Count >= KeysMax) return false;
         if (before is null) Recognize(key);
         _introduced.Add(key, [.. topics]);
-        return _heard.Values.Any(heard => heard.Key == key);
+        return _seen.Values.Any(seen => seen.Key == key);
     }
 
     /// <summary>Removes an object that this node has dropped.</summary>
     public void Forget(ContentHash topic) => _known.Forget(topic);
 
-    public bool TakesPart(KeyId key, ContentHash topic) => _known.TakesPart(key, topic) || _introduced.GetValueOrDefault(key)?.Contains(topic) == true;
+    public bool SyncsTopic(KeyId key, ContentHash topic) => _known.SyncsTopic(key, topic) || _introduced.GetValueOrDefault(key)?.Contains(topic) == true;
 
     /// <summary>Returns the key ids and addresses of the nodes on the local network that sync an object.</summary>
-    public IReadOnlyList<SwarmCandidate> Near(ContentHash topic, TimeSpan now) =>
+    public IReadOnlyList<SwarmCandidate> CandidatesFor(ContentHash topic, TimeSpan now) =>
     [
-        .. from place in _heard
-           let heard = place.Value
-           where now - heard.At <= HeardLasts
-           from key in heard.Key is { } known && TakesPart(known, topic) ? [known] : (KeyId[])[]
-           select new SwarmCandidate(key, AddressOf(place.Key.Host, heard.Said, key)),
+        .. from endpoint in _seen
+           let seen = endpoint.Value
+           where now - seen.At <= SeenTimeout
+           from key in seen.Key is { } known && SyncsTopic(known, topic) ? [known] : (KeyId[])[]
+           select new SwarmCandidate(key, AddressOf(endpoint.Key.Host, seen.Announcement, key)),
     ];
 
     /// <summary>Returns all nodes on the local network, with the time since their last announcement. The key is null for unknown nodes.</summary>
     public IReadOnlyList<(string At, KeyId? Key, TimeSpan Ago)> All(TimeSpan now) =>
     [
-        .. from place in _heard
-           let ago = now - place.Value.At
-           where ago <= HeardLasts
-           select ($"{place.Key.Host}:{place.Key.Port}", place.Value.Key, ago),
+        .. from endpoint in _seen
+           let ago = now - endpoint.Value.At
+           where ago <= SeenTimeout
+           select ($"{endpoint.Key.Host}:{endpoint.Key.Port}", endpoint.Value.Key, ago),
     ];
 
-    private static string AddressOf(string host, Announcement said, KeyId key) =>
-        $"ws://{host}:{said.Port}/{Announcement.KnockPath}/{Announcement.KnockOf(key, said.Nonce)}";
+    private static string AddressOf(string host, Announcement announcement, KeyId key) =>
+        $"ws://{host}:{announcement.Port}/{Announcement.KnockPath}/{Announcement.KnockOf(key, announcement.Nonce)}";
 
     // Tests the stored announcements against a new key, because the node may have announced itself before its key was known.
     private void Recognize(KeyId key)
     {
         if (_known.Contains(key)) return;
-        foreach (var heard in _heard.Values) if (heard.Key is null && heard.Said.IsOf(key)) heard.Key = key;
+        foreach (var seen in _seen.Values) if (seen.Key is null && seen.Announcement.Matches(key)) seen.Key = key;
     }
 
-    private bool MayCompute(TimeSpan now)
+    private bool TrySpendProofs(TimeSpan now)
     {
-        if (now - _countedFrom >= TimeSpan.FromSeconds(1)) (_countedFrom, _computed) = (now, 0);
-        return (_computed += 1 + _known.Count + _introduced.Count) <= ProofsPerSecondMax;
+        if (now - _windowStart >= TimeSpan.FromSeconds(1)) (_windowStart, _proofsInWindow) = (now, 0);
+        return (_proofsInWindow += 1 + _known.Count + _introduced.Count) <= ProofsPerSecondMax;
     }
 
-    private sealed class Heard(Announcement said, KeyId? key, TimeSpan at)
+    private sealed class SeenNode(Announcement announcement, KeyId? key, TimeSpan at)
     {
-        public Announcement Said => said;
+        public Announcement Announcement => announcement;
         public KeyId? Key { get; set; } = key;
         public TimeSpan At { get; set; } = at;
     }
@@ -123,10 +123,10 @@ internal sealed class LocalPeers(KeyId self)
     /// <summary>
     /// The maximum number of remembered nodes. At the limit, an unknown node is evicted first, otherwise the node that has been silent longest.
     /// </summary>
-    public const int HeardMax = 256;
+    public const int SeenMax = 256;
 
     /// <summary>How long a node counts as present after its last announcement. This tolerates lost announcements for three intervals.</summary>
-    public static readonly TimeSpan HeardLasts = 3.5 * Announcer.UsualPause;
+    public static readonly TimeSpan SeenTimeout = 3.5 * Announcer.DefaultInterval;
 
     // This limit costs a few percent of one core. A node whose announcement is skipped will announce itself again.
     private const int ProofsPerSecondMax = 8 * KeysMax;

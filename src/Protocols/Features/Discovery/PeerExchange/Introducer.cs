@@ -10,36 +10,36 @@ namespace Hhs.Protocols.PeerExchange;
 /// <param name="Object">The object to sync.</param>
 /// <param name="Candidate">The member's key id and address.</param>
 /// <param name="IsForDirect">True if the member is connected through a blind relay, and the dial is an attempt to connect directly.</param>
-internal readonly record struct AcquaintanceDial(ContentHash Object, SwarmCandidate Candidate, bool IsForDirect);
+internal readonly record struct MemberDial(ContentHash Object, SwarmCandidate Candidate, bool IsForDirect);
 
 /// <summary>Peer exchange of one node. It decides which members to introduce to which peers, and which reported addresses to dial.</summary>
 /// <remarks>
 /// For each shared object, a peer receives introductions to a few other members. They are sent only after a change, and at a limited rate.
 /// The choice is a pseudo-random function of the keys, so in a large group every node knows some members and no member is known to all.
-/// A lying peer can cause only a few dials a minute, and none to an address that <see cref="ToldAddress"/> forbids.
+/// A lying peer can cause only a few dials a minute, and none to an address that <see cref="ReportedAddress"/> forbids.
 /// Source: docs/protocol/peer-exchange.md.
 /// </remarks>
 /// <param name="self">This node's key id.</param>
 /// <param name="peersWanted">The number of connected peers at which no further member is dialled for an object.</param>
 internal sealed class Introducer(KeyId self, int peersWanted)
 {
-    private readonly Dictionary<KeyId, Acquaintance> _known = [];
-    private readonly Dictionary<ContentHash, Circle> _circles = [];
-    private readonly Dictionary<PeerId, Companion> _company = [];
-    private readonly Dictionary<ContentHash, int> _peers = [];   // The number of connections that sync each object.
+    private readonly Dictionary<KeyId, KnownMember> _known = [];
+    private readonly Dictionary<ContentHash, MemberSet> _memberSets = [];
+    private readonly Dictionary<PeerId, ExchangePeer> _connections = [];
+    private readonly Dictionary<ContentHash, int> _peerCounts = [];   // The number of connections that sync each object.
     private readonly RequestQuota<KeyId> _dials = new(DialsPerMinuteMax, TimeSpan.FromMinutes(1));
     // Redials of third-party addresses may use only half of a source's quota. The other half is reserved for its new reports.
-    private readonly RequestQuota<KeyId> _hearsayRedials = new(DialsPerMinuteMax / 2, TimeSpan.FromMinutes(1));
-    private readonly RequestQuota<KeyId> _provenDials = new(ProvenDialsPerMinuteMax, TimeSpan.FromMinutes(1));
-    private readonly RequestQuota<KeyId> _told = new(ToldPerMinuteMax, TimeSpan.FromMinutes(1));
+    private readonly RequestQuota<KeyId> _thirdPartyRedials = new(DialsPerMinuteMax / 2, TimeSpan.FromMinutes(1));
+    private readonly RequestQuota<KeyId> _firstHandDials = new(FirstHandDialsPerMinuteMax, TimeSpan.FromMinutes(1));
+    private readonly RequestQuota<KeyId> _receivedQuota = new(ReceivedPerMinuteMax, TimeSpan.FromMinutes(1));
     private HashSet<ContentHash> _carried = [];
-    private IReadOnlyList<string> _own = [];
-    private long _news;
+    private IReadOnlyList<string> _ownAddresses = [];
+    private long _changeCount;
     private int _today;
 
     /// <summary>Whether this node uses local network discovery.</summary>
     /// <remarks>On the local network a key is enough to find a member, so members without an address are introduced too.</remarks>
-    public bool IsNear { get; set; }
+    public bool UsesLocalDiscovery { get; set; }
 
     /// <summary>The key ids of all known members.</summary>
     public IEnumerable<KeyId> Keys => _known.Keys;
@@ -53,18 +53,18 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     public HashSet<KeyId> Changed { get; } = [];
 
     /// <summary>Returns the member with this key id, or null if the member is unknown.</summary>
-    public Acquaintance? Find(KeyId key) => _known.GetValueOrDefault(key);
+    public KnownMember? Find(KeyId key) => _known.GetValueOrDefault(key);
 
     /// <summary>Adds a member that was stored before a restart, unless the member has expired or the table is full.</summary>
-    public void Restore(Acquaintance member, int today)
+    public void Restore(KnownMember member, int today)
     {
-        bool isKept = today - member.Day <= DaysMax && _known.Count < KnownMax && _known.TryAdd(member.Key, member);
-        if (!isKept) Changed.Add(member.Key);   // This makes the caller delete the stored member.
-        else if (member.Said.TryGetValue(self, out var seen)) foreach (var id in seen.Objects) CircleOf(id).Members.Add(member);
+        bool isRestored = today - member.LastSeenDay <= DaysMax && _known.Count < KnownMax && _known.TryAdd(member.Key, member);
+        if (!isRestored) Changed.Add(member.Key);   // This makes the caller delete the stored member.
+        else if (member.Reports.TryGetValue(self, out var seen)) foreach (var id in seen.Objects) MemberSetOf(id).Members.Add(member);
     }
 
     /// <summary>Sets the objects that this node syncs, and schedules dials to the members of newly added objects.</summary>
-    public void Carry(IEnumerable<ContentHash> objects, TimeSpan now)
+    public void SetObjects(IEnumerable<ContentHash> objects, TimeSpan now)
     {
         var before = _carried;
         _carried = [.. objects];
@@ -74,7 +74,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     /// <summary>Forgets which members synced an object, because this node has dropped the object and must not reveal them.</summary>
     public void Forget(ContentHash id)
     {
-        _circles.Remove(id);
+        _memberSets.Remove(id);
         foreach (var member in _known.Values.Where(member => member.Forget(id)).ToList())
         {
             Changed.Add(member.Key);
@@ -85,11 +85,11 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     /// <summary>Sets this node's addresses. They are sent to all peers again, and disconnected members are redialled.</summary>
     /// <param name="own">The addresses at which others can dial this node.</param>
     /// <param name="now">The current time.</param>
-    public void Move(IReadOnlyList<string> own, TimeSpan now)
+    public void SetOwnAddresses(IReadOnlyList<string> own, TimeSpan now)
     {
-        _own = own;
-        _news++;
-        foreach (var companion in _company.Values) companion.Told.Clear();
+        _ownAddresses = own;
+        _changeCount++;
+        foreach (var connection in _connections.Values) connection.SentVersions.Clear();
         foreach (var member in _known.Values) DialSoon(member, now);
     }
 
@@ -98,130 +98,132 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     /// <param name="key">The peer's key id.</param>
     /// <param name="id">The object.</param>
     /// <param name="dialled">The address that this node dialled, or null for an inbound connection.</param>
-    /// <param name="isThroughDoor">Whether the connection runs through a blind relay.</param>
+    /// <param name="isRelayed">Whether the connection runs through a blind relay.</param>
     /// <param name="now">The current time.</param>
     /// <param name="today">The current day number.</param>
     /// <param name="takesIntroductions">Whether the peer's hello message announced support for peer exchange.</param>
-    public void Joined(PeerId peer, KeyId key, ContentHash id, string? dialled, bool isThroughDoor, TimeSpan now, int today, bool takesIntroductions = false)
+    public void Joined(PeerId peer, KeyId key, ContentHash id, string? dialled, bool isRelayed, TimeSpan now, int today, bool takesIntroductions = false)
     {
         if (key == self) return;
-        if (!_company.TryGetValue(peer, out var companion)) _company.Add(peer, companion = new(key, isThroughDoor) { TellAt = now + TellFirstAfter });
-        if (companion.Objects.Count >= Introduction.ObjectsMax || !companion.Objects.Add(id)) return;
-        _peers[id] = _peers.GetValueOrDefault(id) + 1;
-        var member = MemberOf(key, today);
-        if (See(member, id, dialled) || member.Day != today) Changed.Add(key);
-        if (IsNear && takesIntroductions && member.Agree()) Changed.Add(key);
-        (member.Day, member.Tried) = (today, null);
-        var circle = CircleOf(id);
-        circle.Members.Add(member);
-        circle.Version++;   // Other peers should also learn that a known member is back.
-        _news++;
+        if (!_connections.TryGetValue(peer, out var connection)) _connections.Add(peer, connection = new(key, isRelayed) { NextSendAt = now + FirstSendDelay });
+        if (connection.Objects.Count >= Introduction.ObjectsMax || !connection.Objects.Add(id)) return;
+        _peerCounts[id] = _peerCounts.GetValueOrDefault(id) + 1;
+        var member = GetOrAddMember(key, today);
+        if (RecordObservation(member, id, dialled) || member.LastSeenDay != today) Changed.Add(key);
+        if (UsesLocalDiscovery && takesIntroductions && member.OptIn()) Changed.Add(key);
+        (member.LastSeenDay, member.LastDial) = (today, null);
+        var memberSet = MemberSetOf(id);
+        memberSet.Members.Add(member);
+        memberSet.Version++;   // Other peers should also learn that a known member is back.
+        _changeCount++;
     }
 
     /// <summary>Records that a peer has stopped syncing an object, or has disconnected.</summary>
     public void Left(PeerId peer, ContentHash id, TimeSpan now)
     {
-        if (!_company.TryGetValue(peer, out var companion) || !companion.Objects.Remove(id)) return;
-        if (--_peers[id] == 0) _peers.Remove(id);
-        if (companion.Objects.Count > 0) return;
-        _company.Remove(peer);
-        if (!_known.TryGetValue(companion.Key, out var member)) return;
+        if (!_connections.TryGetValue(peer, out var connection) || !connection.Objects.Remove(id)) return;
+        if (--_peerCounts[id] == 0) _peerCounts.Remove(id);
+        if (connection.Objects.Count > 0) return;
+        _connections.Remove(peer);
+        if (!_known.TryGetValue(connection.Key, out var member)) return;
         member.LeftAt = now;
-        DialSoon(member, now + LostAgainAfter);
+        DialSoon(member, now + ReconnectDelay);
     }
 
     /// <summary>
     /// Marks all connected members as seen today. Otherwise a member that was connected for a month would expire as soon as it disconnects.
     /// </summary>
-    public void DayIs(int today)
+    public void SetDay(int today)
     {
         if (today == _today) return;
         _today = today;
-        foreach (var member in _company.Values.Select(one => Find(one.Key)).OfType<Acquaintance>().Where(member => member.Day != today))
+        foreach (var member in _connections.Values.Select(one => Find(one.Key)).OfType<KnownMember>().Where(member => member.LastSeenDay != today))
         {
-            member.Day = today;
+            member.LastSeenDay = today;
             Changed.Add(member.Key);
         }
     }
 
     /// <summary>Handles an introduction from a peer, about another member or about the peer itself.</summary>
-    public void Heard(PeerId from, Introduction said, TimeSpan now, int today)
+    public void Receive(PeerId from, Introduction introduction, TimeSpan now, int today)
     {
-        if (said.Key == self || !_company.TryGetValue(from, out var teller) || !_told.TryTake(teller.Key, now)) return;
-        bool isOwnWord = said.Key == teller.Key;
+        if (introduction.Key == self || !_connections.TryGetValue(from, out var source) || !_receivedQuota.TryTake(source.Key, now)) return;
+        bool isSelfReport = introduction.Key == source.Key;
         // Ignore the objects that a peer lists for itself, because this node sees directly which objects the peer syncs.
-        var about = isOwnWord ? new(said.Key, said.Addresses, []) : new Introduction(said.Key, said.Addresses, said.Objects.Where(_carried.Contains));
-        if (!isOwnWord && about.Objects.Count == 0) return;
-        var member = MemberOf(said.Key, today);
+        var report = isSelfReport ? new(introduction.Key, introduction.Addresses, [])
+            : new Introduction(introduction.Key, introduction.Addresses, introduction.Objects.Where(_carried.Contains));
+        if (!isSelfReport && report.Objects.Count == 0) return;
+        var member = GetOrAddMember(introduction.Key, today);
         DialSoon(member, now);   // Dial even if the report is unchanged, because the member may be back online.
-        bool isNews = isOwnWord && about.Addresses.Count == 0 ? member.Agree() : member.Take(teller.Key, self, about);
-        if (!isNews) return;
-        member.Day = today;
+        bool hasChanged = isSelfReport && report.Addresses.Count == 0 ? member.OptIn() : member.SetReport(source.Key, self, report);
+        if (!hasChanged) return;
+        member.LastSeenDay = today;
         Changed.Add(member.Key);
-        if (!isOwnWord) return;
-        foreach (var id in teller.Objects) if (_circles.TryGetValue(id, out var circle)) circle.Version++;
-        _news++;
+        if (!isSelfReport) return;
+        foreach (var id in source.Objects) if (_memberSets.TryGetValue(id, out var memberSet)) memberSet.Version++;
+        _changeCount++;
     }
 
     /// <summary>Returns true if the connection is tracked, which means that it syncs at least one object.</summary>
-    public bool Has(PeerId peer) => _company.ContainsKey(peer);
+    public bool Has(PeerId peer) => _connections.ContainsKey(peer);
 
     /// <summary>Returns the connections that may have pending introductions and whose next send is due.</summary>
-    public IReadOnlyList<PeerId> ToTell(TimeSpan now) => [.. _company.Where(one => one.Value.Heard != _news && one.Value.TellAt <= now).Select(one => one.Key)];
+    public IReadOnlyList<PeerId> PeersDueForSend(TimeSpan now) =>
+        [.. _connections.Where(one => one.Value.SentChangeCount != _changeCount && one.Value.NextSendAt <= now).Select(one => one.Key)];
 
     /// <summary>
     /// Returns the objects whose members changed since the last send to a peer, each with whether it has others to introduce. Schedules the next send.
     /// </summary>
-    public IReadOnlyList<(ContentHash Object, bool HasOthers)> NewsFor(PeerId peer, TimeSpan now, int today)
+    public IReadOnlyList<(ContentHash Object, bool HasOthers)> ChangesFor(PeerId peer, TimeSpan now, int today)
     {
-        if (!_company.TryGetValue(peer, out var to)) return [];
-        if (!to.IsJudgedAgain) to.Pace.Spend(TellEvery, now);
-        (to.LookedAt, to.IsJudgedAgain) = (now, false);
-        to.Looks++;
-        (to.Heard, to.TellAt) = (_news, to.Pace.NextAt > now + TellAgainAfter ? to.Pace.NextAt : now + TellAgainAfter);
+        if (!_connections.TryGetValue(peer, out var to)) return [];
+        if (!to.NeedsRecheck) to.SendBudget.Spend(SendInterval, now);
+        (to.CheckedAt, to.NeedsRecheck) = (now, false);
+        to.CheckCount++;
+        (to.SentChangeCount, to.NextSendAt) = (_changeCount, to.SendBudget.NextAt > now + MinSendInterval ? to.SendBudget.NextAt : now + MinSendInterval);
         return [.. from id in to.Objects
-                   where HasNews(to, id)
-                   select (id, _circles[id].Members.Any(member => member.Key != to.Key && IsToldOf(member, today)))];
+                   where HasChanges(to, id)
+                   select (id, _memberSets[id].Members.Any(member => member.Key != to.Key && MayIntroduce(member, today)))];
     }
 
     /// <summary>Returns the introductions to send to a peer.</summary>
     /// <param name="peer">The connection.</param>
-    /// <param name="objects">The objects to cover, chosen from the result of <see cref="NewsFor"/>.</param>
+    /// <param name="objects">The objects to cover, chosen from the result of <see cref="ChangesFor"/>.</param>
     /// <param name="isMember">Returns whether a key may learn of an object's other members, and be introduced to them.</param>
     /// <param name="today">The current day number.</param>
-    public IReadOnlyList<Introduction> Tell(PeerId peer, IEnumerable<ContentHash> objects, Func<ContentHash, KeyId, bool> isMember, int today)
+    public IReadOnlyList<Introduction> BuildIntroductions(PeerId peer, IEnumerable<ContentHash> objects, Func<ContentHash, KeyId, bool> isMember, int today)
     {
-        if (!_company.TryGetValue(peer, out var to)) return [];
-        var (about, maySeeUs) = (new Dictionary<Acquaintance, List<ContentHash>>(), false);
+        if (!_connections.TryGetValue(peer, out var to)) return [];
+        var (objectsByMember, maySeeUs) = (new Dictionary<KnownMember, List<ContentHash>>(), false);
         foreach (var id in objects)
         {
-            if (!_circles.TryGetValue(id, out var circle)) continue;
+            if (!_memberSets.TryGetValue(id, out var memberSet)) continue;
             bool mayKnow = isMember(id, to.Key);
             // Check again soon, because an invited guest connects first and becomes a member a moment later.
-            if (!mayKnow && isMember(id, self) && to.Looks <= GuestLooksMax) (to.IsJudgedAgain, to.TellAt) = (true, to.LookedAt + TellFirstAfter);
-            else to.Told[id] = circle.Version;
+            if (!mayKnow && isMember(id, self) && to.CheckCount <= GuestChecksMax) (to.NeedsRecheck, to.NextSendAt) = (true, to.CheckedAt + FirstSendDelay);
+            else to.SentVersions[id] = memberSet.Version;
             if (!mayKnow) continue;
             maySeeUs = true;
-            var others = circle.Members.Where(member => member.Key != to.Key && IsToldOf(member, today) && isMember(id, member.Key));
-            foreach (var member in others.OrderBy(member => (member.ProvenAddresses(self).Count == 0, Distance(member.Key, to.Key))).Take(OthersMax))
+            var others = memberSet.Members.Where(member => member.Key != to.Key && MayIntroduce(member, today) && isMember(id, member.Key));
+            foreach (var member in others.OrderBy(member => (member.FirstHandAddresses(self).Count == 0, Distance(member.Key, to.Key))).Take(OthersMax))
             {
-                if (!about.TryGetValue(member, out var shared)) about.Add(member, shared = []);
+                if (!objectsByMember.TryGetValue(member, out var shared)) objectsByMember.Add(member, shared = []);
                 shared.Add(id);
             }
         }
-        if (to.Objects.Any(id => HasNews(to, id))) to.Heard = -1;   // The remaining objects are sent later.
-        Introduction[] us = maySeeUs && (_own.Count > 0 || IsNear) ? [new(self, _own, [])] : [];
-        return [.. us, .. about.Select(one => new Introduction(one.Key.Key, one.Key.ProvenAddresses(self), one.Value))];
+        if (to.Objects.Any(id => HasChanges(to, id))) to.SentChangeCount = -1;   // The remaining objects are sent later.
+        Introduction[] us = maySeeUs && (_ownAddresses.Count > 0 || UsesLocalDiscovery) ? [new(self, _ownAddresses, [])] : [];
+        return [.. us, .. objectsByMember.Select(one => new Introduction(one.Key.Key, one.Key.FirstHandAddresses(self), one.Value))];
     }
 
     /// <summary>Returns the dials that are due, and schedules their retries.</summary>
     /// <param name="networks">The networks that this machine is in.</param>
     /// <param name="now">The current time.</param>
-    public IReadOnlyList<AcquaintanceDial> Dial(IReadOnlyList<AddressRange> networks, TimeSpan now)
+    public IReadOnlyList<MemberDial> Dial(IReadOnlyList<AddressRange> networks, TimeSpan now)
     {
-        var dials = new List<AcquaintanceDial>();
+        var dials = new List<MemberDial>();
         foreach (var member in _known.Values.Where(member => member.DialAt <= now).ToList()) Dial(member, networks, now, dials);
-        HastenMissed();
+        ShortenBackoffs();
         return dials;
     }
 
@@ -230,144 +232,148 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     {
         get
         {
-            var moments = _known.Values.Select(member => member.DialAt).Concat(_company.Values.Where(one => one.Heard != _news).Select(one => one.TellAt));
+            var moments = _known.Values.Select(member =>
+                member.DialAt).Concat(_connections.Values.Where(one => one.SentChangeCount != _changeCount).Select(one => one.NextSendAt));
             var next = moments.DefaultIfEmpty(TimeSpan.MaxValue).Min();
             return next == TimeSpan.MaxValue ? null : next;
         }
     }
 
-    private void Dial(Acquaintance member, IReadOnlyList<AddressRange> networks, TimeSpan now, List<AcquaintanceDial> dials)
+    private void Dial(KnownMember member, IReadOnlyList<AddressRange> networks, TimeSpan now, List<MemberDial> dials)
     {
         var connections = ConnectionsOf(member.Key).ToList();
-        bool isForDirect = connections.Count > 0 && connections.All(one => one.IsThroughDoor);
+        bool isForDirect = connections.Count > 0 && connections.All(one => one.IsRelayed);
         ContentHash[] wanted = isForDirect ? [.. connections.SelectMany(one => one.Objects).Distinct()]
             : [.. member.Objects.Where(id => _carried.Contains(id) && !connections.Any(one => one.Objects.Contains(id)))];
-        (member.DialAt, member.Tried) = (TimeSpan.MaxValue, null);
+        (member.DialAt, member.LastDial) = (TimeSpan.MaxValue, null);
         if (wanted.Length == 0) return;   // The member has no object in common with this node, or all common objects are already syncing.
-        if (connections.Count == 0) wanted = [.. wanted.Where(id => _peers.GetValueOrDefault(id) < peersWanted)];
-        var addresses = AcquaintanceAddresses.Of(member, self, _own, networks).Where(one => !(isForDirect && one.IsDoor)).ToList();
+        if (connections.Count == 0) wanted = [.. wanted.Where(id => _peerCounts.GetValueOrDefault(id) < peersWanted)];
+        var addresses = MemberAddresses.Of(member, self, _ownAddresses, networks).Where(one => !(isForDirect && one.IsDoor)).ToList();
         if (addresses.Count == 0) return;
         // One address is enough, because the request will use the existing connection.
         if (connections.Count > 0 && !isForDirect) addresses = [addresses.MinBy(one => one.IsDoor)];
-        var allowed = wanted.Length == 0 ? [] : addresses.Where(one => MayDial(member, one.Teller, now)).ToList();
+        var allowed = wanted.Length == 0 ? [] : addresses.Where(one => MayDial(member, one.Source, now)).ToList();
         foreach (var one in allowed.OrderBy(one => one.IsDoor))
-            dials.AddRange(wanted.Select(id => new AcquaintanceDial(id, new(member.Key, one.Address), isForDirect)));
+            dials.AddRange(wanted.Select(id => new MemberDial(id, new(member.Key, one.Address), isForDirect)));
         // Use the shortest back-off if an address was skipped, because the object has enough peers or the source's dial quota is used up.
-        var pause = Pauses[allowed.Count < addresses.Count ? 0 : Math.Min(member.Tries, Pauses.Length - 1)];
-        member.DialAt = now + (pause * (1 + (Spread(member) / 4)));
-        if (wanted.Length > 0) member.Tries++;
-        if (connections.Count == 0) member.Tried = (now, addresses.Count);
+        var pause = RedialDelays[allowed.Count < addresses.Count ? 0 : Math.Min(member.FailedDials, RedialDelays.Length - 1)];
+        member.DialAt = now + (pause * (1 + (JitterOf(member) / 4)));
+        if (wanted.Length > 0) member.FailedDials++;
+        if (connections.Count == 0) member.LastDial = (now, addresses.Count);
     }
 
-    private bool MayDial(Acquaintance member, KeyId teller, TimeSpan now)
+    private bool MayDial(KnownMember member, KeyId source, TimeSpan now)
     {
-        if (teller == self) return _provenDials.TryTake(self, now);
-        bool isHearsayAgain = teller != member.Key && member.Tries > 0;
-        return (!isHearsayAgain || _hearsayRedials.TryTake(teller, now)) && _dials.TryTake(teller, now);
+        if (source == self) return _firstHandDials.TryTake(self, now);
+        bool isThirdPartyRedial = source != member.Key && member.FailedDials > 0;
+        return (!isThirdPartyRedial || _thirdPartyRedials.TryTake(source, now)) && _dials.TryTake(source, now);
     }
 
     // Shortens the back-off for disconnected members whose objects have too few peers.
     // Having one other peer is not enough, because that peer may be cut off from the member too.
-    private void HastenMissed()
+    private void ShortenBackoffs()
     {
-        bool canBeCalled = AcquaintanceAddresses.CanBeCalled(_own);
+        bool isPubliclyReachable = MemberAddresses.IsPubliclyReachable(_ownAddresses);
         var missed = from member in _known.Values
-                     where member.Tried is not null
+                     where member.LastDial is not null
                      let peers = FewestPeers(member)
                      where peers < peersWanted
-                     orderby member.Said.ContainsKey(self) descending, peers == 0 descending, member.LeftAt descending, member.Day descending
+                     orderby member.Reports.ContainsKey(self) descending, peers == 0 descending, member.LeftAt descending, member.LastSeenDay descending
                      select member;
         foreach (var (rank, member) in missed.Index())
         {
-            var (at, addresses) = member.Tried!.Value;
-            var due = at + (RedialPace.Pause(rank, Math.Max(1, member.Tries), addresses, canBeCalled) * (1 - (Spread(member) / 16)));
+            var (at, addresses) = member.LastDial!.Value;
+            var due = at + (RedialBackoff.Delay(rank, Math.Max(1, member.FailedDials), addresses, isPubliclyReachable) * (1 - (JitterOf(member) / 16)));
             if (due < member.DialAt) member.DialAt = due;
         }
     }
 
     // Returns the smallest number of connected peers among the objects that the member shares with this node.
-    private int FewestPeers(Acquaintance member) =>
-        member.Objects.Where(_carried.Contains).Select(id => _peers.GetValueOrDefault(id)).DefaultIfEmpty(int.MaxValue).Min();
+    private int FewestPeers(KnownMember member) =>
+        member.Objects.Where(_carried.Contains).Select(id => _peerCounts.GetValueOrDefault(id)).DefaultIfEmpty(int.MaxValue).Min();
 
     // Returns a fixed pseudo-random number from 0 to 1, so that nodes do not all dial at the same moment.
-    private double Spread(Acquaintance member) => Distance(self, member.Key) / (double)uint.MaxValue;
+    private double JitterOf(KnownMember member) => Distance(self, member.Key) / (double)uint.MaxValue;
 
     // Stores this node's own observation of a member. Returns false if nothing changed.
-    private bool See(Acquaintance member, ContentHash id, string? dialled)
+    private bool RecordObservation(KnownMember member, ContentHash id, string? dialled)
     {
-        var before = member.Said.GetValueOrDefault(self);
+        var before = member.Reports.GetValueOrDefault(self);
         var reached = before?.Addresses ?? [];
-        if (dialled is not null && ToldAddress.MayBeTold(dialled)) reached = [dialled];
+        if (dialled is not null && ReportedAddress.MayBeShared(dialled)) reached = [dialled];
         if (before is not null && before.Objects.Contains(id) && reached.SequenceEqual(before.Addresses)) return false;
         var seen = new Introduction(member.Key, reached, [id, .. before?.Objects ?? []]);
-        member.Take(self, self, seen);
-        if (before?.Objects.Count == Introduction.ObjectsMax) Leave(member, before.Objects.Except(seen.Objects));
+        member.SetReport(self, self, seen);
+        if (before?.Objects.Count == Introduction.ObjectsMax) RemoveFromSets(member, before.Objects.Except(seen.Objects));
         return true;
     }
 
-    private void Leave(Acquaintance member, IEnumerable<ContentHash> objects)
+    private void RemoveFromSets(KnownMember member, IEnumerable<ContentHash> objects)
     {
         foreach (var id in objects)
-            if (_circles.TryGetValue(id, out var circle) && circle.Members.Remove(member) && circle.Members.Count == 0) _circles.Remove(id);
+            if (_memberSets.TryGetValue(id, out var memberSet) && memberSet.Members.Remove(member) && memberSet.Members.Count == 0) _memberSets.Remove(id);
     }
 
-    private bool HasNews(Companion to, ContentHash id) => _circles.TryGetValue(id, out var circle) && to.Told.GetValueOrDefault(id) != circle.Version;
+    private bool HasChanges(ExchangePeer to, ContentHash id) =>
+        _memberSets.TryGetValue(id, out var memberSet) && to.SentVersions.GetValueOrDefault(id) != memberSet.Version;
 
     // A member is introduced to others only if it was seen recently, and has either a first-hand address or agreed to peer exchange.
-    private bool IsToldOf(Acquaintance member, int today) => today - member.Day <= DaysMax && (member.HasAgreed || member.ProvenAddresses(self).Count > 0);
+    private bool MayIntroduce(KnownMember member, int today) =>
+        today - member.LastSeenDay <= DaysMax && (member.HasOptedIn || member.FirstHandAddresses(self).Count > 0);
 
-    private IEnumerable<Companion> ConnectionsOf(KeyId key) => _company.Values.Where(one => one.Key == key);
+    private IEnumerable<ExchangePeer> ConnectionsOf(KeyId key) => _connections.Values.Where(one => one.Key == key);
 
     private static uint Distance(KeyId one, KeyId other) => (uint)(one.Hash.GetHashCode() ^ other.Hash.GetHashCode());
 
-    private static void DialSoon(Acquaintance member, TimeSpan at)
+    private static void DialSoon(KnownMember member, TimeSpan at)
     {
-        member.Tries = 0;
+        member.FailedDials = 0;
         if (at < member.DialAt) member.DialAt = at;
     }
 
-    private Circle CircleOf(ContentHash id)
+    private MemberSet MemberSetOf(ContentHash id)
     {
-        if (!_circles.TryGetValue(id, out var circle)) _circles.Add(id, circle = new());
-        return circle;
+        if (!_memberSets.TryGetValue(id, out var memberSet)) _memberSets.Add(id, memberSet = new());
+        return memberSet;
     }
 
     // Gets or adds a member. If the table is full, this evicts a member known only from third parties, or else the member seen least recently.
-    private Acquaintance MemberOf(KeyId key, int today)
+    private KnownMember GetOrAddMember(KeyId key, int today)
     {
         if (_known.TryGetValue(key, out var member)) return member;
         if (_known.Count >= KnownMax)
         {
-            var connected = _company.Values.Select(one => one.Key).ToHashSet();
-            var gone = _known.Values.MinBy(one => (connected.Contains(one.Key), one.ProvenAddresses(self).Count > 0, one.Said.ContainsKey(self), one.Day))!;
-            _known.Remove(gone.Key);
-            Changed.Add(gone.Key);
-            Leave(gone, gone.Objects);
+            var connected = _connections.Values.Select(one => one.Key).ToHashSet();
+            var evicted = _known.Values.MinBy(one =>
+                (connected.Contains(one.Key), one.FirstHandAddresses(self).Count > 0, one.Reports.ContainsKey(self), one.LastSeenDay))!;
+            _known.Remove(evicted.Key);
+            Changed.Add(evicted.Key);
+            RemoveFromSets(evicted, evicted.Objects);
         }
-        _known.Add(key, member = new(key) { Day = today });
+        _known.Add(key, member = new(key) { LastSeenDay = today });
         return member;
     }
 
     /// <summary>The members that this node has seen syncing one object.</summary>
-    private sealed class Circle
+    private sealed class MemberSet
     {
-        public HashSet<Acquaintance> Members { get; } = [];
+        public HashSet<KnownMember> Members { get; } = [];
         public long Version { get; set; } = 1;
     }
 
     /// <summary>The peer exchange state of one connection.</summary>
-    private sealed class Companion(KeyId key, bool isThroughDoor)
+    private sealed class ExchangePeer(KeyId key, bool isRelayed)
     {
         public KeyId Key => key;
-        public bool IsThroughDoor => isThroughDoor;
+        public bool IsRelayed => isRelayed;
         public HashSet<ContentHash> Objects { get; } = [];
-        public Dictionary<ContentHash, long> Told { get; } = [];   // For each object, the version of its member set that was last sent.
-        public Pace Pace { get; } = Pace.Allowing(TellAtOnceMax, TellEvery);
-        public TimeSpan TellAt { get; set; }
-        public long Heard { get; set; } = -1;
-        public long Looks { get; set; }
-        public TimeSpan LookedAt { get; set; }
-        public bool IsJudgedAgain { get; set; }
+        public Dictionary<ContentHash, long> SentVersions { get; } = [];   // For each object, the version of its member set that was last sent.
+        public TokenBucket SendBudget { get; } = TokenBucket.Allowing(SendBurstMax, SendInterval);
+        public TimeSpan NextSendAt { get; set; }
+        public long SentChangeCount { get; set; } = -1;
+        public long CheckCount { get; set; }
+        public TimeSpan CheckedAt { get; set; }
+        public bool NeedsRecheck { get; set; }
     }
 
     /// <summary>The maximum number of remembered members.</summary>
@@ -383,18 +389,18 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     public const int DialsPerMinuteMax = 8;
 
     /// <summary>The maximum total number of dials per minute to addresses at which this node has reached a member before.</summary>
-    public const int ProvenDialsPerMinuteMax = 48;
+    public const int FirstHandDialsPerMinuteMax = 48;
 
     /// <summary>
     /// The maximum number of introductions accepted per minute from one source. Further ones are ignored, and the source repeats them later.
     /// </summary>
-    public const int ToldPerMinuteMax = 256;
+    public const int ReceivedPerMinuteMax = 256;
 
-    private const int GuestLooksMax = 5;
-    private const int TellAtOnceMax = 3;   // The number of sends to a peer that are allowed before the rate limit applies.
-    private static readonly TimeSpan TellEvery = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan TellAgainAfter = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan TellFirstAfter = TimeSpan.FromSeconds(1);   // By then, most objects that both sides share are known.
-    private static readonly TimeSpan LostAgainAfter = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan[] Pauses = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
+    private const int GuestChecksMax = 5;
+    private const int SendBurstMax = 3;   // The number of sends to a peer that are allowed before the rate limit applies.
+    private static readonly TimeSpan SendInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinSendInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstSendDelay = TimeSpan.FromSeconds(1);   // By then, most objects that both sides share are known.
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan[] RedialDelays = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
 }

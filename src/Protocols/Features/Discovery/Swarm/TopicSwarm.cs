@@ -15,7 +15,7 @@ namespace Hhs.Protocols.Swarm;
 {
     private readonly Dictionary<SwarmCandidate, Attempts> _candidates = [];
     private readonly SortedDictionary<PeerId, Connection> _peers = [];
-    private TimeSpan _discoverAt, _discoverPause, _exploreAt, _explorePause;
+    private TimeSpan _discoverAt, _discoverDelay, _exploreAt, _exploreDelay;
 
     /// <summary>Whether the swarm is currently finding peers for the topic.</summary>
     public bool IsActive { get; private set; }
@@ -30,34 +30,34 @@ namespace Hhs.Protocols.Swarm;
         {
             case SwarmInput.Activated when !IsActive:
                 IsActive = true;
-                (_discoverAt, _discoverPause) = (input.Now, settings.DiscoverEvery);
+                (_discoverAt, _discoverDelay) = (input.Now, settings.DiscoverEvery);
                 ExploreSoon(input.Now);
                 break;
             case SwarmInput.CandidatesFound i:
-                foreach (var candidate in i.Candidates) Learn(candidate, input.Now);
+                foreach (var candidate in i.Candidates) AddCandidate(candidate, input.Now);
                 break;
             case SwarmInput.Deactivated: IsActive = false; break;
-            case SwarmInput.Declined i when Dialling(i.KeyId) is { } declined: Failed(declined, input.Now); break;
-            case SwarmInput.DialFailed i: Failed(i.Candidate, input.Now); break;
+            case SwarmInput.Declined i when FindDialling(i.KeyId) is { } declined: OnFailed(declined, input.Now); break;
+            case SwarmInput.DialFailed i: OnFailed(i.Candidate, input.Now); break;
             case SwarmInput.PeerClosed i when _peers.Remove(i.Peer, out var peer):
-                Lost(peer, input.Now);
+                OnLost(peer, input.Now);
                 if (_peers.Count < settings.TargetPeers) ExploreSoon(input.Now);
                 break;
-            case SwarmInput.PeerOpened i: Opened(i); break;
+            case SwarmInput.PeerOpened i: OnOpened(i); break;
             case SwarmInput.Reachable i:
                 foreach (var (candidate, attempts) in _candidates) if (candidate.KeyId == i.KeyId) (attempts.Failures, attempts.NotBefore) = (0, input.Now);
                 _exploreAt = input.Now;
                 break;
         }
-        return IsActive ? Seek(input.Now) : [];
+        return IsActive ? PlanDials(input.Now) : [];
     }
 
-    private void Learn(SwarmCandidate candidate, TimeSpan now)
+    private void AddCandidate(SwarmCandidate candidate, TimeSpan now)
     {
         if (candidate.KeyId == self) return;
         if (_candidates.TryGetValue(candidate, out var known))
         {
-            known.NamedAt = now;
+            known.DiscoveredAt = now;
             return;
         }
         // Drop a local node's outdated addresses. Otherwise dozens would accumulate overnight, and dialling them would delay all other candidates.
@@ -68,49 +68,49 @@ namespace Hhs.Protocols.Swarm;
             if (worst.Value is null) return;
             _candidates.Remove(worst.Key);
         }
-        _candidates.Add(candidate, new() { NamedAt = now });
-        _discoverPause = settings.DiscoverEvery;
+        _candidates.Add(candidate, new() { DiscoveredAt = now });
+        _discoverDelay = settings.DiscoverEvery;
     }
 
     // Also handles inbound connections, because the peer may have connected while this node was dialling it.
-    private void Opened(SwarmInput.PeerOpened input)
+    private void OnOpened(SwarmInput.PeerOpened input)
     {
         var dialled = input.Dialled is { } address ? new SwarmCandidate(input.KeyId, address)
-            : Dialling(input.KeyId) ?? _peers.GetValueOrDefault(input.Peer).Dialled;
+            : FindDialling(input.KeyId) ?? _peers.GetValueOrDefault(input.Peer).Dialled;
         // If there are many peers, a peer from an exploratory dial stays only long enough to exchange changes.
         bool visit = dialled is { } c && _candidates.GetValueOrDefault(c) is { IsExplored: true } && _peers.Count >= settings.PeersMax;
         _peers[input.Peer] = new(input.KeyId, dialled, input.Now, visit ? input.Now + settings.VisitFor : null);
         foreach (var (candidate, attempts) in _candidates) if (candidate.KeyId == input.KeyId) attempts.DialledAt = null;
     }
 
-    private SwarmCandidate? Dialling(KeyId key)
+    private SwarmCandidate? FindDialling(KeyId key)
     {
         foreach (var (candidate, attempts) in _candidates) if (candidate.KeyId == key && attempts.IsDialling) return candidate;
         return null;
     }
 
-    private void Lost(Connection peer, TimeSpan now)
+    private void OnLost(Connection peer, TimeSpan now)
     {
         if (peer.Dialled is not { } candidate) return;
         // Only a long-lived connection resets the back-off, so the delay keeps growing for a peer that disconnects at once.
         if (now - peer.Since >= settings.DialPatience && _candidates.TryGetValue(candidate, out var attempts)) attempts.Failures = 0;
-        Failed(candidate, now);
+        OnFailed(candidate, now);
     }
 
-    private void Failed(SwarmCandidate candidate, TimeSpan now)
+    private void OnFailed(SwarmCandidate candidate, TimeSpan now)
     {
         if (!_candidates.TryGetValue(candidate, out var attempts)) return;
         attempts.DialledAt = null;
         attempts.NotBefore = now + Backoff.After(attempts.Failures++, settings.RedialMin, settings.RedialMax);
     }
 
-    private List<SwarmEffect> Seek(TimeSpan now)
+    private List<SwarmEffect> PlanDials(TimeSpan now)
     {
         var effects = new List<SwarmEffect>();
-        foreach (var (candidate, attempts) in _candidates) if (attempts.DialledAt is { } at && now - at >= settings.DialPatience) Failed(candidate, now);
+        foreach (var (candidate, attempts) in _candidates) if (attempts.DialledAt is { } at && now - at >= settings.DialPatience) OnFailed(candidate, now);
         int dialling = _candidates.Values.Count(a => a.IsDialling);
-        var underWay = UnderWay();
-        int wanted = settings.TargetPeers - _peers.Count - underWay.Count;
+        var activeDials = ActiveDials();
+        int wanted = settings.TargetPeers - _peers.Count - activeDials.Count;
         foreach (var (peer, visit) in _peers.Where(p => p.Value.LeaveAt <= now).ToList())
         {
             _peers[peer] = visit with { LeaveAt = null };
@@ -120,64 +120,64 @@ namespace Hhs.Protocols.Swarm;
         if (explores)
         {
             wanted = 1;
-            _exploreAt = now + _explorePause;
-            _explorePause = Backoff.Next(_explorePause, settings.ExploreMax);
+            _exploreAt = now + _exploreDelay;
+            _exploreDelay = Backoff.Next(_exploreDelay, settings.ExploreMax);
         }
         if (wanted > 0 && now >= _discoverAt)
         {
             // Back off while discovery finds no new candidate, because a node may have thousands of topics that no other node has.
-            _discoverAt = now + _discoverPause;
-            _discoverPause = Backoff.Next(_discoverPause, settings.DiscoverMax);
+            _discoverAt = now + _discoverDelay;
+            _discoverDelay = Backoff.Next(_discoverDelay, settings.DiscoverMax);
             effects.Add(new SwarmEffect.Discover());
         }
 
-        var connected = Connected();
-        IEnumerable<KeyValuePair<SwarmCandidate, Attempts>> inTurn = [];
-        if (wanted > 0 || dialling != 0) inTurn = explores ? _candidates.OrderBy(c => c.Value.TriedAt) : InOrder();
-        foreach (var (candidate, attempts) in inTurn)
+        var connected = ConnectedKeys();
+        IEnumerable<KeyValuePair<SwarmCandidate, Attempts>> ordered = [];
+        if (wanted > 0 || dialling != 0) ordered = explores ? _candidates.OrderBy(c => c.Value.TriedAt) : InOrder();
+        foreach (var (candidate, attempts) in ordered)
         {
             if (dialling == settings.DialsMax) break;
             if (attempts.IsDialling || attempts.NotBefore > now || connected.Contains(candidate.KeyId)) continue;
-            var other = underWay.GetValueOrDefault(candidate.KeyId);
+            var other = activeDials.GetValueOrDefault(candidate.KeyId);
             if (other is null ? wanted <= 0 : other.DialledAt + HeadStart > now) continue;
             if (other is null) wanted--;
             dialling++;
             (attempts.DialledAt, attempts.TriedAt, attempts.IsExplored) = (now, now, other?.IsExplored ?? explores);
-            underWay[candidate.KeyId] = attempts;
+            activeDials[candidate.KeyId] = attempts;
             effects.Add(new SwarmEffect.Dial(candidate, attempts.Failures));
         }
-        effects.Add(new SwarmEffect.ArmTimer(NextWake(now, dialling, underWay) - now));
+        effects.Add(new SwarmEffect.ArmTimer(NextWake(now, dialling, activeDials) - now));
         return effects;
     }
 
     // Orders the candidates by fewest failures. Among one peer's addresses, the most recently discovered wins a tie, because the peer may have moved.
     private IEnumerable<KeyValuePair<SwarmCandidate, Attempts>> InOrder() =>
         _candidates.GroupBy(c => c.Key.KeyId).OrderBy(one => one.Min(c => c.Value.Failures))
-            .SelectMany(one => one.OrderBy(c => c.Value.Failures).ThenByDescending(c => c.Value.NamedAt));
+            .SelectMany(one => one.OrderBy(c => c.Value.Failures).ThenByDescending(c => c.Value.DiscoveredAt));
 
     // Returns the next time at which the swarm has work. Past times are skipped: the swarm does not explore while it has too few peers,
     // so an overdue exploration would make the timer fire at once, forever.
-    private TimeSpan NextWake(TimeSpan now, int dialling, Dictionary<KeyId, Attempts> underWay)
+    private TimeSpan NextWake(TimeSpan now, int dialling, Dictionary<KeyId, Attempts> activeDials)
     {
-        var moments = _peers.Values.Select(p => p.LeaveAt).Concat(_candidates.Values.Select(a => a.DialledAt + settings.DialPatience)).OfType<TimeSpan>();
-        bool isWanting = _peers.Count + underWay.Count < settings.TargetPeers;
-        if (isWanting) moments = moments.Append(_discoverAt);
-        else if (dialling == 0) moments = moments.Append(_exploreAt);
-        var connected = Connected();
+        var times = _peers.Values.Select(p => p.LeaveAt).Concat(_candidates.Values.Select(a => a.DialledAt + settings.DialPatience)).OfType<TimeSpan>();
+        bool needsPeers = _peers.Count + activeDials.Count < settings.TargetPeers;
+        if (needsPeers) times = times.Append(_discoverAt);
+        else if (dialling == 0) times = times.Append(_exploreAt);
+        var connected = ConnectedKeys();
         foreach (var (candidate, attempts) in _candidates)
         {
             if (attempts.IsDialling || connected.Contains(candidate.KeyId)) continue;
-            if (underWay.TryGetValue(candidate.KeyId, out var other)) moments = moments.Append(Later(attempts.NotBefore, other.DialledAt!.Value + HeadStart));
-            else if (isWanting) moments = moments.Append(attempts.NotBefore);
+            if (activeDials.TryGetValue(candidate.KeyId, out var other)) times = times.Append(Later(attempts.NotBefore, other.DialledAt!.Value + HeadStart));
+            else if (needsPeers) times = times.Append(attempts.NotBefore);
         }
-        return moments.Where(at => at > now).Min();
+        return times.Where(at => at > now).Min();
     }
 
     // Returns the connected keys. These are not dialled, because one connection per key is enough.
-    private HashSet<KeyId> Connected() => [.. _peers.Values.Select(p => p.KeyId)];
+    private HashSet<KeyId> ConnectedKeys() => [.. _peers.Values.Select(p => p.KeyId)];
 
     // Returns the most recently started dial of each key that is being dialled.
-    private Dictionary<KeyId, Attempts> UnderWay()
+    private Dictionary<KeyId, Attempts> ActiveDials()
     {
         var last = new Dictionary<KeyId, Attempts>();
         foreach (var (candidate, attempts) in _candidates.Where(c => c.Value.IsDialling).OrderBy(c => c.Value.DialledAt)) last[candidate.KeyId] = attempts;
@@ -186,7 +186,7 @@ namespace Hhs.Protocols.Swarm;
 
     private static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    private void ExploreSoon(TimeSpan now) => (_exploreAt, _explorePause) = (now + settings.ExploreEvery, settings.ExploreEvery);
+    private void ExploreSoon(TimeSpan now) => (_exploreAt, _exploreDelay) = (now + settings.ExploreEvery, settings.ExploreEvery);
 
     private sealed class Attempts
     {
@@ -198,7 +198,7 @@ namespace Hhs.Protocols.Swarm;
 
         public TimeSpan NotBefore { get; set; }
 
-        public TimeSpan NamedAt { get; set; }
+        public TimeSpan DiscoveredAt { get; set; }
 
         public TimeSpan TriedAt { get; set; }
 

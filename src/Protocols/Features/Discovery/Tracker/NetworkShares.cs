@@ -39,35 +39,35 @@ internal sealed class NetworkShares
     }
 
     /// <summary>Chooses the announcement to evict for a newcomer from the given network. Returns false if the newcomer must be rejected instead.</summary>
-    public bool TryYield(string network, [NotNullWhen(true)] out Registration? who)
+    public bool TryChooseEvicted(string network, [NotNullWhen(true)] out Registration? evicted)
     {
-        var (most, largest) = _bySize.Max;
+        var (largestCount, largest) = _bySize.Max;
         int own = _members.TryGetValue(network, out var members) ? members.Count : 0;
-        who = own + 1 < most ? _members[largest].Max : null;
-        return who is not null;
+        evicted = own + 1 < largestCount ? _members[largest].Max : null;
+        return evicted is not null;
     }
 
     /// <summary>
-    /// Returns up to <paramref name="most"/> matching announcements. If more match, they are drawn at random, round-robin across the networks.
+    /// Returns up to <paramref name="maxCount"/> matching announcements. If more match, they are drawn at random, round-robin across the networks.
     /// </summary>
-    public List<Registration> Sample(int most, Func<Registration, bool> wanted, Dice dice)
+    public List<Registration> Sample(int maxCount, Func<Registration, bool> filter, RandomChoices random)
     {
         var groups = new List<List<Registration>>();
         int count = 0;
         foreach (var members in _members.Values)
         {
-            var group = members.Where(wanted).ToList();
+            var group = members.Where(filter).ToList();
             if (group.Count > 0) groups.Add(group);
             count += group.Count;
         }
-        if (count <= most) return [.. groups.SelectMany(g => g).Order(Registration.ByAge)];
-        dice.Shuffle(groups);
-        var sample = new List<Registration>(most);
-        while (sample.Count < most)
+        if (count <= maxCount) return [.. groups.SelectMany(g => g).Order(Registration.ByAge)];
+        random.Shuffle(groups);
+        var sample = new List<Registration>(maxCount);
+        while (sample.Count < maxCount)
         {
-            for (int i = groups.Count - 1; i >= 0 && sample.Count < most; i--)
+            for (int i = groups.Count - 1; i >= 0 && sample.Count < maxCount; i--)
             {
-                sample.Add(dice.Draw(groups[i]));
+                sample.Add(random.Draw(groups[i]));
                 if (groups[i].Count == 0) groups.RemoveAt(i);
             }
         }

@@ -36,11 +36,11 @@ namespace Hhs.Protocols.Tracker;
 {
     private readonly Dictionary<string, NetworkShares> _topics = new(StringComparer.Ordinal);
     // Grouped by key and topic. Each list has one registration per instance.
-    private readonly Dictionary<KeyId, Dictionary<string, List<Registration>>> _ofKeys = [];
+    private readonly Dictionary<KeyId, Dictionary<string, List<Registration>>> _byKey = [];
     private readonly NetworkShares _all = new();
-    private readonly Dice _dice = new(random);
+    private readonly RandomChoices _choices = new(random);
     private long _serial;
-    private TimeSpan _sweptForRoom = TimeSpan.MinValue;
+    private TimeSpan _lastFullSweepAt = TimeSpan.MinValue;
 
     /// <summary>The number of stored announcements, including expired ones that have not been swept yet.</summary>
     public int Count => _all.Count;
@@ -64,7 +64,7 @@ namespace Hhs.Protocols.Tracker;
     public int Sweep(TimeSpan now)
     {
         var expired = _all.All.Where(r => r.Expires <= now).ToList();
-        foreach (var registration in expired) Forget(registration);
+        foreach (var registration in expired) Remove(registration);
         return expired.Count;
     }
 
@@ -80,22 +80,22 @@ namespace Hhs.Protocols.Tracker;
     {
         var latest = now + settings.TtlMax;
         var expires = registration.Expires < latest ? registration.Expires : latest;
-        if (expires <= now || !HasRoomFor(registration.Peer.KeyId, [registration.Topic], now)) return false;
+        if (expires <= now || !HasCapacityFor(registration.Peer.KeyId, [registration.Topic], now)) return false;
         return Put(registration.Topic, registration.Peer, registration.Instance, registration.Network, expires, now);
     }
 
     private TrackerResponse Announce(TrackerAsker asker, TrackerRequest.Announce announce, TimeSpan now)
     {
         if (announce.Peer.KeyId != asker.KeyId) return new TrackerResponse.Error(NotYourKey);
-        if (!HasRoomFor(asker.KeyId, announce.Entries.Select(e => e.Topic), now))
+        if (!HasCapacityFor(asker.KeyId, announce.Entries.Select(e => e.Topic), now))
             return new TrackerResponse.Error($"too many topics: at most {settings.TopicsPerPeerMax} of one key");
         double[] ttls = new double[announce.Entries.Count];
         for (int i = 0; i < ttls.Length; i++)
         {
-            var (topic, asked) = announce.Entries[i];
-            ttls[i] = Math.Max(settings.TtlMin.TotalSeconds, Math.Min(settings.TtlMax.TotalSeconds, asked));
+            var (topic, requestedTtl) = announce.Entries[i];
+            ttls[i] = Math.Max(settings.TtlMin.TotalSeconds, Math.Min(settings.TtlMax.TotalSeconds, requestedTtl));
             // A peer without an address cannot be dialled, so it is not stored.
-            if (announce.Peer.Addresses.Count == 0) Forget(topic, asker.KeyId, announce.Instance);
+            if (announce.Peer.Addresses.Count == 0) Remove(topic, asker.KeyId, announce.Instance);
             else Put(topic, announce.Peer, announce.Instance, asker.Network, now + TimeSpan.FromSeconds(ttls[i]), now);
         }
         return new TrackerResponse.AnnounceAck(ttls);
@@ -103,7 +103,7 @@ namespace Hhs.Protocols.Tracker;
 
     private TrackerResponse.LeaveAck Leave(TrackerAsker asker, TrackerRequest.Leave leave)
     {
-        foreach (string topic in leave.Topics) Forget(topic, asker.KeyId, leave.Instance);
+        foreach (string topic in leave.Topics) Remove(topic, asker.KeyId, leave.Instance);
         return new();
     }
 
@@ -111,7 +111,7 @@ namespace Hhs.Protocols.Tracker;
     private TrackerResponse.QueryResponse Query(TrackerRequest.Query query, TimeSpan now)
     {
         var topics = query.Topics.Distinct(StringComparer.Ordinal).ToList();
-        int most = Math.Clamp(settings.PeersPerResponseMax / Math.Max(1, topics.Count), 1, settings.PeersPerAnswerMax);
+        int peersPerTopic = Math.Clamp(settings.PeersPerResponseMax / Math.Max(1, topics.Count), 1, settings.PeersPerAnswerMax);
         int bytes = 0;
         var results = new List<TopicPeers>(topics.Count);
         foreach (string topic in topics)
@@ -119,7 +119,7 @@ namespace Hhs.Protocols.Tracker;
             var peers = new List<TrackerPeer>();
             if (_topics.TryGetValue(topic, out var found) && bytes < settings.ResponseBytesMax)
             {
-                foreach (var registration in found.Sample(most, r => r.Expires > now && IsReachable(r.Peer, query.Schemes), _dice))
+                foreach (var registration in found.Sample(peersPerTopic, r => r.Expires > now && IsReachable(r.Peer, query.Schemes), _choices))
                 {
                     bytes += PeerBytes + registration.Peer.Addresses.Sum(a => a.Length + AddressBytes);
                     if (bytes > settings.ResponseBytesMax) break;
@@ -134,28 +134,28 @@ namespace Hhs.Protocols.Tracker;
     private static bool IsReachable(TrackerPeer peer, IReadOnlyList<string> schemes) =>
         schemes.Count == 0 || peer.Addresses.Any(a => DialAddress.HasScheme(a, schemes));
 
-    private bool HasRoomFor(KeyId key, IEnumerable<string> topics, TimeSpan now)
+    private bool HasCapacityFor(KeyId key, IEnumerable<string> topics, TimeSpan now)
     {
         var added = topics.ToHashSet(StringComparer.Ordinal);
-        if (!_ofKeys.TryGetValue(key, out var held)) return added.Count <= settings.TopicsPerPeerMax;
-        added.ExceptWith(held.Keys);
-        if (held.Count + added.Count <= settings.TopicsPerPeerMax) return true;
-        foreach (var expired in held.Values.SelectMany(mine => mine).Where(r => r.Expires <= now).ToList()) Forget(expired);
-        return held.Count + added.Count <= settings.TopicsPerPeerMax;
+        if (!_byKey.TryGetValue(key, out var byTopic)) return added.Count <= settings.TopicsPerPeerMax;
+        added.ExceptWith(byTopic.Keys);
+        if (byTopic.Count + added.Count <= settings.TopicsPerPeerMax) return true;
+        foreach (var expired in byTopic.Values.SelectMany(registrations => registrations).Where(r => r.Expires <= now).ToList()) Remove(expired);
+        return byTopic.Count + added.Count <= settings.TopicsPerPeerMax;
     }
 
     private bool Put(string topic, TrackerPeer peer, string? instance, string network, TimeSpan expires, TimeSpan now)
     {
-        var mine = Of(peer.KeyId, topic);
-        var former = mine.FirstOrDefault(r => r.Instance == instance);
+        var registrations = RegistrationsOf(peer.KeyId, topic);
+        var former = registrations.FirstOrDefault(r => r.Instance == instance);
         if (former?.Network == network)
         {
             (former.Peer, former.Expires) = (peer, expires);
             return true;
         }
-        if (former is null && mine.Count >= TrackerLimits.InstancesMax) former = mine.MinBy(r => r.Expires);
-        if (former is not null) Forget(former);   // Removing the former announcement frees a slot for the new one.
-        else if (!MakeRoom(_topics.GetValueOrDefault(topic), network, now))
+        if (former is null && registrations.Count >= TrackerLimits.InstancesMax) former = registrations.MinBy(r => r.Expires);
+        if (former is not null) Remove(former);   // Removing the former announcement frees a slot for the new one.
+        else if (!TryFreeSlot(_topics.GetValueOrDefault(topic), network, now))
         {
             TurnedAway++;
             return false;
@@ -164,57 +164,58 @@ namespace Hhs.Protocols.Tracker;
         return true;
     }
 
-    private bool MakeRoom(NetworkShares? topic, string network, TimeSpan now)
+    private bool TryFreeSlot(NetworkShares? topic, string network, TimeSpan now)
     {
         if (topic?.Count >= settings.PeersPerTopicMax)
         {
-            foreach (var expired in topic.All.Where(r => r.Expires <= now).ToList()) Forget(expired);
+            foreach (var expired in topic.All.Where(r => r.Expires <= now).ToList()) Remove(expired);
         }
-        if (topic?.Count >= settings.PeersPerTopicMax) return Displace(topic, network);
-        if (_all.Count >= settings.EntriesMax && now - SweepForRoomEvery >= _sweptForRoom)
+        if (topic?.Count >= settings.PeersPerTopicMax) return TryEvict(topic, network);
+        if (_all.Count >= settings.EntriesMax && now - FullSweepInterval >= _lastFullSweepAt)
         {
-            _sweptForRoom = now;
+            _lastFullSweepAt = now;
             Sweep(now);
         }
-        return _all.Count < settings.EntriesMax || Displace(_all, network);
+        return _all.Count < settings.EntriesMax || TryEvict(_all, network);
     }
 
-    private bool Displace(NetworkShares from, string network)
+    private bool TryEvict(NetworkShares from, string network)
     {
-        if (!from.TryYield(network, out var who)) return false;
-        Forget(who);
+        if (!from.TryChooseEvicted(network, out var evicted)) return false;
+        Remove(evicted);
         Displaced++;
         return true;
     }
 
-    private List<Registration> Of(KeyId key, string topic) => _ofKeys.TryGetValue(key, out var held) && held.TryGetValue(topic, out var mine) ? mine : [];
+    private List<Registration> RegistrationsOf(KeyId key, string topic) =>
+        _byKey.TryGetValue(key, out var byTopic) && byTopic.TryGetValue(topic, out var registrations) ? registrations : [];
 
     private void Add(Registration registration)
     {
         var (key, topic) = (registration.Peer.KeyId, registration.Topic);
         if (!_topics.TryGetValue(topic, out var shares)) _topics.Add(topic, shares = new());
-        if (!_ofKeys.TryGetValue(key, out var held)) _ofKeys.Add(key, held = new(StringComparer.Ordinal));
-        if (!held.TryGetValue(topic, out var mine)) held.Add(topic, mine = []);
+        if (!_byKey.TryGetValue(key, out var byTopic)) _byKey.Add(key, byTopic = new(StringComparer.Ordinal));
+        if (!byTopic.TryGetValue(topic, out var registrations)) byTopic.Add(topic, registrations = []);
         shares.Add(registration);
-        mine.Add(registration);
+        registrations.Add(registration);
         _all.Add(registration);
     }
 
-    private void Forget(string topic, KeyId key, string? instance)
+    private void Remove(string topic, KeyId key, string? instance)
     {
-        if (Of(key, topic).Find(r => r.Instance == instance) is { } registration) Forget(registration);
+        if (RegistrationsOf(key, topic).Find(r => r.Instance == instance) is { } registration) Remove(registration);
     }
 
-    private void Forget(Registration registration)
+    private void Remove(Registration registration)
     {
         var (key, topic) = (registration.Peer.KeyId, registration.Topic);
-        var (shares, held) = (_topics[topic], _ofKeys[key]);
+        var (shares, byTopic) = (_topics[topic], _byKey[key]);
         shares.Remove(registration);
-        held[topic].Remove(registration);
+        byTopic[topic].Remove(registration);
         _all.Remove(registration);
         if (shares.Count == 0) _topics.Remove(topic);
-        if (held[topic].Count == 0) held.Remove(topic);
-        if (held.Count == 0) _ofKeys.Remove(key);
+        if (byTopic[topic].Count == 0) byTopic.Remove(topic);
+        if (byTopic.Count == 0) _byKey.Remove(key);
     }
 
     // This is the wording of the TypeScript version, which its users may search for.
@@ -222,5 +223,5 @@ namespace Hhs.Protocols.Tracker;
 
     // The approximate JSON overhead of a peer and of an address, in bytes.
     private const int PeerBytes = 80, AddressBytes = 3;
-    private static readonly TimeSpan SweepForRoomEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FullSweepInterval = TimeSpan.FromSeconds(1);
 }

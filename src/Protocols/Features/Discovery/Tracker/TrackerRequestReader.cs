@@ -17,44 +17,46 @@ internal ref struct TrackerRequestReader
         request = null;
         if (LiteralReader.TryRead(utf8, TrackerLimits.RequestBytesMax, out var json, out _why))
         {
-            if (json is Literal.Map map) request = Request(map);
+            if (json is Literal.Map map) request = ReadRequest(map);
             else Fail("not a JSON object");
         }
         why = _why;
         return request is not null;
     }
 
-    private TrackerRequest? Request(Literal.Map map)
+    private TrackerRequest? ReadRequest(Literal.Map map)
     {
         switch (map.Text("type"))
         {
-            case "announce": return Announce(map);
-            case "leave": return TryTopics(map, out var left) && TryInstance(map, out string? who) ? new TrackerRequest.Leave(left) { Instance = who } : null;
-            case "query": return TryTopics(map, out var asked) && TrySchemes(map, out var schemes) ? new TrackerRequest.Query(asked, schemes) : null;
+            case "announce": return ReadAnnounce(map);
+            case "leave": return TryReadTopics(map, out var left) && TryReadInstance(map, out string? instance)
+                ? new TrackerRequest.Leave(left) { Instance = instance }
+                : null;
+            case "query": return TryReadTopics(map, out var asked) && TryReadSchemes(map, out var schemes) ? new TrackerRequest.Query(asked, schemes) : null;
             case null: Fail("no type"); return null;
             default: Fail("a type that is not known", RejectCode.Unsupported); return null;
         }
     }
 
-    private TrackerRequest.Announce? Announce(Literal.Map map)
+    private TrackerRequest.Announce? ReadAnnounce(Literal.Map map)
     {
-        if (!TryList(map, "entries", TrackerLimits.TopicsMax, out var items)) return null;
+        if (!TryReadList(map, "entries", TrackerLimits.TopicsMax, out var items)) return null;
         var entries = new AnnouncedTopic[items.Length];
         for (int i = 0; i < entries.Length; i++)
         {
             if (items[i] is not Literal.Map entry) { Fail("an entry is not a JSON object"); return null; }
-            if (!TryTopic(entry["topic"], out string topic)) return null;
-            if (!TryTtl(entry["ttl"], out double ttl)) { Fail("an entry without ttl"); return null; }
+            if (!TryReadTopic(entry["topic"], out string topic)) return null;
+            if (!TryReadTtl(entry["ttl"], out double ttl)) { Fail("an entry without ttl"); return null; }
             entries[i] = new(topic, ttl);
         }
-        return TryPeer(map["peer"], out var peer) && TryInstance(map, out string? instance) ? new(entries, peer) { Instance = instance } : null;
+        return TryReadPeer(map["peer"], out var peer) && TryReadInstance(map, out string? instance) ? new(entries, peer) { Instance = instance } : null;
     }
 
-    private bool TryPeer(Literal? item, [NotNullWhen(true)] out TrackerPeer? peer)
+    private bool TryReadPeer(Literal? item, [NotNullWhen(true)] out TrackerPeer? peer)
     {
         peer = null;
         if (item is not Literal.Map map || !KeyId.TryParse(map.Text("keyId"), out var keyId)) return Fail("no peer with a key id");
-        if (!TryList(map, "addresses", TrackerLimits.AddressesMax, out var items)) return false;
+        if (!TryReadList(map, "addresses", TrackerLimits.AddressesMax, out var items)) return false;
         var addresses = new string[items.Length];
         for (int i = 0; i < addresses.Length; i++)
         {
@@ -65,21 +67,21 @@ internal ref struct TrackerRequestReader
         return true;
     }
 
-    private bool TryTopics(Literal.Map map, out string[] topics)
+    private bool TryReadTopics(Literal.Map map, out string[] topics)
     {
         topics = [];
-        if (!TryList(map, "topics", TrackerLimits.TopicsMax, out var items)) return false;
+        if (!TryReadList(map, "topics", TrackerLimits.TopicsMax, out var items)) return false;
         var read = new string[items.Length];
-        for (int i = 0; i < read.Length; i++) if (!TryTopic(items[i], out read[i])) return false;
+        for (int i = 0; i < read.Length; i++) if (!TryReadTopic(items[i], out read[i])) return false;
         topics = read;
         return true;
     }
 
-    private bool TrySchemes(Literal.Map map, out string[] schemes)
+    private bool TryReadSchemes(Literal.Map map, out string[] schemes)
     {
         schemes = [];
         if (!map.Has("schemes")) return true;
-        if (!TryList(map, "schemes", TrackerLimits.SchemesMax, out var items)) return false;
+        if (!TryReadList(map, "schemes", TrackerLimits.SchemesMax, out var items)) return false;
         var read = new string[items.Length];
         for (int i = 0; i < read.Length; i++)
         {
@@ -90,7 +92,7 @@ internal ref struct TrackerRequestReader
         return true;
     }
 
-    private bool TryInstance(Literal.Map map, out string? instance)
+    private bool TryReadInstance(Literal.Map map, out string? instance)
     {
         instance = map.Text("instance");
         if (!map.Has("instance") || instance is { Length: >= 1 and <= TrackerLimits.InstanceCharsMax }) return true;
@@ -98,7 +100,7 @@ internal ref struct TrackerRequestReader
         return false;
     }
 
-    private bool TryTopic(Literal? item, out string topic)
+    private bool TryReadTopic(Literal? item, out string topic)
     {
         topic = (item as Literal.String)?.Value ?? "";
         if (topic.Length == 0) return Fail("a topic is empty or not a string");
@@ -106,16 +108,16 @@ internal ref struct TrackerRequestReader
         return Fail($"a topic of more than {TrackerLimits.TopicBytesMax} bytes", RejectCode.OverLimit);
     }
 
-    private bool TryList(Literal.Map map, string field, int most, out ReadOnlySpan<Literal> items)
+    private bool TryReadList(Literal.Map map, string field, int maxCount, out ReadOnlySpan<Literal> items)
     {
         items = map[field] is Literal.Array array ? array.Items : default;
         if (map[field] is not Literal.Array) return Fail($"{field} is not an array");
-        return items.Length <= most || Fail($"{items.Length} {field}, at most {most} allowed", RejectCode.OverLimit);
+        return items.Length <= maxCount || Fail($"{items.Length} {field}, at most {maxCount} allowed", RejectCode.OverLimit);
     }
 
     // Like the TypeScript version, this accepts a number written as a string.
     // A missing or invalid ttl is rejected, whereas in the TypeScript version such an announcement never expires.
-    private static bool TryTtl(Literal? item, out double ttl)
+    private static bool TryReadTtl(Literal? item, out double ttl)
     {
         ttl = (item as Literal.Number)?.Value ?? double.NaN;
         if (item is Literal.String text && !double.TryParse(text.Value, Decimal, CultureInfo.InvariantCulture, out ttl)) return false;

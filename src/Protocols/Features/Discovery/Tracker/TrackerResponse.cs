@@ -34,7 +34,7 @@ namespace Hhs.Protocols.Tracker;
         TrackerResponseReader.TryRead(utf8, out response, out why);
 
     /// <summary>Returns the error response for a request that <see cref="TrackerRequest.TryDecode"/> rejected, worded as in the TypeScript version.</summary>
-    internal static Error ToUnreadable(Reject why) => new(why == BadInstance ? why.Detail : "invalid request");
+    internal static Error ForInvalidRequest(Reject why) => new(why == BadInstance ? why.Detail : "invalid request");
 
     internal static readonly Reject BadInstance = new(RejectCode.Malformed, $"instance must be a string of 1 to {TrackerLimits.InstanceCharsMax} characters");
 

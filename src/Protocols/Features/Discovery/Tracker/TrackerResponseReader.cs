@@ -15,17 +15,17 @@ internal static class TrackerResponseReader
         if (json is not Literal.Map map) return Fail("not a JSON object", out why);
         switch (map.Text("type"))
         {
-            case "announce_ack": response = Ack(map); break;
-            case "error": response = new TrackerResponse.Error(Cut(map.Text("message") ?? "")); break;
+            case "announce_ack": response = ReadAck(map); break;
+            case "error": response = new TrackerResponse.Error(Sanitize(map.Text("message") ?? "")); break;
             case "leave_ack": response = new TrackerResponse.LeaveAck(); break;
-            case "query_response": response = Peers(map); break;
+            case "query_response": response = ReadPeers(map); break;
             default:
                 return Reject.Refuse(RejectCode.Unsupported, "tracker response: a type that is not known", out why);
         }
         return response is not null || Fail("a field is missing, or of the wrong kind", out why);
     }
 
-    private static TrackerResponse.AnnounceAck? Ack(Literal.Map map)
+    private static TrackerResponse.AnnounceAck? ReadAck(Literal.Map map)
     {
         if (map["ttls"] is not Literal.Array { Items: var items } || items.Length > TrackerLimits.TopicsMax) return null;
         double[] ttls = new double[items.Length];
@@ -37,7 +37,7 @@ internal static class TrackerResponseReader
         return new(ttls);
     }
 
-    private static TrackerResponse.QueryResponse? Peers(Literal.Map map)
+    private static TrackerResponse.QueryResponse? ReadPeers(Literal.Map map)
     {
         if (map["results"] is not Literal.Map results || results.Count > TrackerLimits.TopicsMax) return null;
         var read = new List<TopicPeers>(results.Count);
@@ -48,7 +48,7 @@ internal static class TrackerResponseReader
             foreach (var item in items)
             {
                 if (peers.Count == TrackerLimits.PeersReadMax) break;
-                if (item is Literal.Map peer && KeyId.TryParse(peer.Text("keyId"), out var keyId) && Addresses(peer) is { Count: > 0 } addresses)
+                if (item is Literal.Map peer && KeyId.TryParse(peer.Text("keyId"), out var keyId) && ReadAddresses(peer) is { Count: > 0 } addresses)
                     peers.Add(new(keyId, addresses));
             }
             read.Add(new(topic, peers));
@@ -56,7 +56,7 @@ internal static class TrackerResponseReader
         return new(read);
     }
 
-    private static List<string> Addresses(Literal.Map peer)
+    private static List<string> ReadAddresses(Literal.Map peer)
     {
         var addresses = new List<string>();
         if (peer["addresses"] is not Literal.Array { Items: var items }) return addresses;
@@ -69,7 +69,7 @@ internal static class TrackerResponseReader
     }
 
     // Truncates the text and replaces control characters, so that a tracker cannot forge lines in the log.
-    private static string Cut(string text) => string.Concat(text.Take(TrackerLimits.ErrorCharsMax).Select(c => char.IsControl(c) ? '?' : c));
+    private static string Sanitize(string text) => string.Concat(text.Take(TrackerLimits.ErrorCharsMax).Select(c => char.IsControl(c) ? '?' : c));
 
     private static bool Fail(string detail, out Reject why) => Reject.Refuse(RejectCode.Malformed, $"tracker response: {detail}", out why);
 }

@@ -20,17 +20,17 @@ namespace Hhs.Protocols.Tracker;
 [EditorBrowsable(Never)] public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings settings, IRandomSource random)
 {
     // These collections are sorted, so that the content of a request does not depend on hash order.
-    private readonly SortedDictionary<string, Announced> _carried = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, AnnouncementState> _carried = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _leaving = new(StringComparer.Ordinal);
-    private readonly Questions _asked = new();
-    private readonly Pace _pace = Pace.Allowing(AtOnceMax, RequestCost(settings));
-    private readonly Dice _dice = new(random);
+    private readonly TrackerQueryQueue _lookups = new();
+    private readonly TokenBucket _rateLimit = TokenBucket.Allowing(BurstMax, RequestCost(settings));
+    private readonly RandomChoices _choices = new(random);
     private TrackerPeer _self = self;
     private IReadOnlyCollection<string> _topics = [];
-    private TimeSpan _askAt, _notBefore, _answeredAt;
-    private TrackerRequest? _out;
+    private TimeSpan _lookupAt, _notBefore, _answeredAt;
+    private TrackerRequest? _inFlight;
     private int _failures;
-    private bool _hasAsked;
+    private bool _lastWasLookup;
     private (bool IsKnown, TimeSpan? At) _firstDue;
 
     /// <summary>The name that distinguishes this program from others with the same key. If null, the tracker treats such programs as one.</summary>
@@ -44,7 +44,7 @@ namespace Hhs.Protocols.Tracker;
     /// </summary>
     public TrackerRequest? Goodbye()
     {
-        string[] held = [.. _carried.Where(c => c.Value.IsHeld).Select(c => c.Key).Concat(_leaving).Take(TrackerLimits.TopicsMax)];
+        string[] held = [.. _carried.Where(c => c.Value.MayBeStored).Select(c => c.Key).Concat(_leaving).Take(TrackerLimits.TopicsMax)];
         return held.Length == 0 ? null : new TrackerRequest.Leave(held) { Instance = Instance };
     }
 
@@ -55,8 +55,8 @@ namespace Hhs.Protocols.Tracker;
         switch (input)
         {
             case TrackerScheduleInput.Addresses i: OnAddresses(i.Announce, i.Now); break;
-            case TrackerScheduleInput.Answered i when _out is { } request:
-                _out = null;
+            case TrackerScheduleInput.Answered i when _inFlight is { } request:
+                _inFlight = null;
                 OnAnswer(request, i.Response, i.Now, effects);
                 break;
             case TrackerScheduleInput.Answered: break;   // Ignore the response to an abandoned request.
@@ -66,7 +66,7 @@ namespace Hhs.Protocols.Tracker;
             case TrackerScheduleInput.TimerFired: break;
             default: throw new UnreachableException(input.GetType().Name);
         }
-        Next(input.Now, effects);
+        SendOrWait(input.Now, effects);
         return effects;
     }
 
@@ -86,7 +86,7 @@ namespace Hhs.Protocols.Tracker;
         {
             if (carried.Contains(topic)) continue;
             _carried.Remove(topic);
-            if (announced.IsHeld) _leaving.Add(topic);
+            if (announced.MayBeStored) _leaving.Add(topic);
         }
         foreach (string topic in carried)
         {
@@ -99,18 +99,18 @@ namespace Hhs.Protocols.Tracker;
 
     private void OnFind(TrackerScheduleInput.Find find)
     {
-        if (_asked.Count == 0) _askAt = find.Now + settings.GatherFor;
-        _asked.Add(find.Topic, find.Schemes);
+        if (_lookups.Count == 0) _lookupAt = find.Now + settings.GatherFor;
+        _lookups.Add(find.Topic, find.Schemes);
     }
 
     private void OnFailed(TimeSpan now)
     {
-        if (_out is TrackerRequest.Query query) foreach (string topic in query.Topics) _asked.Add(topic, query.Schemes);
-        if (_out is TrackerRequest.Leave leave) foreach (string topic in leave.Topics) if (!_carried.ContainsKey(topic)) _leaving.Add(topic);
+        if (_inFlight is TrackerRequest.Query query) foreach (string topic in query.Topics) _lookups.Add(topic, query.Schemes);
+        if (_inFlight is TrackerRequest.Leave leave) foreach (string topic in leave.Topics) if (!_carried.ContainsKey(topic)) _leaving.Add(topic);
         // Skip the pending withdrawals, because the announcements have expired at the tracker by now.
         if (now - _answeredAt > TimeSpan.FromSeconds(GrantedMax)) _leaving.Clear();
-        _out = null;
-        _notBefore = now + Pause(_failures++);
+        _inFlight = null;
+        _notBefore = now + RetryDelay(_failures++);
     }
 
     private void OnAnswer(TrackerRequest request, TrackerResponse response, TimeSpan now, List<TrackerScheduleEffect> effects)
@@ -124,7 +124,7 @@ namespace Hhs.Protocols.Tracker;
                 break;
             case (TrackerRequest.Announce announce, TrackerResponse.Error error):
                 foreach (var entry in announce.Entries)
-                    if (_carried.TryGetValue(entry.Topic, out var refused)) refused.Due = now + Pause(refused.Refusals++) + (settings.Ttl / 3);
+                    if (_carried.TryGetValue(entry.Topic, out var refused)) refused.Due = now + RetryDelay(refused.Refusals++) + (settings.Ttl / 3);
                 _firstDue = default;
                 effects.Add(new TrackerScheduleEffect.Refused(error.Message));
                 break;
@@ -133,7 +133,7 @@ namespace Hhs.Protocols.Tracker;
             case (_, TrackerResponse.Error error): effects.Add(new TrackerScheduleEffect.Refused(error.Message)); break;
             default:
                 // The response does not match the request, which counts as a failure.
-                _out = request;
+                _inFlight = request;
                 OnFailed(now);
                 return;
         }
@@ -146,19 +146,19 @@ namespace Hhs.Protocols.Tracker;
     {
         if (!_carried.TryGetValue(topic, out var announced)) return;
         var third = TimeSpan.FromSeconds(Math.Clamp(ttl, GrantedMin, GrantedMax) / 3);
-        announced.Due = now + third - (third * 0.1 * _dice.Fraction());
+        announced.Due = now + third - (third * 0.1 * _choices.Fraction());
         announced.Refusals = 0;
         _firstDue = default;
     }
 
     private void OnPeers(TrackerRequest.Query query, TrackerResponse.QueryResponse answer, List<TrackerScheduleEffect> effects)
     {
-        var named = new Dictionary<string, IReadOnlyList<TrackerPeer>>(StringComparer.Ordinal);
-        foreach (var (topic, peers) in answer.Results) named[topic] = peers;
+        var peersByTopic = new Dictionary<string, IReadOnlyList<TrackerPeer>>(StringComparer.Ordinal);
+        foreach (var (topic, peers) in answer.Results) peersByTopic[topic] = peers;
         foreach (string topic in query.Topics)
         {
-            var peers = named.GetValueOrDefault(topic, []).Where(p => p.KeyId != _self.KeyId).ToList();
-            _dice.Shuffle(peers);
+            var peers = peersByTopic.GetValueOrDefault(topic, []).Where(p => p.KeyId != _self.KeyId).ToList();
+            _choices.Shuffle(peers);
             var candidates = peers.SelectMany(
                 p => p.Addresses.Where(a => DialAddress.HasScheme(a, query.Schemes)).Select(a => new SwarmCandidate(p.KeyId, a)));
             effects.Add(new TrackerScheduleEffect.Found(topic, [.. candidates.Distinct().Take(settings.CandidatesMax)]));
@@ -167,25 +167,25 @@ namespace Hhs.Protocols.Tracker;
 
     private static TimeSpan RequestCost(TrackerClientSettings settings) => TimeSpan.FromMinutes(1) / settings.RequestsPerMinuteMax;
 
-    private void Next(TimeSpan now, List<TrackerScheduleEffect> effects)
+    private void SendOrWait(TimeSpan now, List<TrackerScheduleEffect> effects)
     {
-        if (_out is not null) return;
-        var notBefore = _notBefore > _pace.NextAt ? _notBefore : _pace.NextAt;
+        if (_inFlight is not null) return;
+        var notBefore = _notBefore > _rateLimit.NextAt ? _notBefore : _rateLimit.NextAt;
         if (now >= notBefore && TakeRequest(now) is { } request)
         {
-            _out = request;
-            _pace.Spend(RequestCost(settings), now);
+            _inFlight = request;
+            _rateLimit.Spend(RequestCost(settings), now);
             effects.Add(new TrackerScheduleEffect.Exchange(request));
             return;
         }
-        if (Wake() is not { } wake) return;
+        if (NextWakeAt() is not { } wake) return;
         if (wake < notBefore) wake = notBefore;
         effects.Add(new TrackerScheduleEffect.ArmTimer(wake > now ? wake - now : TimeSpan.Zero));
     }
 
-    private TimeSpan? Wake()
+    private TimeSpan? NextWakeAt()
     {
-        TimeSpan? wake = _asked.Count > 0 ? _askAt : null;
+        TimeSpan? wake = _lookups.Count > 0 ? _lookupAt : null;
         if (_leaving.Count > 0) wake = _notBefore;
         if (FirstDue() is not { } due) return wake;
         return wake is null || due < wake ? due : wake;
@@ -201,12 +201,12 @@ namespace Hhs.Protocols.Tracker;
     private TrackerRequest? TakeRequest(TimeSpan now)
     {
         bool isDue = _leaving.Count > 0 || FirstDue() <= now;
-        if (_asked.Count > 0 && now >= _askAt && !(_hasAsked && isDue))
+        if (_lookups.Count > 0 && now >= _lookupAt && !(_lastWasLookup && isDue))
         {
-            _hasAsked = true;
-            return _asked.Take(settings.TopicsPerRequestMax);
+            _lastWasLookup = true;
+            return _lookups.Take(settings.TopicsPerRequestMax);
         }
-        _hasAsked = false;
+        _lastWasLookup = false;
         if (!isDue) return null;
         if (_leaving.Count > 0)
         {
@@ -214,23 +214,23 @@ namespace Hhs.Protocols.Tracker;
             _leaving.ExceptWith(left);
             return new TrackerRequest.Leave(left) { Instance = Instance };
         }
-        var due = _carried.Where(c => c.Value.Due <= now + Soon).OrderBy(c => c.Value.Due).Take(settings.TopicsPerRequestMax).ToList();
-        foreach (var (_, announced) in due) announced.IsHeld = true;   // The tracker may store the announcement even if the response is lost.
+        var due = _carried.Where(c => c.Value.Due <= now + RenewAheadWindow).OrderBy(c => c.Value.Due).Take(settings.TopicsPerRequestMax).ToList();
+        foreach (var (_, announced) in due) announced.MayBeStored = true;   // The tracker may store the announcement even if the response is lost.
         return new TrackerRequest.Announce([.. due.Select(d => new AnnouncedTopic(d.Key, settings.Ttl.TotalSeconds))], _self) { Instance = Instance };
     }
 
-    private TimeSpan Pause(int failures) => Backoff.After(failures, settings.RetryMin, settings.RetryMax) * (0.75 + (0.5 * _dice.Fraction()));
+    private TimeSpan RetryDelay(int failures) => Backoff.After(failures, settings.RetryMin, settings.RetryMax) * (0.75 + (0.5 * _choices.Fraction()));
 
-    private sealed class Announced
+    private sealed class AnnouncementState
     {
         public TimeSpan Due { get; set; }
-        public bool IsHeld { get; set; }
+        public bool MayBeStored { get; set; }
         public int Refusals { get; set; }
     }
 
-    private const int AtOnceMax = 30;
+    private const int BurstMax = 30;
     private const double GrantedMin = 60, GrantedMax = 600;
 
     // Announcements that are due within this time are sent together with those that are due now.
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RenewAheadWindow = TimeSpan.FromSeconds(10);
 }

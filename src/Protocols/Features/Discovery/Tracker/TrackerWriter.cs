@@ -12,22 +12,22 @@ internal static class TrackerWriter
         {
             case TrackerRequest.Announce announce:
                 to.Add("{\"type\":\"announce\",\"entries\":"u8);
-                Array(announce.Entries, Entry, to);
+                WriteArray(announce.Entries, WriteEntry, to);
                 to.Add(",\"peer\":"u8);
-                Peer(announce.Peer, to);
-                Instance(announce.Instance, to);
+                WritePeer(announce.Peer, to);
+                WriteInstance(announce.Instance, to);
                 break;
             case TrackerRequest.Leave leave:
                 to.Add("{\"type\":\"leave\",\"topics\":"u8);
-                Array(leave.Topics, Text, to);
-                Instance(leave.Instance, to);
+                WriteArray(leave.Topics, WriteText, to);
+                WriteInstance(leave.Instance, to);
                 break;
             case TrackerRequest.Query query:
                 to.Add("{\"type\":\"query\",\"topics\":"u8);
-                Array(query.Topics, Text, to);
+                WriteArray(query.Topics, WriteText, to);
                 if (query.Schemes.Count == 0) break;
                 to.Add(",\"schemes\":"u8);
-                Array(query.Schemes, Text, to);
+                WriteArray(query.Schemes, WriteText, to);
                 break;
             default: throw new UnreachableException(request.GetType().Name);
         }
@@ -40,16 +40,16 @@ internal static class TrackerWriter
         {
             case TrackerResponse.AnnounceAck ack:
                 to.Add("{\"type\":\"announce_ack\",\"ttls\":"u8);
-                Array(ack.Ttls, Number, to);
+                WriteArray(ack.Ttls, WriteNumber, to);
                 break;
             case TrackerResponse.Error error:
                 to.Add("{\"type\":\"error\",\"message\":"u8);
-                Text(error.Message, to);
+                WriteText(error.Message, to);
                 break;
             case TrackerResponse.LeaveAck: to.Add("{\"type\":\"leave_ack\""u8); break;
             case TrackerResponse.QueryResponse answer:
                 to.Add("{\"type\":\"query_response\",\"results\":{"u8);
-                Items(answer.Results, Result, to);
+                WriteItems(answer.Results, WriteResult, to);
                 to.Add((byte)'}');
                 break;
             default: throw new UnreachableException(response.GetType().Name);
@@ -57,50 +57,50 @@ internal static class TrackerWriter
         to.Add((byte)'}');
     }
 
-    public static void Peer(TrackerPeer peer, JsonBuffer to)
+    public static void WritePeer(TrackerPeer peer, JsonBuffer to)
     {
         to.Add("{\"keyId\":"u8);
-        Text(peer.KeyId.ToString(), to);
+        WriteText(peer.KeyId.ToString(), to);
         to.Add(",\"addresses\":"u8);
-        Array(peer.Addresses, Text, to);
+        WriteArray(peer.Addresses, WriteText, to);
         to.Add((byte)'}');
     }
 
-    private static void Instance(string? instance, JsonBuffer to)
+    private static void WriteInstance(string? instance, JsonBuffer to)
     {
         if (instance is null) return;
         to.Add(",\"instance\":"u8);
-        Text(instance, to);
+        WriteText(instance, to);
     }
 
-    private static void Entry(AnnouncedTopic entry, JsonBuffer to)
+    private static void WriteEntry(AnnouncedTopic entry, JsonBuffer to)
     {
         to.Add("{\"topic\":"u8);
-        Text(entry.Topic, to);
+        WriteText(entry.Topic, to);
         to.Add(",\"ttl\":"u8);
-        Number(entry.Ttl, to);
+        WriteNumber(entry.Ttl, to);
         to.Add((byte)'}');
     }
 
-    private static void Result(TopicPeers result, JsonBuffer to)
+    private static void WriteResult(TopicPeers result, JsonBuffer to)
     {
-        Text(result.Topic, to);
+        WriteText(result.Topic, to);
         to.Add((byte)':');
-        Array(result.Peers, Peer, to);
+        WriteArray(result.Peers, WritePeer, to);
     }
 
-    private static void Text(string text, JsonBuffer to) => JsonText.WriteString(text, to);
+    private static void WriteText(string text, JsonBuffer to) => JsonText.WriteString(text, to);
 
-    private static void Number(double number, JsonBuffer to) => JsonText.Write(new Literal.Number(number), to);
+    private static void WriteNumber(double number, JsonBuffer to) => JsonText.Write(new Literal.Number(number), to);
 
-    private static void Array<T>(IReadOnlyList<T> items, Action<T, JsonBuffer> write, JsonBuffer to)
+    private static void WriteArray<T>(IReadOnlyList<T> items, Action<T, JsonBuffer> write, JsonBuffer to)
     {
         to.Add((byte)'[');
-        Items(items, write, to);
+        WriteItems(items, write, to);
         to.Add((byte)']');
     }
 
-    private static void Items<T>(IReadOnlyList<T> items, Action<T, JsonBuffer> write, JsonBuffer to)
+    private static void WriteItems<T>(IReadOnlyList<T> items, Action<T, JsonBuffer> write, JsonBuffer to)
     {
         for (int i = 0; i < items.Count; i++)
         {

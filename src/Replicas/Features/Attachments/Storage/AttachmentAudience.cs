@@ -14,12 +14,12 @@ internal static class AttachmentAudience
     /// <summary>Returns whether a peer may download an attachment.</summary>
     /// <param name="journal">The store.</param>
     /// <param name="id">The attachment.</param>
-    /// <param name="isVisited">Whether this device has itself chosen the peer for a transfer.</param>
+    /// <param name="isChosenPeer">Whether this device has itself chosen the peer for a transfer.</param>
     /// <param name="mayDownload">Returns whether the peer may download a given object.</param>
-    public static bool Admits(IJournal journal, ContentHash id, bool isVisited, Func<ContentHash, bool> mayDownload)
+    public static bool MayDownload(IJournal journal, ContentHash id, bool isChosenPeer, Func<ContentHash, bool> mayDownload)
     {
-        if (new KeptRecords(journal).Find(id) is { By.Count: > 0 } record) return record.By.Any(mayDownload) || !HasAllowLists(journal);
+        if (new AttachmentRecords(journal).Find(id) is { Referrers.Count: > 0 } record) return record.Referrers.Any(mayDownload) || !HasAllowLists(journal);
         // No object is known to refer to the attachment, but any object may be about to. A relay cannot tell which hosted object refers to a hosted file.
-        return isVisited || journal.TryGetSetting(StoreKeys.Relay + id, out _) || !HasAllowLists(journal);
+        return isChosenPeer || journal.TryGetSetting(StoreKeys.Relay + id, out _) || !HasAllowLists(journal);
     }
 }

@@ -6,23 +6,23 @@ namespace Hhs.Actors.Attachments;
 
 /// <summary>Queries for the attachments that objects refer to. Each query reads the objects again.</summary>
 internal sealed class AttachmentInventory(
-    KeeperSetup setup, Turns turns, KeptRecords records, NamingObjects names, StoreSearch search, RemoteCopies copies)
+    AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records, ReferenceIndex references, StoreSearch search, RemoteCopies copies)
 {
     /// <summary>Lists the attachments of an object, sorted by file name. Null selects all of this device's own objects.</summary>
-    public async Task<IReadOnlyList<KeptAttachment>> ListAsync(ContentHash? of)
+    public async Task<IReadOnlyList<ListedAttachment>> ListAsync(ContentHash? objectId)
     {
-        var found = await turns.Back(NamedByAsync(await turns.Back(ObjectsAsync(of))));
+        var found = await queue.Resume(ReferencesInAsync(await queue.Resume(ObjectsAsync(objectId))));
         var previews = found.Select(one => one.Preview?.Id).ToHashSet();
         var all = found.DistinctBy(one => one.Id).ToList();
-        await turns.AtMost(RemoteCopies.RefreshTimeout, copies.RefreshAsync(all.Select(one => one.Id)));
+        await queue.WaitAtMost(RemoteCopies.RefreshTimeout, copies.RefreshAsync(all.Select(one => one.Id)));
         var counts = setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
-        var attachments = records.Stored;
-        return [.. all.Select(Of)];
+        var attachments = records.StoredIds;
+        return [.. all.Select(StatusOf)];
 
-        KeptAttachment Of(Attachment one)
+        ListedAttachment StatusOf(Attachment one)
         {
-            long here = attachments.Contains(one.Id) ? one.BytesIn(counts.GetValueOrDefault(one.Id)) : 0;
-            return new(one, here, copies.IsConfirmed(one)) { IsPreview = previews.Contains(one.Id) };
+            long storedBytes = attachments.Contains(one.Id) ? one.BytesStoredIn(counts.GetValueOrDefault(one.Id)) : 0;
+            return new(one, storedBytes, copies.IsConfirmed(one)) { IsPreview = previews.Contains(one.Id) };
         }
     }
 
@@ -30,35 +30,35 @@ internal sealed class AttachmentInventory(
     public async Task<(int Lacking, int Unread)> CountMissingAsync()
     {
         var counts = setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
-        var (lacking, unread) = (new HashSet<ContentHash>(), 0);
-        foreach (var id in names.OwnMarked)
+        var (missing, unread) = (new HashSet<ContentHash>(), 0);
+        foreach (var id in references.OwnMarked)
         {
-            var naming = await turns.Back(names.ReadOnlyAsync(id, []));
-            if (!naming.IsWhole && PrivateObjects.Is(setup.Journal, id)) unread++;
-            foreach (var (file, size) in naming.Ids.Zip(naming.Sizes))
-                if (size > 0 && counts.GetValueOrDefault(file) <= Pieces.CountOf(size)) lacking.Add(file);
+            var scanResult = await queue.Resume(references.ScanWithoutIndexingAsync(id, []));
+            if (!scanResult.IsWhole && PrivateObjects.IsPrivate(setup.Journal, id)) unread++;
+            foreach (var (file, size) in scanResult.Ids.Zip(scanResult.Sizes))
+                if (size > 0 && counts.GetValueOrDefault(file) <= PieceCodec.CountOf(size)) missing.Add(file);
         }
-        return (lacking.Count, unread);
+        return (missing.Count, unread);
     }
 
     /// <summary>Returns every reference in the given objects, sorted by file name. An attachment may occur more than once.</summary>
-    public async Task<List<Attachment>> NamedByAsync(IReadOnlyList<ContentHash> objects)
+    public async Task<List<Attachment>> ReferencesInAsync(IReadOnlyList<ContentHash> objects)
     {
         var found = new List<Attachment>();
         foreach (var id in objects)
-            found.AddRange((await turns.Back(names.LookAtAsync(id, [], inFull: true))).References.SelectMany(map => Attachment.FindIn(map).Take(1)));
+            found.AddRange((await queue.Resume(references.ScanAsync(id, [], inFull: true))).References.SelectMany(map => Attachment.FindIn(map).Take(1)));
         return [.. found.OrderBy(one => one.Name, StringComparer.Ordinal).ThenBy(one => one.Id)];
     }
 
     /// <summary>Returns the given object, or for null all of this device's own objects that may contain references.</summary>
-    public async Task<IReadOnlyList<ContentHash>> ObjectsAsync(ContentHash? of)
+    public async Task<IReadOnlyList<ContentHash>> ObjectsAsync(ContentHash? objectId)
     {
-        if (of is { } one) return [one];
-        await turns.Back(search.CatchUpAsync(new(turns, isAwaited: true)));
-        return names.OwnMarked;
+        if (objectId is { } one) return [one];
+        await queue.Resume(search.CatchUpAsync(new(queue, isAwaited: true)));
+        return references.OwnMarked;
     }
 
     /// <summary>Returns whether an object may contain references, without reading its state, which takes seconds for a large object.</summary>
     /// <remarks>A private object always counts, because its key can arrive without a new entry, and then no marker is set.</remarks>
-    public bool MayName(ContentHash id) => NamingMarks.Has(setup.Journal, id) || PrivateObjects.Is(setup.Journal, id);
+    public bool MayHaveReferences(ContentHash id) => ReferenceMarkers.Has(setup.Journal, id) || PrivateObjects.IsPrivate(setup.Journal, id);
 }

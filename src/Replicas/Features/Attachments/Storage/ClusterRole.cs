@@ -5,7 +5,7 @@ namespace Hhs.Actors.Attachments;
 /// In a cluster, only one node's manager is started. If a forwarded event is lost, the daily scan makes up for it.
 /// In a short command, the manager is not started and forwards nothing.
 /// </remarks>
-internal sealed class ClusterRole(KeeperSetup setup)
+internal sealed class ClusterRole(AttachmentManagerSetup setup)
 {
     private volatile bool _isStarted;
 
@@ -13,14 +13,14 @@ internal sealed class ClusterRole(KeeperSetup setup)
     public bool IsStarted => _isStarted;
 
     /// <summary>Whether this manager forwards its events to another node.</summary>
-    public bool IsForwarding => !_isStarted && setup.PassOn is not null;
+    public bool IsForwarding => !_isStarted && setup.Forward is not null;
 
     public void Start() => _isStarted = true;
 
     /// <summary>Forwards an event to the started manager. Returns false if this manager is started itself, or is not in a cluster.</summary>
-    public bool TryForward(KeeperNews kind, ContentHash id, long size = 0)
+    public bool TryForward(AttachmentEvent kind, ContentHash id, long size = 0)
     {
-        if (_isStarted || setup.PassOn is not { } forward) return false;
+        if (_isStarted || setup.Forward is not { } forward) return false;
         forward(kind, id, size);
         return true;
     }

@@ -8,24 +8,24 @@ internal static class LastCopy
 {
     /// <summary>Returns a description of the data that a deletion might lose, or null if it would lose nothing.</summary>
     /// <param name="handle">The object, which must be stored locally.</param>
-    /// <param name="kept">The attachment manager.</param>
+    /// <param name="attachments">The attachment manager.</param>
     /// <param name="isConnected">Whether any peer is connected.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    public static async Task<string?> LossAsync(ObjectHandle handle, AttachmentKeeper kept, bool isConnected, CancellationToken cancel)
+    public static async Task<string?> DescribeLossAsync(ObjectHandle handle, AttachmentManager attachments, bool isConnected, CancellationToken cancel)
     {
-        if (await kept.OnlyHereAsync(handle.Id, cancel).ConfigureAwait(false) is { Count: > 0 } files)
+        if (await attachments.LocalOnlyAsync(handle.Id, cancel).ConfigureAwait(false) is { Count: > 0 } files)
         {
-            string more = files.Count > NamedMax ? $" and {files.Count - NamedMax} more" : "";
-            string names = string.Join(", ", files.Take(NamedMax).Select(file => file.SafeName));
+            string more = files.Count > ListedFilesMax ? $" and {files.Count - ListedFilesMax} more" : "";
+            string names = string.Join(", ", files.Take(ListedFilesMax).Select(file => file.SafeName));
             return $"no connected peer has these attachments, so this may be the last copy: {names}{more}";
         }
         if ((await handle.StatusAsync(cancel).ConfigureAwait(false)).Part is { Unconfirmed: var count })
             return count > 0 ? $"{count} of your changes are not confirmed by a peer yet" : null;
         // A passivated object must be loaded first, and its peers then need time to announce their heads.
-        var wait = new SyncWait(SyncGoal.PeerHasOurs) { Patience = isConnected ? PeersAnswerWithin : TimeSpan.Zero };
-        return await wait.ForAsync(handle, cancel).ConfigureAwait(false) ? null : "no connected peer has all of the object, so this may be the last copy";
+        var wait = new SyncWait(SyncGoal.PeerHasOurs) { Timeout = isConnected ? PeerTimeout : TimeSpan.Zero };
+        return await wait.WaitAsync(handle, cancel).ConfigureAwait(false) ? null : "no connected peer has all of the object, so this may be the last copy";
     }
 
-    private const int NamedMax = 10;
-    private static readonly TimeSpan PeersAnswerWithin = TimeSpan.FromSeconds(3);
+    private const int ListedFilesMax = 10;
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
 }

@@ -5,79 +5,82 @@ namespace Hhs.Actors.Attachments;
 
 /// <summary>Checks for attachments whose only copy is on this device, and which would be lost with an object or with the whole store.</summary>
 internal sealed class LossChecks(
-    KeeperSetup setup, Turns turns, KeptRecords records, NamingObjects names,
-    StoreSearch search, Offering offering, AttachmentInventory inventory, RemoteCopies copies)
+    AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records, ReferenceIndex references,
+    StoreSearch search, AttachmentUploader uploader, AttachmentInventory inventory, RemoteCopies copies)
 {
     /// <summary>Returns the attachments that no other local object refers to, and that none of the object's peers confirms now.</summary>
-    public async Task<IReadOnlyList<Attachment>> OnlyHereAsync(ContentHash of)
+    public async Task<IReadOnlyList<Attachment>> LocalOnlyAsync(ContentHash objectId)
     {
-        if (!inventory.MayName(of) || setup.IsOfOthers(of)) return [];
-        var files = await turns.Back(inventory.NamedByAsync([of]));
-        await turns.Back(names.TryLookAtOwnAsync());
-        var connected = await turns.Back(setup.Peers.PeersAsync(of, turns.Ended));
-        var peers = files.Count == 0 ? [] : await turns.Back(names.KeepersAsync(of, connected));
+        if (!inventory.MayHaveReferences(objectId) || setup.IsOnlyHosted(objectId)) return [];
+        var files = await queue.Resume(inventory.ReferencesInAsync([objectId]));
+        await queue.Resume(references.TryScanOwnAsync());
+        var connected = await queue.Resume(setup.Peers.PeersAsync(objectId, queue.Stopping));
+        var peers = files.Count == 0 ? [] : await queue.Resume(references.RetainingPeersAsync(objectId, connected));
         var asked = new List<(Attachment Attachment, Task<Transfer> Answer)>();
-        foreach (var file in files.DistinctBy(file => file.Id).Where(file => !names.All.Any(obj => obj.Id != of && obj.Named.ContainsKey(file.Id))))
+        foreach (var file in files.DistinctBy(file => file.Id).Where(file =>
+            !references.All.Any(obj => obj.Id != objectId && obj.References.ContainsKey(file.Id))))
         {
-            var record = records.Find(file.Id) is { IsWhole: true } noted ? noted : records.AsStored(file.Id, null);
-            if (record is { IsWhole: true, Here: > 0 }) asked.Add((file, offering.AskAsync(record, peers)));
+            var record = records.Find(file.Id) is { IsComplete: true } recorded ? recorded : records.FromLog(file.Id, null);
+            if (record is { IsComplete: true, StoredPieces: > 0 }) asked.Add((file, uploader.ConfirmCopyAsync(record, peers)));
         }
-        await turns.Back(Task.WhenAll(asked.Select(one => one.Answer)));
+        await queue.Resume(Task.WhenAll(asked.Select(one => one.Answer)));
         return [.. asked.Where(one => !one.Answer.Result.PeerHasAll).Select(one => one.Attachment)];
     }
 
     /// <summary>Counts an object's complete attachments that a peer has not confirmed, and asks the peer again for the next count.</summary>
-    public async Task<int> UnsavedAsync(
-        ContentHash of, KeyId peer, Dictionary<ContentHash, int> saved, IReadOnlySet<ContentHash> ignored, bool canAsk)
+    public async Task<int> CountUnconfirmedAsync(
+        ContentHash objectId, KeyId peer, Dictionary<ContentHash, int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk)
     {
         // Ignore a failure: a full store refuses to update records, but the references have been read by then.
-        await turns.Back(Task.WhenAny(names.LookAtNewsAsync(of)));
+        await queue.Resume(Task.WhenAny(references.ScanChangesAsync(objectId)));
         // A peer that has restarted may have been restored from a backup, so its earlier answers are invalid.
-        await turns.Back(offering.KeptAsync());
+        await queue.Resume(uploader.PersistentPeersAsync());
         int restarts = records.RestartsOf(peer);
-        var open = (names.Find(of)?.Named.Keys.Except(ignored) ?? []).Where(id => saved.GetValueOrDefault(id, -1) != restarts);
-        var unsaved = new List<ContentHash>();
-        foreach (var record in open.Select(records.Find).OfType<KeptRecord>().Where(record => record is { IsWhole: true, Here: > 0 }))
+        var candidates = (references.Find(objectId)?.References.Keys.Except(ignored) ?? []).Where(id => confirmed.GetValueOrDefault(id, -1) != restarts);
+        var unconfirmed = new List<ContentHash>();
+        foreach (var record in candidates.Select(records.Find).OfType<AttachmentRecord>().Where(record => record is { IsComplete: true, StoredPieces: > 0 }))
         {
-            if (record.AnswerOf(peer) is { HasAll: true } yes && (yes.Restarts == restarts || !canAsk)) saved[record.Id] = yes.Restarts;
-            else unsaved.Add(record.Id);
+            if (record.AnswerOf(peer) is { HasAll: true } confirmation && (confirmation.Restarts == restarts || !canAsk))
+                confirmed[record.Id] = confirmation.Restarts;
+            else unconfirmed.Add(record.Id);
         }
-        if (canAsk) turns.Start(copies.RefreshAsync(unsaved.Where(id => !offering.IsPlanned(id, peer))));
-        return unsaved.Count;
+        if (canAsk) queue.Start(copies.RefreshAsync(unconfirmed.Where(id => !uploader.IsPlanned(id, peer))));
+        return unconfirmed.Count;
     }
 
     /// <summary>Counts the attachments that were added locally, that no entry has ever referred to, and that no peer has confirmed.</summary>
-    /// <remarks><see cref="OnlyHereAsync"/> misses these attachments, because they belong to no object.</remarks>
-    public async Task<int> CountUnnamedAsync()
+    /// <remarks><see cref="LocalOnlyAsync"/> misses these attachments, because they belong to no object.</remarks>
+    public async Task<int> CountUnreferencedAsync()
     {
-        await turns.Back(names.TryLookAtOwnAsync());
-        var unnamed = WholeRecords().Where(record => record.By.Count == 0 && !names.IsNamed(record.Id) && !record.Peers.Any(answer => answer.HasAll))
+        await queue.Resume(references.TryScanOwnAsync());
+        var unreferenced = CompleteRecords().Where(record =>
+            record.Referrers.Count == 0 && !references.IsReferenced(record.Id) && !record.Peers.Any(answer => answer.HasAll))
             .Select(record => record.Id).ToList();
         // Search the history too, because a reference may be added and removed between two scans, for example by a rejected write.
-        var named = await turns.Back(search.EverStoredAsync(unnamed, new(turns, isAwaited: true)));
-        return unnamed.Except(named).Count();
+        var referenced = await queue.Resume(search.FindInHistoryAsync(unreferenced, new(queue, isAwaited: true)));
+        return unreferenced.Except(referenced).Count();
     }
 
     /// <summary>Counts the attachments that several objects refer to, and that no peer of those objects confirms now.</summary>
-    /// <remarks><see cref="OnlyHereAsync"/> misses these attachments, because dropping a single object would not lose them.</remarks>
-    public async Task<int> CountSharedOnlyHereAsync(Func<ContentHash, ContentHash, bool> isCovered)
+    /// <remarks><see cref="LocalOnlyAsync"/> misses these attachments, because dropping a single object would not lose them.</remarks>
+    public async Task<int> CountSharedLocalOnlyAsync(Func<ContentHash, ContentHash, bool> isCovered)
     {
-        await turns.Back(names.TryLookAtOwnAsync());
+        await queue.Resume(references.TryScanOwnAsync());
         var answers = new List<Task<Transfer>>();
-        foreach (var record in WholeRecords())
+        foreach (var record in CompleteRecords())
         {
-            var namers = names.NamersOf(record);
-            if (namers.Count < 2 || namers.Any(id => isCovered(id, record.Id))) continue;
+            var referrers = references.ReferrersOf(record);
+            if (referrers.Count < 2 || referrers.Any(id => isCovered(id, record.Id))) continue;
             var peers = new List<NearPeer>();
-            foreach (var id in namers)
+            foreach (var id in referrers)
             {
-                var connected = await turns.Back(setup.Peers.PeersAsync(id, turns.Ended));
-                peers.AddRange(await turns.Back(names.KeepersAsync(id, connected)));
+                var connected = await queue.Resume(setup.Peers.PeersAsync(id, queue.Stopping));
+                peers.AddRange(await queue.Resume(references.RetainingPeersAsync(id, connected)));
             }
-            answers.Add(offering.AskAsync(record, peers));
+            answers.Add(uploader.ConfirmCopyAsync(record, peers));
         }
-        return (await turns.Back(Task.WhenAll(answers))).Count(answer => !answer.PeerHasAll);
+        return (await queue.Resume(Task.WhenAll(answers))).Count(answer => !answer.PeerHasAll);
     }
 
-    private List<KeptRecord> WholeRecords() => [.. records.All().Where(record => record is { IsWhole: true, Here: > 0 })];
+    private List<AttachmentRecord> CompleteRecords() => [.. records.All().Where(record => record is { IsComplete: true, StoredPieces: > 0 })];
 }

@@ -22,16 +22,16 @@ internal static class NamingMessages
         public object Answer(ReplicatedObject target, DagVersion at)
         {
             var (log, finder) = (target.Scope.Log, new ReferenceFinder(Sought));
-            var before = Shortly(log, at);
-            bool isWhole = target.Scope is { Held: null, Outside: not Contents { Waiting: > 0 } };
+            var before = RecentBaseVersion(log, at);
+            bool isWhole = target.Scope is { PartialData: null, ExternalPermissions: not DecryptedContents { Waiting: > 0 } };
             try
             {
-                if (target.TellsState) InState(target, before, at, finder);
-                else InLog(target, before, at, finder);
+                if (target.SupportsSnapshots) SearchState(target, before, at, finder);
+                else SearchLog(target, before, at, finder);
             }
             catch (MissingDependencyException)
             {
-                InLog(target, before, at, finder);
+                SearchLog(target, before, at, finder);
                 isWhole = false;
             }
             return Naming.Of(finder, isWhole, InFull) with { Version = log.PositionOf(at), IsAll = before is null };
@@ -40,43 +40,43 @@ internal static class NamingMessages
         // Returns the earlier version if few entries have followed it, or else null.
         // After many entries, most of their references may have been removed again,
         // and those files should not be downloaded.
-        private DagVersion? Shortly(DagLog log, DagVersion at)
+        private DagVersion? RecentBaseVersion(DagLog log, DagVersion at)
         {
             if (Since is null || !log.TryVersion(Since, out var before) || before.Tips.Length == 0 || !log.Includes(at, before)) return null;
             return log.Count - before.Tips[^1] <= EntriesSinceMax ? before : null;
         }
 
-        private static void InState(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder)
+        private static void SearchState(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder)
         {
-            var untold = new HashSet<ContentHash>();
+            var withoutState = new HashSet<ContentHash>();
             foreach (var collection in (before is null ? null : target.StateSince(before, at)) ?? target.StateAt(at))
             {
-                var items = before is not null && collection is { TouchedSince: { } touched, Find: { } find }
+                var items = before is not null && collection is { ChangedKeysSince: { } touched, Find: { } find }
                     ? touched(before).Select(find).OfType<StateItem>() : collection.Items();
                 string name = collection.Name[(collection.Name.LastIndexOf('/') + 1)..];
-                if (name == StateCollection.Untold.Name) untold.Add(ContentHash.Parse(collection.Name.AsSpan(0, ContentHash.TextLength)));
-                else if (name == StateNames.Open) InTransactions(target.Scope, items, finder);
+                if (name == StateCollection.Undescribed.Name) withoutState.Add(ContentHash.Parse(collection.Name.AsSpan(0, ContentHash.TextLength)));
+                else if (name == StateNames.Open) SearchTransactions(target.Scope, items, finder);
                 // Skip the list of a space's objects, because their initial values are in their own collections.
-                else if (name != StateNames.Members) finder.InItems(collection, items);
+                else if (name != StateNames.Members) finder.SearchItems(collection, items);
             }
-            if (untold.Count > 0) InLog(target, before, at, finder, untold);
+            if (withoutState.Count > 0) SearchLog(target, before, at, finder, withoutState);
         }
 
-        private static void InTransactions(ObjectScope scope, IEnumerable<StateItem> open, ReferenceFinder finder)
+        private static void SearchTransactions(ObjectScope scope, IEnumerable<StateItem> open, ReferenceFinder finder)
         {
-            foreach (var item in open) if (scope.Log.TryIndex(EntryIn(item), out int entry)) finder.InPayload(scope.TextOf(entry).Span);
+            foreach (var item in open) if (scope.Log.TryIndex(EntryIn(item), out int entry)) finder.SearchPayload(scope.TextOf(entry).Span);
         }
 
         // Scans the entries between two versions. If only certain nested objects are wanted, it scans their create entries and the entries
         // that contain their ids.
-        private static void InLog(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder, HashSet<ContentHash>? onlyOf = null)
+        private static void SearchLog(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder, HashSet<ContentHash>? onlyOf = null)
         {
-            var (log, nested) = (target.Scope.Log, new SoughtIds(onlyOf ?? []));
+            var (log, nested) = (target.Scope.Log, new IdMatcher(onlyOf ?? []));
             for (int entry = 0; entry < log.Count; entry++)
             {
                 if ((before is not null && log.Includes(before, entry)) || !log.Includes(at, entry)) continue;
                 var text = target.Scope.TextOf(entry).Span;
-                if (onlyOf is null || onlyOf.Contains(log.HashOf(entry)) || nested.In(text) is not null) finder.InPayload(text);
+                if (onlyOf is null || onlyOf.Contains(log.HashOf(entry)) || nested.FindIn(text) is not null) finder.SearchPayload(text);
             }
         }
 
@@ -103,8 +103,8 @@ internal static class NamingMessages
         public bool IsAll { get; init; } = true;
 
         public static Naming Of(ReferenceFinder finder, bool isWhole, bool inFull) => new(
-            [.. finder.References.Select(one => one.Id)], [.. finder.References.Select(one => one.Size)], [.. finder.Met],
-            isWhole && finder.IsWhole, finder.Work)
+            [.. finder.References.Select(one => one.Id)], [.. finder.References.Select(one => one.Size)], [.. finder.FoundIds],
+            isWhole && finder.IsFullyRead, finder.Work)
         {
             References = inFull ? [.. finder.References.Select(one => one.ToLiteral())] : [],
         };

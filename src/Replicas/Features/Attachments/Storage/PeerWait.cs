@@ -11,7 +11,7 @@ internal sealed class PeerWait
     public HashSet<(KeyId Key, ulong Instance)> Servers { get; set; } = [];
 
     /// <summary>Time until which a peer's refusal is not final, because the peer may be about to download the file.</summary>
-    public TimeSpan PatientUntil { get; set; }
+    public TimeSpan GraceUntil { get; set; }
 
     public Task? Reminding { get; set; }
 }

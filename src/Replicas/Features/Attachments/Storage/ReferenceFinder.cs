@@ -7,65 +7,67 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Finder of attachment references in payloads and in the items of an object's state.</summary>
-/// <param name="sought">Attachments that are about to be deleted. Their ids count in any text, such as JSON that an app has stored as a string.</param>
-internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
+/// <param name="searchedIds">Attachments that are about to be deleted. Their ids count in any text, such as JSON that an app has stored as a string.</param>
+internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> searchedIds)
 {
-    private readonly SoughtIds _sought = new(sought);
+    private readonly IdMatcher _searchedIds = new(searchedIds);
 
     public List<Attachment> References { get; } = [];
 
     /// <summary>The searched ids that were found.</summary>
-    public HashSet<ContentHash> Met { get; } = [];
+    public HashSet<ContentHash> FoundIds { get; } = [];
 
     /// <summary>Whether every value that may contain a reference could be parsed.</summary>
-    public bool IsWhole { get; private set; } = true;
+    public bool IsFullyRead { get; private set; } = true;
 
     /// <summary>Number of payloads and items that were examined.</summary>
     public int Work { get; private set; }
 
     /// <summary>Returns whether a JSON text may contain a reference or a searched id, and so is worth parsing.</summary>
-    public bool MayHaveAny(ReadOnlySpan<byte> json) => NamingMarks.AreCalledFor(json) || _sought.In(json) is not null;
+    public bool MayHaveAny(ReadOnlySpan<byte> json) => ReferenceMarkers.MayContainReference(json) || _searchedIds.FindIn(json) is not null;
 
-    public void InPayload(ReadOnlySpan<byte> json)
+    public void SearchPayload(ReadOnlySpan<byte> json)
     {
         Work++;
         if (!MayHaveAny(json)) return;
-        if (LiteralReader.TryRead(json, int.MaxValue, out var payload, out _)) In(payload);
-        else IsWhole = false;
+        if (LiteralReader.TryRead(json, int.MaxValue, out var payload, out _)) SearchValue(payload);
+        else IsFullyRead = false;
     }
 
     /// <summary>Searches the items of a collection. The runs of a shared text must be passed in document order.</summary>
-    public void InItems(StateCollection collection, IEnumerable<StateItem> items)
+    public void SearchItems(StateCollection collection, IEnumerable<StateItem> items)
     {
-        if (collection.Name.EndsWith(StateNames.Runs, StringComparison.Ordinal)) InText(items);
-        else foreach (var item in items) InItem(collection, item);
+        if (collection.Name.EndsWith(StateNames.Runs, StringComparison.Ordinal)) SearchText(items);
+        else foreach (var item in items) SearchItem(collection, item);
     }
 
     // Joins the runs first, because an id that was typed or edited spans several runs.
-    private void InText(IEnumerable<StateItem> runs)
+    private void SearchText(IEnumerable<StateItem> runs)
     {
-        if (_sought.IsEmpty) return;
+        if (_searchedIds.IsEmpty) return;
         var texts = runs.Select(run => Read(run) is Literal.Array { Items: [_, _, Literal.String text] } ? text.Value : "").ToList();
         Work += texts.Count;
-        Met.UnionWith(_sought.In(Encoding.UTF8.GetBytes(string.Concat(texts))) ?? []);
+        FoundIds.UnionWith(_searchedIds.FindIn(Encoding.UTF8.GetBytes(string.Concat(texts))) ?? []);
     }
 
-    private void InItem(StateCollection collection, StateItem item)
+    private void SearchItem(StateCollection collection, StateItem item)
     {
         Work++;
-        var inKey = _sought.In(item.Key.Span);
+        var inKey = _searchedIds.FindIn(item.Key.Span);
         if ((inKey is null && !MayHaveAny(item.Value.Span)) || Read(item) is not { } value) return;
-        if (collection is { IsRemoved: { } isRemoved, Find: { } find } && ItemLayout.Of(Encoding.UTF8.GetString(item.Key.Span)) is ({ } key, var property))
+        if (collection is { IsRemoved: { } isRemoved, Find: { } find }
+            && ItemLayout.ParseField(Encoding.UTF8.GetString(item.Key.Span)) is ({ } key, var property))
         {
             // Skip the properties of a removed map item. They stay in the state only in case a concurrent change restores the item.
             if (isRemoved(ItemLayout.Field(key, ""))) return;
             // If the item has a concurrent removal, a property's field may belong to the removed item, and hide a value that lost a
             // conflict. So keep all properties.
-            bool isBesideRemoval = value is Literal.Array candidates && candidates.Items.Length > Values(value).Count();
-            if (property.Length == 0 && !isBesideRemoval && Values(value).Distinct().ToList() is [Literal.Map added]) value = WithoutChanged(added, key, find);
+            bool hasConcurrentRemoval = value is Literal.Array candidates && candidates.Items.Length > Values(value).Count();
+            if (property.Length == 0 && !hasConcurrentRemoval && Values(value).Distinct().ToList() is [Literal.Map added])
+                value = WithoutChanged(added, key, find);
         }
-        Met.UnionWith(inKey ?? []);
-        In(value);
+        FoundIds.UnionWith(inKey ?? []);
+        SearchValue(value);
     }
 
     // Returns a map item without the properties that have changed since it was added. The state stores the item as it was added, but a changed property
@@ -73,16 +75,16 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
     private static Literal.Map WithoutChanged(Literal.Map added, string key, Func<ReadOnlyMemory<byte>, StateItem?> find) =>
         Literal.Map.FromPairs([.. added.Entries.ToArray().Where(property => find(FieldOf(key, property.Key)) is null)]);
 
-    private void In(Literal value)
+    private void SearchValue(Literal value)
     {
         References.AddRange(Attachment.FindIn(value));
-        if (!_sought.IsEmpty) Met.UnionWith(_sought.In(JsonText.Write(value)) ?? []);
+        if (!_searchedIds.IsEmpty) FoundIds.UnionWith(_searchedIds.FindIn(JsonText.Write(value)) ?? []);
     }
 
     private Literal? Read(StateItem item)
     {
         if (LiteralReader.TryReadCanonical(item.Value.Span, out var value, out _)) return value;
-        IsWhole = false;
+        IsFullyRead = false;
         return null;
     }
 

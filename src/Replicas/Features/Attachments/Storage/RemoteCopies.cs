@@ -2,14 +2,14 @@ namespace Hhs.Actors.Attachments;
 
 /// <summary>Status of the copies that peers have of local attachments, for display to the user.</summary>
 /// <remarks>It relies on the peers' stored answers, which may be out of date. <see cref="LossChecks"/> asks the peers before data is dropped.</remarks>
-internal sealed class RemoteCopies(KeeperSetup setup, Turns turns, ClusterRole role, KeptRecords records, Offering offering)
+internal sealed class RemoteCopies(AttachmentManagerSetup setup, SerialQueue queue, ClusterRole role, AttachmentRecords records, AttachmentUploader uploader)
 {
     private readonly HashSet<ContentHash> _justConfirmed = [];
 
     /// <summary>Asks the peers, waits at most a second, and returns whether a peer has confirmed a complete copy.</summary>
     public async Task<bool> CheckAsync(Attachment attachment)
     {
-        if (!role.TryForward(KeeperNews.Asked, attachment.Id)) await turns.AtMost(RefreshTimeout, RefreshAsync([attachment.Id]));
+        if (!role.TryForward(AttachmentEvent.Asked, attachment.Id)) await queue.WaitAtMost(RefreshTimeout, RefreshAsync([attachment.Id]));
         return IsConfirmed(attachment);
     }
 
@@ -24,24 +24,24 @@ internal sealed class RemoteCopies(KeeperSetup setup, Turns turns, ClusterRole r
     public async Task RefreshAsync(IEnumerable<ContentHash> ids)
     {
         if (!role.IsStarted) return;
-        var complete = ids.Select(records.Find).OfType<KeptRecord>().Where(record => record is { IsWhole: true, Here: > 0 }).ToList();
+        var complete = ids.Select(records.Find).OfType<AttachmentRecord>().Where(record => record is { IsComplete: true, StoredPieces: > 0 }).ToList();
         if (complete.Count == 0) return;
-        var peersOf = await turns.Back(offering.PeersAsync(complete));
-        await turns.Back(Task.WhenAll([.. complete.Where(record => !IsJustConfirmed(record)).Select(AskAsync)]));
+        var peersOf = await queue.Resume(uploader.PeersAsync(complete));
+        await queue.Resume(Task.WhenAll([.. complete.Where(record => !IsJustConfirmed(record)).Select(AskAsync)]));
 
-        bool IsJustConfirmed(KeptRecord record) => _justConfirmed.Contains(record.Id) && HasValidConfirmation(record);
+        bool IsJustConfirmed(AttachmentRecord record) => _justConfirmed.Contains(record.Id) && HasValidConfirmation(record);
 
-        async Task AskAsync(KeptRecord record)
+        async Task AskAsync(AttachmentRecord record)
         {
-            bool isConfirmed = (await turns.Back(offering.AskAsync(record, peersOf(record)))).PeerHasAll;
-            if (isConfirmed && _justConfirmed.Add(record.Id)) turns.After(CacheDuration, () => _justConfirmed.Remove(record.Id));
+            bool isConfirmed = (await queue.Resume(uploader.ConfirmCopyAsync(record, peersOf(record)))).PeerHasAll;
+            if (isConfirmed && _justConfirmed.Add(record.Id)) queue.Schedule(CacheDuration, () => _justConfirmed.Remove(record.Id));
         }
     }
 
-    private bool HasValidConfirmation(KeptRecord? record) => record?.Peers.Any(IsValidConfirmation) == true;
+    private bool HasValidConfirmation(AttachmentRecord? record) => record?.Peers.Any(IsValidConfirmation) == true;
 
     private bool IsValidConfirmation(PeerAnswer answer) =>
-        answer.HasAll && answer.Day >= setup.Today - PeerAnswer.Period && answer.Restarts == records.RestartsOf(answer.Peer);
+        answer.HasAll && answer.Day >= setup.Today - PeerAnswer.CheckPeriodDays && answer.Restarts == records.RestartsOf(answer.Peer);
 
     /// <summary>Longest time that a status query waits for the peers' answers.</summary>
     public static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(1);

@@ -9,17 +9,17 @@ namespace Hhs.Actors.Attachments;
 /// </remarks>
 internal sealed class ScanScheduler
 {
-    private readonly KeeperSetup _setup;
-    private readonly Turns _turns;
+    private readonly AttachmentManagerSetup _setup;
+    private readonly SerialQueue _queue;
     private readonly ClusterRole _role;
-    private readonly KeptRecords _records;
-    private readonly NamingObjects _names;
+    private readonly AttachmentRecords _records;
+    private readonly ReferenceIndex _references;
     private readonly StoreSearch _search;
-    private readonly DiskRoom _room;
-    private readonly Offering _offering;
-    private readonly Cleaning _cleaning;
+    private readonly DiskSpacePolicy _disk;
+    private readonly AttachmentUploader _uploader;
+    private readonly AttachmentCollector _collector;
     private readonly Action _fetchSoon;
-    private readonly Alarm _dailyTimer, _changesTimer;
+    private readonly EarliestTimer _dailyTimer, _changesTimer;
     private readonly BatchSet<ContentHash> _changed = new();
     private Task _changesScan = Task.CompletedTask, _dailyScan = Task.CompletedTask, _searching = Task.CompletedTask;
     private TimeSpan _nextChangesScan;
@@ -28,13 +28,13 @@ internal sealed class ScanScheduler
     private volatile bool _isAwake;
 
     public ScanScheduler(
-        KeeperSetup setup, Turns turns, ClusterRole role, KeptRecords records, NamingObjects names,
-        StoreSearch search, DiskRoom room, Offering offering, Cleaning cleaning, Action fetchSoon)
+        AttachmentManagerSetup setup, SerialQueue queue, ClusterRole role, AttachmentRecords records, ReferenceIndex references,
+        StoreSearch search, DiskSpacePolicy disk, AttachmentUploader uploader, AttachmentCollector collector, Action fetchSoon)
     {
-        (_setup, _turns, _role, _records, _names) = (setup, turns, role, records, names);
-        (_search, _room, _offering, _cleaning, _fetchSoon) = (search, room, offering, cleaning, fetchSoon);
-        _dailyTimer = new(turns, () => turns.Start(_dailyScan = ScanAllAsync(_dailyScan)));
-        _changesTimer = new(turns, () => turns.Start(ScanChangesAsync()));
+        (_setup, _queue, _role, _records, _references) = (setup, queue, role, records, references);
+        (_search, _disk, _uploader, _collector, _fetchSoon) = (search, disk, uploader, collector, fetchSoon);
+        _dailyTimer = new(queue, () => queue.Start(_dailyScan = ScanAllAsync(_dailyScan)));
+        _changesTimer = new(queue, () => queue.Start(ScanChangesAsync()));
     }
 
     /// <summary>Whether the daily scans have begun. Any thread may read it.</summary>
@@ -43,15 +43,15 @@ internal sealed class ScanScheduler
     /// <summary>Begins the daily scans if the store already has attachments or references. Any thread may call it.</summary>
     public void Start()
     {
-        if (!_setup.IsStepped) _turns.Post(StartFromStore);
-        else if (HasAttachmentData) _turns.Post(Wake);
+        if (!_setup.IsStepped) _queue.Post(StartFromStore);
+        else if (HasAttachmentData) _queue.Post(Wake);
     }
 
     /// <summary>Schedules a scan of an object whose new entries may contain a reference. Any thread may call it.</summary>
     public void OnObjectChanged(ContentHash id)
     {
-        if (_role.TryForward(KeeperNews.Noticed, id) || !_role.IsStarted) return;
-        if (_changed.AddAndCheckFirst(id)) _turns.Post(() => _changesTimer.Set(_nextChangesScan - _turns.Now));
+        if (_role.TryForward(AttachmentEvent.Noticed, id) || !_role.IsStarted) return;
+        if (_changed.AddAndCheckFirst(id)) _queue.Post(() => _changesTimer.Set(_nextChangesScan - _queue.Now));
     }
 
     /// <summary>Schedules a scan of all objects, because another process may have written anything to the store.</summary>
@@ -72,7 +72,7 @@ internal sealed class ScanScheduler
     /// <summary>Makes the next scan read unchanged objects too. If the manager is started, that scan is scheduled at once.</summary>
     public void Rescan()
     {
-        _names.ForgetVersions();
+        _references.Invalidate();
         if (_role.IsStarted) _dailyTimer.Set(TimeSpan.Zero);
     }
 
@@ -81,14 +81,14 @@ internal sealed class ScanScheduler
     public void Search(bool isAwaited)
     {
         bool isRunningFastEnough = !_searching.IsCompleted && (_isSearchAwaited || !isAwaited);
-        if (isRunningFastEnough || !_search.IsOwed) return;
+        if (isRunningFastEnough || !_search.IsPending) return;
         _isSearchAwaited = isAwaited;
-        _turns.Start(_searching = SearchAsync());
+        _queue.Start(_searching = SearchAsync());
 
         async Task SearchAsync()
         {
-            await _turns.Back(_search.CatchUpAsync(new(_turns, isAwaited)));
-            foreach (var id in NamingMarks.In(_setup.Journal).Where(id => _names.Find(id) is null)) OnObjectChanged(id);
+            await _queue.Resume(_search.CatchUpAsync(new(_queue, isAwaited)));
+            foreach (var id in ReferenceMarkers.MarkedObjects(_setup.Journal).Where(id => _references.Find(id) is null)) OnObjectChanged(id);
         }
     }
 
@@ -96,71 +96,71 @@ internal sealed class ScanScheduler
     public Task ScanChangesAsync() => _changesScan = ScanChangesAsync(_changesScan);
 
     /// <summary>Makes the attachment records match the store. If a record was wrong, the next scan reads all objects again.</summary>
-    public async Task RepairRecordsAsync(LookPace pace)
+    public async Task RepairRecordsAsync(ScanThrottle throttle)
     {
-        if (await _turns.Back(_cleaning.MendNotesAsync(pace))) _names.ForgetVersions();
+        if (await _queue.Resume(_collector.RepairRecordsAsync(throttle))) _references.Invalidate();
     }
 
-    private bool HasAttachmentData => _setup.Journal.Settings(StoreKeys.AboutAttachments).Any(setting => setting.Key != StoreKeys.AttachmentSearch);
+    private bool HasAttachmentData => _setup.Journal.Settings(StoreKeys.AttachmentsPrefix).Any(setting => setting.Key != StoreKeys.AttachmentSearch);
 
     private void StartFromStore()
     {
         try
         {
             if (HasAttachmentData) Wake();
-            if (_search.IsOwed && _setup.Journal.Objects.Count > 0) _turns.After(SearchAfter, () => Search(isAwaited: false));
+            if (_search.IsPending && _setup.Journal.Objects.Count > 0) _queue.Schedule(SearchDelay, () => Search(isAwaited: false));
         }
         catch (JournalException)   // The store's database server is unreachable.
         {
-            _turns.After(AfterFailure, StartFromStore);
+            _queue.Schedule(RetryDelay, StartFromStore);
         }
     }
 
     private async Task ScanChangesAsync(Task before)
     {
-        await _turns.Back(Task.WhenAny(before));
+        await _queue.Resume(Task.WhenAny(before));
         int work = 0;
         try
         {
-            foreach (var id in _changed.TakeAll().Where(id => !_setup.IsOfOthers(id)))
+            foreach (var id in _changed.TakeAll().Where(id => !_setup.IsOnlyHosted(id)))
             {
                 Wake();
-                work += (await _turns.Back(_names.LookAtNewsAsync(id))).Work;
+                work += (await _queue.Resume(_references.ScanChangesAsync(id))).Work;
             }
         }
         catch
         {
-            _names.ForgetVersions();
-            _dailyTimer.Set(AfterFailure);
+            _references.Invalidate();
+            _dailyTimer.Set(RetryDelay);
             throw;
         }
-        _nextChangesScan = _turns.Now + ChangesScanInterval + work * PerItem;
+        _nextChangesScan = _queue.Now + ChangesScanInterval + work * PausePerItem;
     }
 
     private async Task ScanAllAsync(Task before)
     {
-        await _turns.Back(Task.WhenAny(before));
-        var (pace, failures) = (new LookPace(_turns, isAwaited: false), new List<Exception>());
-        _offering.PlanAll(TimeSpan.Zero);
-        _records.ForgetShares();
+        await _queue.Resume(Task.WhenAny(before));
+        var (throttle, failures) = (new ScanThrottle(_queue, isAwaited: false), new List<Exception>());
+        _uploader.PlanAll(TimeSpan.Zero);
+        _records.ClearCache();
         // Each step may fail, because the store is full or one object is broken. Downloads and offers continue for the other objects.
-        await _turns.Back(TryAsync(_room.LookAsync));
-        await _turns.Back(TryAsync(() => RepairRecordsAsync(pace)));
-        await _turns.Back(TryAsync(() => _names.LookAtChangedAsync(_names.OwnMarked, pace)));
-        _offering.MayRemind = failures.Count == 0 || _offering.MayRemind;
-        if (failures.Count == 0) await _turns.Back(TryAsync(() => _cleaning.CountAsync(pace)));
-        _offering.PlanAll(TimeSpan.Zero);
+        await _queue.Resume(TryAsync(_disk.CheckDailyAsync));
+        await _queue.Resume(TryAsync(() => RepairRecordsAsync(throttle)));
+        await _queue.Resume(TryAsync(() => _references.ScanIfChangedAsync(_references.OwnMarked, throttle)));
+        _uploader.MayRemind = failures.Count == 0 || _uploader.MayRemind;
+        if (failures.Count == 0) await _queue.Resume(TryAsync(() => _collector.CollectDailyAsync(throttle)));
+        _uploader.PlanAll(TimeSpan.Zero);
         _fetchSoon();
         _failedScans = failures.Count == 0 ? 0 : _failedScans + 1;
-        _dailyTimer.Set(failures.Count == 0 ? Day : AfterFailure * (1 << Math.Min(_failedScans - 1, DoublingsMax)));
+        _dailyTimer.Set(failures.Count == 0 ? Day : RetryDelay * (1 << Math.Min(_failedScans - 1, DoublingsMax)));
         // A scan that fails because of shutdown is not reported.
-        if (failures.Count > 0 && !_turns.Ended.IsCancellationRequested) _setup.Note(failures[0]);
+        if (failures.Count > 0 && !_queue.Stopping.IsCancellationRequested) _setup.OnError(failures[0]);
 
         async Task TryAsync(Func<Task> step)
         {
             try
             {
-                await _turns.Back(step());
+                await _queue.Resume(step());
             }
             catch (Exception failure)   // After any failure, this scan does not count towards deleting attachments.
             {
@@ -170,11 +170,11 @@ internal sealed class ScanScheduler
     }
 
     /// <summary>Pause for each item that was processed. It is about ten times as long as the work on the item.</summary>
-    public static readonly TimeSpan PerItem = TimeSpan.FromMicroseconds(50);
+    public static readonly TimeSpan PausePerItem = TimeSpan.FromMicroseconds(50);
 
     private const int DoublingsMax = 12;
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
-    private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ChangesScanInterval = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan SearchAfter = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SearchDelay = TimeSpan.FromMinutes(1);
 }

@@ -62,20 +62,20 @@ internal sealed class IndexSearch
         {
             _scratch.Clear();
             foreach (var condition in _equal) _scratch.Add(condition == _list ? listed : condition.Values[0]);
-            Walk(index.Rows, _scratch.Bytes.ToArray());
+            Scan(index.Rows, _scratch.Bytes.ToArray());
         }
-        if (IsMerged) KeepFirst();
+        if (IsMerged) SortAndTrim();
         Found.RemoveRange(0, Math.Min(_query.Skip, Found.Count));
     }
 
-    private void Walk(SortedRows rows, byte[] equal)
+    private void Scan(SortedRows rows, byte[] equal)
     {
-        var (start, end) = StretchOf(rows, equal);
-        if (_query.After is { } after && IsInOrder) start = Math.Max(start, rows.Past(new([.. equal, .. after.Sort], after.Key, [])));
+        var (start, end) = RangeOf(rows, equal);
+        if (_query.After is { } after && IsInOrder) start = Math.Max(start, rows.SeekAfter(new([.. equal, .. after.Sort], after.Key, [])));
         int taken = 0;
-        for (long place = start; place < end; place = rows.After(place))
+        for (long position = start; position < end; position = rows.Next(position))
         {
-            var row = rows[place];
+            var row = rows[position];
             if (IsMerged) row = new(IsInOrder ? row.Sort[equal.Length..] : [], row.Key, row.Text);
             if (!IsInOrder && !_query.Follows(row)) continue;
             if (_last is not null && IndexRow.Compare(row, _last) > 0)
@@ -87,21 +87,21 @@ internal sealed class IndexSearch
             if (holds is null) Undecided.Add(row);
             if (holds != true) continue;
             Found.Add(row);
-            if (Found.Count / 2 >= _wanted) KeepFirst();
+            if (Found.Count / 2 >= _wanted) SortAndTrim();
             if (++taken == _wanted && IsInOrder) return;
         }
     }
 
-    private (long Start, long End) StretchOf(SortedRows rows, byte[] equal)
+    private (long Start, long End) RangeOf(SortedRows rows, byte[] equal)
     {
         long start = rows.Seek(equal, isPast: false), end = rows.Seek(equal, isPast: true);
         bool isDescending = _query.OrderBy is [{ IsDescending: true }, ..];
         foreach (var range in _bounds)
         {
-            bool lacksFirst = range.Test == (isDescending ? ItemTest.Less : ItemTest.Greater);
-            bool lacksLast = range.Test == (isDescending ? ItemTest.Greater : ItemTest.Less);
-            start = Math.Max(start, rows.Seek(Bound(isDescending ? range.High : range.Low), isPast: lacksFirst));
-            end = Math.Min(end, rows.Seek(Bound(isDescending ? range.Low : range.High), isPast: !lacksLast));
+            bool excludesFirst = range.Test == (isDescending ? ItemTest.Less : ItemTest.Greater);
+            bool excludesLast = range.Test == (isDescending ? ItemTest.Greater : ItemTest.Less);
+            start = Math.Max(start, rows.Seek(Bound(isDescending ? range.High : range.Low), isPast: excludesFirst));
+            end = Math.Min(end, rows.Seek(Bound(isDescending ? range.Low : range.High), isPast: !excludesLast));
         }
         return (start, end);
 
@@ -115,7 +115,7 @@ internal sealed class IndexSearch
         }
     }
 
-    private void KeepFirst()
+    private void SortAndTrim()
     {
         Found.Sort(IndexRow.Compare);
         if (Found.Count < _wanted) return;

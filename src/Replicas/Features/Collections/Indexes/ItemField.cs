@@ -42,10 +42,10 @@ internal class ItemField
         int at = json[0] == '{' ? json.IndexOf(name) : -1;
         if (at < 0) return default;
         // In interpreted code, two searches are much cheaper than enumerating the members. A quote between a comma and a letter always starts a string.
-        bool isOwn = json[at - 1] is (byte)',' or (byte)'{' && char.IsAsciiLetter((char)name[1]) && !json[1..at].Contains((byte)'{');
-        if (isOwn) return json.Slice(at + name.Length, JsonMembers.EndOf(json[(at + name.Length)..]));
+        bool isTopLevel = json[at - 1] is (byte)',' or (byte)'{' && char.IsAsciiLetter((char)name[1]) && !json[1..at].Contains((byte)'{');
+        if (isTopLevel) return json.Slice(at + name.Length, JsonMembers.EndOf(json[(at + name.Length)..]));
         var members = new JsonMembers(json);
-        while (members.TryNext(out var its, out var value)) if (its.SequenceEqual(name.AsSpan(..^1))) return value;
+        while (members.TryNext(out var memberName, out var value)) if (memberName.SequenceEqual(name.AsSpan(..^1))) return value;
         return default;
     }
 }

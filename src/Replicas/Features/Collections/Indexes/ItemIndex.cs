@@ -37,7 +37,7 @@ internal sealed class ItemIndex
     /// <summary>The number of items that have changed since the last query that used this index.</summary>
     public int OutdatedCount => _outdated.Count;
 
-    public bool IsBy(ItemOrder[] columns)
+    public bool HasColumns(ItemOrder[] columns)
     {
         if (columns.Length != _columns.Length) return false;
         for (int i = 0; i < columns.Length; i++)

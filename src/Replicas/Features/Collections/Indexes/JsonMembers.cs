@@ -25,7 +25,7 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
     public static bool IsNull(ReadOnlySpan<byte> value) => value[0] == '{' && value.SequenceEqual("""{"null":true}"""u8);
 
     /// <summary>Decodes a JSON string.</summary>
-    public static string TextOf(ReadOnlySpan<byte> value) => ((Literal.String)LiteralReader.ReadOwn(value)).Value;
+    public static string TextOf(ReadOnlySpan<byte> value) => ((Literal.String)LiteralReader.ReadTrusted(value)).Value;
 
     /// <summary>Returns the length in bytes of the JSON value at the start of the text.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -33,9 +33,9 @@ internal sealed class SortKey
 
     public void Clear() => _length = 0;
 
-    public void Add(Kind kind) => Room(1)[0] = (byte)kind;
+    public void Add(Kind kind) => Reserve(1)[0] = (byte)kind;
 
-    public void Add(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Room(bytes.Length));
+    public void Add(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Reserve(bytes.Length));
 
     /// <summary>Appends a value from its JSON text, with the semantics of a web page.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -47,17 +47,17 @@ internal sealed class SortKey
                 var inner = json[1..^1];
                 AddText(Kind.Text, inner.Contains((byte)'\\') ? Encoding.UTF8.GetBytes(JsonMembers.TextOf(json)) : inner);
                 break;
-            case (byte)'t' or (byte)'f': AddTruth(json[0] == 't'); break;
+            case (byte)'t' or (byte)'f': AddBoolean(json[0] == 't'); break;
             case (byte)'{' when JsonMembers.IsNull(json): Add(Kind.Null); break;
             case (byte)'{' or (byte)'[': AddText(Kind.Other, json); break;
             default: AddDouble(NumberOf(json)); break;
         }
     }
 
-    public void AddTruth(bool truth)
+    public void AddBoolean(bool value)
     {
         Add(Kind.Truth);
-        Room(1)[0] = truth ? (byte)1 : (byte)0;
+        Reserve(1)[0] = value ? (byte)1 : (byte)0;
     }
 
     public void AddDouble(double number)
@@ -65,23 +65,23 @@ internal sealed class SortKey
         Add(double.IsNaN(number) ? Kind.NotANumber : Kind.Number);
         if (double.IsNaN(number)) return;
         long bits = number == 0 ? 0 : BitConverter.DoubleToInt64Bits(number);   // Negative zero is encoded as zero.
-        BinaryPrimitives.WriteInt64BigEndian(Room(sizeof(long)), bits < 0 ? ~bits : bits | long.MinValue);
+        BinaryPrimitives.WriteInt64BigEndian(Reserve(sizeof(long)), bits < 0 ? ~bits : bits | long.MinValue);
     }
 
     /// <summary>Appends UTF-8 text, encoded so that it sorts by UTF-16 units.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddText(Kind kind, ReadOnlySpan<byte> utf8)
     {
-        var room = Room(utf8.Length + 2);
-        room[0] = (byte)kind;
+        var buffer = Reserve(utf8.Length + 2);
+        buffer[0] = (byte)kind;
         // Each byte is incremented, because 0 terminates the text.
         // In UTF-16, U+E000 to U+FFFF sort after the surrogate pairs, so their lead bytes EE and EF move above F0 to F4.
         for (int i = 0; i < utf8.Length; i++)
         {
             int unit = utf8[i];
-            room[i + 1] = (byte)(unit is 0xEE or 0xEF ? unit + 8 : unit + 1);
+            buffer[i + 1] = (byte)(unit is 0xEE or 0xEF ? unit + 8 : unit + 1);
         }
-        room[^1] = 0;
+        buffer[^1] = 0;
     }
 
     /// <summary>Inverts the bytes from an offset onwards, which reverses the sort order of those values.</summary>
@@ -92,7 +92,7 @@ internal sealed class SortKey
 
     /// <summary>Appends space for some bytes, and returns it for the caller to fill.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public Span<byte> Room(int count)
+    public Span<byte> Reserve(int count)
     {
         if (_length + count > _bytes.Length) Array.Resize(ref _bytes, 2 * (_length + count));
         _length += count;

@@ -35,9 +35,9 @@ internal sealed class SortedRows
         for (int at = 0; at < rows.Count; at += BlockRowsMax / 2) _blocks.Add(rows.GetRange(at, Math.Min(BlockRowsMax / 2, rows.Count - at)));
     }
 
-    public IndexRow this[long place] => _blocks[(int)(place >> 32)][(int)place];
+    public IndexRow this[long position] => _blocks[(int)(position >> 32)][(int)position];
 
-    public long After(long place) => (int)place + 1 < _blocks[(int)(place >> 32)].Count ? place + 1 : ((place >> 32) + 1) << 32;
+    public long Next(long position) => (int)position + 1 < _blocks[(int)(position >> 32)].Count ? position + 1 : ((position >> 32) + 1) << 32;
 
     /// <summary>
     /// Returns the position of the first row that starts with the bound or with greater bytes. <paramref name="isPast"/> excludes the bound itself.
@@ -49,49 +49,49 @@ internal sealed class SortedRows
     });
 
     /// <summary>Returns the position of the first row after the given row, which need not be in the index.</summary>
-    public long Past(IndexRow row) => FirstNot(other => IndexRow.Compare(other, row) <= 0);
+    public long SeekAfter(IndexRow row) => FirstNot(other => IndexRow.Compare(other, row) <= 0);
 
     public void Add(IndexRow row)
     {
-        long place = PlaceOf(row);
+        long position = PositionOf(row);
         if (_blocks.Count == 0) _blocks.Add([]);
-        int number = Math.Min((int)(place >> 32), _blocks.Count - 1);
-        var block = _blocks[number];
-        block.Insert(number == place >> 32 ? (int)place : block.Count, row);
+        int blockIndex = Math.Min((int)(position >> 32), _blocks.Count - 1);
+        var block = _blocks[blockIndex];
+        block.Insert(blockIndex == position >> 32 ? (int)position : block.Count, row);
         if (block.Count <= BlockRowsMax) return;
-        _blocks[number] = block.GetRange(0, BlockRowsMax / 2);
-        _blocks.Insert(number + 1, block.GetRange(BlockRowsMax / 2, block.Count - (BlockRowsMax / 2)));
+        _blocks[blockIndex] = block.GetRange(0, BlockRowsMax / 2);
+        _blocks.Insert(blockIndex + 1, block.GetRange(BlockRowsMax / 2, block.Count - (BlockRowsMax / 2)));
     }
 
     /// <summary>Removes the row with the same values and key, which must exist.</summary>
     public void Remove(IndexRow row)
     {
-        long place = PlaceOf(row);
-        var block = _blocks[(int)(place >> 32)];
-        if (block[(int)place].Key != row.Key) throw new UnreachableException("an index lacks an item");
-        block.RemoveAt((int)place);
-        if (block.Count == 0) _blocks.RemoveAt((int)(place >> 32));
+        long position = PositionOf(row);
+        var block = _blocks[(int)(position >> 32)];
+        if (block[(int)position].Key != row.Key) throw new UnreachableException("an index lacks an item");
+        block.RemoveAt((int)position);
+        if (block.Count == 0) _blocks.RemoveAt((int)(position >> 32));
         else if (block.Count < block.Capacity / 4) block.TrimExcess();
     }
 
-    private long PlaceOf(IndexRow row) => FirstNot(other => IndexRow.Compare(other, row) < 0);
+    private long PositionOf(IndexRow row) => FirstNot(other => IndexRow.Compare(other, row) < 0);
 
     private long FirstNot(Predicate<IndexRow> isBefore)
     {
-        int number = 0, at = 0;
-        for (int end = _blocks.Count; number < end;)
+        int blockIndex = 0, at = 0;
+        for (int end = _blocks.Count; blockIndex < end;)
         {
-            int middle = (number + end) / 2;
-            if (isBefore(_blocks[middle][^1])) number = middle + 1;
+            int middle = (blockIndex + end) / 2;
+            if (isBefore(_blocks[middle][^1])) blockIndex = middle + 1;
             else end = middle;
         }
-        for (int end = number < _blocks.Count ? _blocks[number].Count : 0; at < end;)
+        for (int end = blockIndex < _blocks.Count ? _blocks[blockIndex].Count : 0; at < end;)
         {
             int middle = (at + end) / 2;
-            if (isBefore(_blocks[number][middle])) at = middle + 1;
+            if (isBefore(_blocks[blockIndex][middle])) at = middle + 1;
             else end = middle;
         }
-        return ((long)number << 32) + at;
+        return ((long)blockIndex << 32) + at;
     }
 
     private const int BlockRowsMax = 512;

@@ -61,9 +61,9 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
         found = default;
         int count = 0;
         var members = new JsonMembers(json);
-        while (members.TryNext(out var its, out var value))
+        while (members.TryNext(out var memberName, out var value))
         {
-            if (!IsName(its, name)) continue;
+            if (!IsName(memberName, name)) continue;
             found = value;
             count++;
         }
@@ -73,16 +73,16 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static bool IsName(ReadOnlySpan<byte> json, string name)
     {
-        var bare = json[1..^1];
-        if (bare.Length < name.Length) return false;
-        bool isPlain = Ascii.IsValid(bare) && !bare.Contains((byte)'\\');
-        return isPlain ? Ascii.EqualsIgnoreCase(bare, name) : JsonMembers.TextOf(json).Equals(name, StringComparison.OrdinalIgnoreCase);
+        var unquoted = json[1..^1];
+        if (unquoted.Length < name.Length) return false;
+        bool isPlain = Ascii.IsValid(unquoted) && !unquoted.Contains((byte)'\\');
+        return isPlain ? Ascii.EqualsIgnoreCase(unquoted, name) : JsonMembers.TextOf(json).Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 
     private static string IdOf(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone)
     {
-        var way = steps.Select(step => $"{string.Join(',', step.Names.Select(Uri.EscapeDataString))} {Hex(step.IfMissing)} {Hex(step.IfNull)}");
-        return $"{string.Join('/', way)} {kind} {string.Join(',', listed.Select(Hex))} {zone}";
+        var path = steps.Select(step => $"{string.Join(',', step.Names.Select(Uri.EscapeDataString))} {Hex(step.IfMissing)} {Hex(step.IfNull)}");
+        return $"{string.Join('/', path)} {kind} {string.Join(',', listed.Select(Hex))} {zone}";
 
         static string Hex(byte[]? bytes) => Convert.ToHexString(bytes ?? []);
     }

@@ -47,7 +47,7 @@ internal static class TypedValues
         {
             case null: key.Add(SortKey.Kind.Null); break;
             case string text: key.AddText(SortKey.Kind.Text, Encoding.UTF8.GetBytes(text)); break;
-            case bool truth: key.AddTruth(truth); break;
+            case bool flag: key.AddBoolean(flag); break;
             case double number: key.AddDouble(number); break;
             case float number: key.AddDouble(number); break;
             case DateTime time: AddTicks(time.Ticks, key); break;
@@ -57,7 +57,7 @@ internal static class TypedValues
             case TimeSpan span: AddTicks(span.Ticks, key); break;
             case Guid id:
                 key.Add(SortKey.Kind.Number);
-                id.TryWriteBytes(key.Room(GuidBytes), bigEndian: true, out _);
+                id.TryWriteBytes(key.Reserve(GuidBytes), bigEndian: true, out _);
                 break;
             default: AddExact(Convert.ToDecimal(value, CultureInfo.InvariantCulture), key); break;
         }
@@ -70,14 +70,14 @@ internal static class TypedValues
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static object? Read(ValueKind kind, ReadOnlySpan<byte> json, bool isSameZone)
     {
-        var bare = json[0] == '"' ? json[1..^1] : json;   // Numbers may be stored as strings.
+        var unquoted = json[0] == '"' ? json[1..^1] : json;   // Numbers may be stored as strings.
         return kind switch
         {
-            ValueKind.Exact => Utf8Parser.TryParse(bare, out decimal number, out int used) && used == bare.Length ? number : null,
-            ValueKind.Double => Utf8Parser.TryParse(bare, out double number, out int used) && used == bare.Length ? number : null,
-            ValueKind.Single => Utf8Parser.TryParse(bare, out float number, out int used) && used == bare.Length ? number : null,
-            ValueKind.TimeSpan => Utf8Parser.TryParse(bare, out TimeSpan span, out int used, 'c') && used == bare.Length ? span : null,
-            ValueKind.Guid => Utf8Parser.TryParse(bare, out Guid id, out int used) && used == bare.Length ? id : null,
+            ValueKind.Exact => Utf8Parser.TryParse(unquoted, out decimal number, out int used) && used == unquoted.Length ? number : null,
+            ValueKind.Double => Utf8Parser.TryParse(unquoted, out double number, out int used) && used == unquoted.Length ? number : null,
+            ValueKind.Single => Utf8Parser.TryParse(unquoted, out float number, out int used) && used == unquoted.Length ? number : null,
+            ValueKind.TimeSpan => Utf8Parser.TryParse(unquoted, out TimeSpan span, out int used, 'c') && used == unquoted.Length ? span : null,
+            ValueKind.Guid => Utf8Parser.TryParse(unquoted, out Guid id, out int used) && used == unquoted.Length ? id : null,
             _ => json[0] == '"' ? ReadTime(kind, json, isSameZone) : null,
         };
     }
@@ -89,20 +89,20 @@ internal static class TypedValues
         reader.Read();
         if (kind != ValueKind.DateTimeOffset) return reader.TryGetDateTime(out var time) && (isSameZone || time.Kind != DateTimeKind.Local) ? time : null;
         bool hasZone = json.Length > DayBytes && json[DayBytes..].ContainsAny("Z+-"u8);
-        return (hasZone || isSameZone) && reader.TryGetDateTimeOffset(out var moment) ? moment : null;
+        return (hasZone || isSameZone) && reader.TryGetDateTimeOffset(out var timestamp) ? timestamp : null;
     }
 
     private static void AddTicks(long ticks, SortKey key)
     {
         key.Add(SortKey.Kind.Number);
-        BinaryPrimitives.WriteInt64BigEndian(key.Room(sizeof(long)), ticks ^ long.MinValue);
+        BinaryPrimitives.WriteInt64BigEndian(key.Reserve(sizeof(long)), ticks ^ long.MinValue);
     }
 
     // Encodes the sign, the integer part, and the fraction in units of 10^-28, so that 1.10 and 1.1 have the same bytes.
     private static void AddExact(decimal number, SortKey key)
     {
         key.Add(SortKey.Kind.Number);
-        key.Room(1)[0] = number < 0 ? (byte)0 : (byte)1;
+        key.Reserve(1)[0] = number < 0 ? (byte)0 : (byte)1;
         int start = key.Length;
         decimal size = Math.Abs(number), whole = decimal.Truncate(size);
         AddWhole((UInt128)whole, key);
@@ -116,7 +116,7 @@ internal static class TypedValues
         Span<byte> all = stackalloc byte[16];
         BinaryPrimitives.WriteUInt128BigEndian(all, number);
         var bytes = all.TrimStart((byte)0);
-        key.Room(1)[0] = (byte)bytes.Length;
+        key.Reserve(1)[0] = (byte)bytes.Length;
         key.Add(bytes);
     }
 

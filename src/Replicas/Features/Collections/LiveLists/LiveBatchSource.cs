@@ -8,7 +8,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>A source that follows the change batches of a map, list or log, and resumes from the version of the last batch.</summary>
 /// <param name="stored">The object that stores the collection. It is null for an app's own implementation, which is read from the start each time.</param>
 /// <param name="delta">The delta from which the collection makes its batches.</param>
-internal abstract class LiveBatchSource<T, TChange>(NamedObject? stored, IObjectDelta delta) : LiveSource<T>
+internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IObjectDelta delta) : LiveSource<T>
 {
     private string? _version;
 
@@ -20,7 +20,7 @@ internal abstract class LiveBatchSource<T, TChange>(NamedObject? stored, IObject
             _version = null;
             Clear();
             // An empty collection has no first batch. Neither has a joined collection that has not arrived, or whose encryption key is missing.
-            hasChanges = await NamedObject.OrDefaultAsync(CountAsync(cancel)).ConfigureAwait(false) > 0;
+            hasChanges = await CollectionObject.OrDefaultAsync(CountAsync(cancel)).ConfigureAwait(false) > 0;
             if (hasChanges == false) order.ReplaceAll([]);
         }
         if (hasChanges == false) yield return true;

@@ -21,7 +21,7 @@ public sealed class LiveItem<T> : INotifyPropertyChanged
 
     internal LiveEntry<T> Entry => _entry;
 
-    internal void Take(LiveEntry<T> entry)
+    internal void Update(LiveEntry<T> entry)
     {
         _entry = entry;
         PropertyChanged?.Invoke(this, new(nameof(Item)));
@@ -155,14 +155,14 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
 
     private void Show(LiveUpdate<T> update)
     {
-        bool isNews = !update.IsEmpty || Error is not null || !Loaded.IsCompleted;
+        bool hasChanged = !update.IsEmpty || Error is not null || !Loaded.IsCompleted;
         var selected = Selected;
         Rows.Apply(update, selected);
         // A view may clear its selection at a Move or a Reset.
         if ((Selected ?? selected) is { } row) Selected = Find(row.Key);
         SetError(null);
         _loaded.TrySetResult();
-        if (isNews) Changed?.Invoke(this, EventArgs.Empty);
+        if (hasChanged) Changed?.Invoke(this, EventArgs.Empty);
         foreach (var waiter in update.Waiters) waiter.SetResult();
     }
 

@@ -17,12 +17,12 @@ internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
 
     protected override async ValueTask ApplyAsync(IReadOnlyList<LogItem<T>> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel)
     {
-        var (kept, tail) = await ReadTailAsync(changes, cancel).ConfigureAwait(false);
+        var (unchangedCount, tail) = await ReadTailAsync(changes, cancel).ConfigureAwait(false);
         // An earlier read may already have returned items of this batch.
-        int known = tail.TakeWhile((item, offset) => IsAt(kept + offset, item)).Count();
-        kept += known;
-        bool isAppend = !isFirst && kept == _items.Count;
-        _items.RemoveRange(kept, _items.Count - kept);
+        int known = tail.TakeWhile((item, offset) => IsAt(unchangedCount + offset, item)).Count();
+        unchangedCount += known;
+        bool isAppend = !isFirst && unchangedCount == _items.Count;
+        _items.RemoveRange(unchangedCount, _items.Count - unchangedCount);
         foreach (var item in tail.Skip(known))
         {
             var entry = item.Problem is null ? new LiveEntry<T>($"{item.Id}", item.Item!) : null;

@@ -7,15 +7,15 @@ internal sealed class LiveQuerySource<T>(MapQuery<T> query) : LiveSource<T> wher
 {
     private Dictionary<string, (StoredItem Stored, LiveEntry<T> Entry)> _last = new(StringComparer.Ordinal);
     // The stream is created once, so that resuming does not read the query's variables again.
-    private IAsyncEnumerable<List<QueryMatch<T>>>? _answers;
+    private IAsyncEnumerable<List<QueryMatch<T>>>? _results;
 
     public override async IAsyncEnumerable<bool> FollowAsync(LiveOrder<T> order, [EnumeratorCancellation] CancellationToken cancel)
     {
-        _answers ??= query.AnswersAsync(CancellationToken.None);
-        await foreach (var answer in _answers.WithCancellation(cancel).ConfigureAwait(false))
+        _results ??= query.ResultsAsync(CancellationToken.None);
+        await foreach (var result in _results.WithCancellation(cancel).ConfigureAwait(false))
         {
-            _last = answer.ToDictionary(match => match.Key, StateOf, StringComparer.Ordinal);
-            order.ReplaceAll(answer.ConvertAll(match => _last[match.Key].Entry));
+            _last = result.ToDictionary(match => match.Key, StateOf, StringComparer.Ordinal);
+            order.ReplaceAll(result.ConvertAll(match => _last[match.Key].Entry));
             yield return true;
         }
     }

@@ -10,7 +10,7 @@ internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
     public const int SingleEventsMax = 100;
 
     private Dictionary<string, LiveItem<T>> _byKey = new(StringComparer.Ordinal);
-    private bool _isQuiet;
+    private bool _suppressesEvents;
 
     public LiveItem<T>? Find(string key) => _byKey.GetValueOrDefault(key);
 
@@ -21,26 +21,26 @@ internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
         int events = update.Edits.Count(edit => edit.From != edit.To);
         bool isReplaced = update.Snapshot is { } snapshot && Replace(snapshot, latest);
         bool isReset = isReplaced || events > SingleEventsMax;
-        _isQuiet = isReset;
+        _suppressesEvents = isReset;
         foreach (var edit in update.Edits) Apply(edit, selected, latest);
-        _isQuiet = false;
+        _suppressesEvents = false;
         if (isReset)
         {
             // Views crash when a list is cleared and then filled, so one event reports both.
             OnPropertyChanged(new(nameof(Count)));
             OnCollectionChanged(new(NotifyCollectionChangedAction.Reset));
         }
-        foreach (var (row, entry) in latest) row.Take(entry);
+        foreach (var (row, entry) in latest) row.Update(entry);
     }
 
     protected override void OnCollectionChanged(NotifyCollectionChangedEventArgs e)
     {
-        if (!_isQuiet) base.OnCollectionChanged(e);
+        if (!_suppressesEvents) base.OnCollectionChanged(e);
     }
 
     protected override void OnPropertyChanged(System.ComponentModel.PropertyChangedEventArgs e)
     {
-        if (!_isQuiet) base.OnPropertyChanged(e);
+        if (!_suppressesEvents) base.OnPropertyChanged(e);
     }
 
     // Replaces all rows without raising an event. Returns true if the rows or their order have changed.

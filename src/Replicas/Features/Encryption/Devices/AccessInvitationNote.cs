@@ -7,17 +7,17 @@ namespace Hhs.Actors.Node;
 /// <summary>Note about an invitation that the user has created. It is stored in the field <c>link KEYID</c> of the user's home object.</summary>
 /// <param name="Id">The object that the invitation gives access to.</param>
 /// <param name="Link">The invitation's key id.</param>
-/// <param name="For">The user's name for the guest, or null.</param>
-/// <param name="Ends">The time at which the invitation expires, or null for never.</param>
-internal sealed record AccessInvitationNote(ContentHash Id, KeyId Link, string? For, DateTimeOffset? Ends)
+/// <param name="GuestName">The user's name for the guest, or null.</param>
+/// <param name="ExpiresAt">The time at which the invitation expires, or null for never.</param>
+internal sealed record AccessInvitationNote(ContentHash Id, KeyId Link, string? GuestName, DateTimeOffset? ExpiresAt)
 {
     /// <summary>The name of the note's field in the home object.</summary>
     public string Field => $"{Kind} {Link}";
 
     /// <summary>The value of the note's field in the home object.</summary>
     public Literal.Map Value => Literal.Map.Of(("object", Id.ToString()))
-        .WithIf("for", For is null ? null : (Literal)For)
-        .WithIf("ends", Ends is { } end ? (Literal)end.ToUnixTimeSeconds() : null);
+        .WithIf("for", GuestName is null ? null : (Literal)GuestName)
+        .WithIf("ends", ExpiresAt is { } end ? (Literal)end.ToUnixTimeSeconds() : null);
 
     /// <summary>Returns all invitation notes in a home object. The guest's name is ignored if a revoked device wrote the note.</summary>
     public static IEnumerable<AccessInvitationNote> In(HomeRecord home)
@@ -26,15 +26,15 @@ internal sealed record AccessInvitationNote(ContentHash Id, KeyId Link, string? 
         {
             if (!KeyId.TryParse(field.Key, out var link) || !ContentHash.TryParse(field.Value.Text("object"), out var id)) continue;
             string? given = field.Value.Text("for");
-            string? name = given is not null && home.IsTrusted(field) && HomeNames.WhyNot(given) is null
-                ? Accents.Seen(given)
+            string? name = given is not null && home.IsTrusted(field) && HomeNames.Validate(given) is null
+                ? NameNormalizer.Clean(given)
                 : null;
-            yield return new(id, link, name, TimeIn(field.Value["ends"]));
+            yield return new(id, link, name, ReadTime(field.Value["ends"]));
         }
     }
 
     // The value is untrusted, because another device may have written anything.
-    private static DateTimeOffset? TimeIn(Literal? seconds) =>
+    private static DateTimeOffset? ReadTime(Literal? seconds) =>
         seconds is Literal.Number { Value: >= 0 and <= SecondsMax } number ? DateTimeOffset.FromUnixTimeSeconds((long)number.Value) : null;
 
     /// <summary>First word of the names of these fields.</summary>

@@ -8,56 +8,57 @@ namespace Hhs.Actors.Node;
 /// <summary>Revocation of a lost device in all private objects of a user. Each result is verified by reading the object afterwards.</summary>
 /// <param name="host">The node or browser tab.</param>
 /// <param name="home">The user's home object on that host.</param>
-/// <param name="words">The key of the user's recovery phrase.</param>
-internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey words)
+/// <param name="phraseKey">The key of the user's recovery phrase.</param>
+internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey phraseKey)
 {
-    private readonly MemberSecret _person = new(words);
+    private readonly MemberSecret _person = new(phraseKey);
     private readonly HomeFetch _fetch = home.Fetch;
 
     /// <summary>Revokes a device in the local objects. The user's other devices then copy the revocation into the objects that they have.</summary>
     /// <param name="device">A member key of the device, or its node key.</param>
     /// <param name="cancel">Cancels the operation before anything is revoked.</param>
     /// <exception cref="HhsException">The key is not a device of this user. The message says whose key it is.</exception>
-    public async Task<Removed> RunAsync(KeyId device, CancellationToken cancel = default)
+    public async Task<RemovalResult> RunAsync(KeyId device, CancellationToken cancel = default)
     {
         // Sync first, because the revoked device's changes only count if this device has received them before the revocation.
         await _fetch.CatchUpAsync().ConfigureAwait(false);
-        var homeId = HomeBeginning.Create(_person).Hash;
-        if (home.Id == homeId) await home.CompleteAsync().ConfigureAwait(false);
-        var record = _fetch.IsHere(homeId) ? await HomeRecord.ReadAsync(await host.FollowAsync(homeId).ConfigureAwait(false)).ConfigureAwait(false)
+        var homeId = HomeFirstEntries.Create(_person).Hash;
+        if (home.Id == homeId) await home.UpdateAsync().ConfigureAwait(false);
+        var record = _fetch.IsStored(homeId) ? await HomeRecord.ReadAsync(await host.FollowAsync(homeId).ConfigureAwait(false)).ConfigureAwait(false)
             : HomeRecord.Empty;
         var keys = SameDevice.KeysOf(record, device);
-        var struck = await OwnOfAsync(keys, device, record).ConfigureAwait(false);
+        var revokedKeys = await RequireOwnKeysAsync(keys, device, record).ConfigureAwait(false);
         // Fetch the missing objects first, because the lost device may be the only one of the user's devices that has them.
-        await _fetch.FetchAsync(record.Objects.Where(_fetch.IsWanted)).ConfigureAwait(false);
+        await _fetch.FetchAsync(record.Objects.Where(_fetch.ShouldFetch)).ConfigureAwait(false);
         await _fetch.NameAllAsync(record).ConfigureAwait(false);
         cancel.ThrowIfCancellationRequested();
 
-        if (_fetch.IsHere(homeId)) await StrikeAsync(await host.FollowAsync(homeId).ConfigureAwait(false), struck).ConfigureAwait(false);
-        var objects = new List<InObject>();
+        if (_fetch.IsStored(homeId)) await RevokeAsync(await host.FollowAsync(homeId).ConfigureAwait(false), revokedKeys).ConfigureAwait(false);
+        var objects = new List<ObjectRemoval>();
         foreach (var id in home.Objects)
         {
-            if (await RemoveFromAsync(id, keys, struck).ConfigureAwait(false) is { } done) objects.Add(done);
+            if (await RemoveFromAsync(id, keys, revokedKeys).ConfigureAwait(false) is { } done) objects.Add(done);
         }
         HomeField[] written = [.. record.Fields.Where(field => keys.Contains(field.Device))];
-        return new(objects, [.. record.Objects.Where(one => !_fetch.IsHere(one.Id))], written);
+        return new(objects, [.. record.Objects.Where(one => !_fetch.IsStored(one.Id))], written);
     }
 
     /// <summary>Revokes a device as <see cref="RunAsync"/> does, and returns the ids of the objects that the device can no longer read.</summary>
     /// <exception cref="HhsException">The key is not a device of this user, or the device can still read an object afterwards.</exception>
-    public async Task<IReadOnlyList<ContentHash>> DoneAsync(KeyId device, CancellationToken cancel = default)
+    public async Task<IReadOnlyList<ContentHash>> RunOrThrowAsync(KeyId device, CancellationToken cancel = default)
     {
         var objects = (await RunAsync(device, cancel).ConfigureAwait(false)).Objects;
-        string[] left = [.. objects.Where(one => one.WhyNot is not null).Select(one => $"{one.Object.Name ?? one.Object.Id.ToString()}: {one.WhyNot}")];
+        string[] left = [.. objects.Where(one => one.FailureReason is not null).Select(one =>
+            $"{one.Object.Name ?? one.Object.Id.ToString()}: {one.FailureReason}")];
         if (left.Length > 0) throw HhsException.Invalid($"the device is not removed from {string.Join("; ", left)}. It is removed from your other objects");
         return [.. objects.Select(one => one.Object.Id)];
     }
 
     // Returns those keys of a device that belong to this user. Throws if there are none.
-    private async Task<IReadOnlyList<KeyId>> OwnOfAsync(IReadOnlySet<KeyId> keys, KeyId given, HomeRecord record)
+    private async Task<IReadOnlyList<KeyId>> RequireOwnKeysAsync(IReadOnlySet<KeyId> keys, KeyId given, HomeRecord record)
     {
-        if (given == words.KeyId || given == OwnDevices.PaperOf(_person).Signing.KeyId)
-            throw HhsException.Invalid($"{given} is your recovery phrase, not a device. If somebody has seen the phrase, {Advice.MoveToNewPhrase}");
+        if (given == phraseKey.KeyId || given == OwnDevices.PaperDeviceOf(_person).Signing.KeyId)
+            throw HhsException.Invalid($"{given} is your recovery phrase, not a device. If somebody has seen the phrase, {MessageHints.MoveToNewPhrase}");
         var own = keys.Intersect(record.Devices.All).ToHashSet();
         string? others = null;
         bool isKnown = record != HomeRecord.Empty;
@@ -65,74 +66,75 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         {
             foreach (var member in await (await host.FollowAsync(id).ConfigureAwait(false)).MembersAsync().ConfigureAwait(false))
             {
-                isKnown |= member.Person == words.KeyId;
-                if (member.Person == words.KeyId) own.UnionWith(member.Devices.Intersect(keys));
-                else if (member.Person == given || member.Devices.Contains(given)) others ??= WhoseIs(given, member, id, record);
+                isKnown |= member.Person == phraseKey.KeyId;
+                if (member.Person == phraseKey.KeyId) own.UnionWith(member.Devices.Intersect(keys));
+                else if (member.Person == given || member.Devices.Contains(given)) others ??= DescribeKeyOwner(given, member, id, record);
             }
         }
         if (own.Count > 0) return [.. own];
         if (!isKnown) throw HhsException.Invalid("nothing on this device belongs to this recovery phrase, so nothing was removed");
-        throw HhsException.Invalid(others ?? $"{given} is none of your devices known here, so nothing was removed: {Advice.ListDevices}");
+        throw HhsException.Invalid(others ?? $"{given} is none of your devices known here, so nothing was removed: {MessageHints.ListDevices}");
     }
 
-    private string WhoseIs(KeyId key, ObjectMember member, ContentHash id, HomeRecord record)
+    private string DescribeKeyOwner(KeyId key, ObjectMember member, ContentHash id, HomeRecord record)
     {
-        string name = _fetch.Local(id).Name ?? id.ToString();
-        if (record.ValueOf(PhraseChange.Former, member.Person.ToString()) is not null) return $"{key} is not removed: {OfEarlierPhrase}";
+        string name = _fetch.WithLocalName(id).Name ?? id.ToString();
+        if (record.ValueOf(PhraseChange.Former, member.Person.ToString()) is not null) return $"{key} is not removed: {EarlierPhraseMessage}";
         if (member.Right == MemberRight.Own) return $"{key} belongs to the owner of {name}, whose recovery phrase is another one, so nothing was removed";
-        string what = member.Person == key ? "a person" : $"a device of {record.Names.Shown(member.Person)}";
-        return $"{key} is {what} in {name}, not a device of this recovery phrase. {Advice.RemoveUser} {member.Person}";
+        string what = member.Person == key ? "a person" : $"a device of {record.Names.DisplayName(member.Person)}";
+        return $"{key} is {what} in {name}, not a device of this recovery phrase. {MessageHints.RemoveUser} {member.Person}";
     }
 
     // Revokes the device in one object. Returns null if neither the user nor the device is a member of that object.
-    private async Task<InObject?> RemoveFromAsync(ContentHash id, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> struck)
+    private async Task<ObjectRemoval?> RemoveFromAsync(ContentHash id, IReadOnlySet<KeyId> keys, IReadOnlyList<KeyId> revokedKeys)
     {
         var obj = await host.FollowAsync(id).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
         // Ignore the device in other users' home objects. A node that is also a relay stores the home object that the device had as a guest.
-        bool isIn = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
-        if (!isIn && !members.Any(one => one.Person == words.KeyId)) return null;
+        bool isMember = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
+        if (!isMember && !members.Any(one => one.Person == phraseKey.KeyId)) return null;
         var links = await obj.LinksAsync().ConfigureAwait(false);
         // A device that joined by invitation before it got the recovery phrase is a separate member of the object.
-        foreach (var guest in members.Where(one => one.Person != words.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
-            await OwnDevices.TryAsync(obj, new LinkMessages.SendAway(guest.Person.ToString())).ConfigureAwait(false);
-        await StrikeAsync(obj, struck).ConfigureAwait(false);
+        foreach (var guest in members.Where(one => one.Person != phraseKey.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
+            await OwnDevices.TryApplyAsync(obj, new LinkMessages.SendAway(guest.Person.ToString())).ConfigureAwait(false);
+        await RevokeAsync(obj, revokedKeys).ConfigureAwait(false);
         // This closes the invitations that the revoked device created.
-        await OwnDevices.TryAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
+        await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
 
         var open = await obj.LinksAsync().ConfigureAwait(false);
-        var reading = (await obj.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Devices.Any(keys.Contains));
-        return new(_fetch.Local(id), WhyItReads(reading), [.. links.ExceptBy(open.Select(link => link.Link), link => link.Link)], open);
+        var remainingMember = (await obj.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Devices.Any(keys.Contains));
+        return new(_fetch.WithLocalName(id), ReasonStillReadable(remainingMember),
+            [.. links.ExceptBy(open.Select(link => link.Link), link => link.Link)], open);
     }
 
-    private async Task StrikeAsync(ObjectHandle obj, IReadOnlyList<KeyId> struck)
+    private async Task RevokeAsync(ObjectHandle obj, IReadOnlyList<KeyId> revokedKeys)
     {
-        foreach (var key in struck)
+        foreach (var key in revokedKeys)
         {
-            var strikes = new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Make(_person, key.ToString()))) { By = _person };
-            await OwnDevices.TryAsync(obj, strikes).ConfigureAwait(false);
+            var revoke = new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Create(_person, key.ToString()))) { By = _person };
+            await OwnDevices.TryApplyAsync(obj, revoke).ConfigureAwait(false);
         }
     }
 
-    private static string? WhyItReads(ObjectMember? member) => member switch
+    private static string? ReasonStillReadable(ObjectMember? member) => member switch
     {
         null => null,
-        { Right: MemberRight.Own } => OfEarlierPhrase,
+        { Right: MemberRight.Own } => EarlierPhraseMessage,
         _ => $"it is a device of the member {member.Person} there. A manager has to remove that member",
     };
 
-    private const string OfEarlierPhrase = $"it belongs to an earlier recovery phrase. Repeat this with that phrase, or {Advice.MoveToNewPhrase}";
+    private const string EarlierPhraseMessage = $"it belongs to an earlier recovery phrase. Repeat this with that phrase, or {MessageHints.MoveToNewPhrase}";
 
     /// <summary>Result of revoking a device.</summary>
     /// <param name="Objects">The result for each local object.</param>
     /// <param name="Elsewhere">The objects that the home object lists, but this device lacks. The devices that have them apply the revocation.</param>
     /// <param name="Written">The home object's fields that the revoked device wrote. A thief may have set names or added objects.</param>
-    public sealed record Removed(IReadOnlyList<InObject> Objects, IReadOnlyList<HomeObject> Elsewhere, IReadOnlyList<HomeField> Written);
+    public sealed record RemovalResult(IReadOnlyList<ObjectRemoval> Objects, IReadOnlyList<HomeObject> Elsewhere, IReadOnlyList<HomeField> Written);
 
     /// <summary>Result of revoking a device in one object.</summary>
     /// <param name="Object">The object.</param>
-    /// <param name="WhyNot">The reason why the device can still read the object, or null if it cannot.</param>
+    /// <param name="FailureReason">The reason why the device can still read the object, or null if it cannot.</param>
     /// <param name="Closed">The invitations that were closed.</param>
     /// <param name="Open">The invitations that are still open.</param>
-    public sealed record InObject(HomeObject Object, string? WhyNot, IReadOnlyList<ObjectLink> Closed, IReadOnlyList<ObjectLink> Open);
+    public sealed record ObjectRemoval(HomeObject Object, string? FailureReason, IReadOnlyList<ObjectLink> Closed, IReadOnlyList<ObjectLink> Open);
 }

@@ -11,7 +11,7 @@ internal sealed class HomeDevices
 {
     private readonly KeyId _person;
     private readonly Dictionary<KeyId, Card> _cards = [];
-    private readonly Dictionary<KeyId, DeviceRevocation> _strikes = [];
+    private readonly Dictionary<KeyId, DeviceRevocation> _revocations = [];
 
     /// <summary>Creates an empty list of devices.</summary>
     public HomeDevices()
@@ -23,23 +23,24 @@ internal sealed class HomeDevices
     {
         _person = home.Owners[0];
         foreach (var card in home.Cards.Where(card => card.Person.KeyId == _person)) _cards[card.Device.KeyId] = card;
-        foreach (var strike in home.Strikes.Where(strike => strike.Person.KeyId == _person)) _strikes[KeyId.Parse(strike.Device)] = strike;
+        foreach (var revocation in home.Revocations.Where(revocation => revocation.Person.KeyId == _person))
+            _revocations[KeyId.Parse(revocation.Device)] = revocation;
     }
 
     /// <summary>Total number of cards and revocations. It never decreases, so it serves as a version number.</summary>
-    public int Said => _cards.Count + _strikes.Count;
+    public int Version => _cards.Count + _revocations.Count;
 
     /// <summary>All devices, including revoked ones, sorted by key.</summary>
-    public IReadOnlyList<KeyId> All => [.. _cards.Keys.Union(_strikes.Keys).Order()];
+    public IReadOnlyList<KeyId> All => [.. _cards.Keys.Union(_revocations.Keys).Order()];
 
     /// <summary>Returns whether the user has revoked a device.</summary>
-    public bool IsRemoved(KeyId device) => _strikes.ContainsKey(device);
+    public bool IsRemoved(KeyId device) => _revocations.ContainsKey(device);
 
     /// <summary>Copies the cards and revocations into another object that lacks them.</summary>
     /// <param name="obj">The object.</param>
     /// <param name="own">The member keys of this device.</param>
     /// <returns>True on success, false if it must be retried later, or null if the user or this device is not a member of the object.</returns>
-    public async Task<bool?> BringIntoAsync(ObjectHandle obj, IReadOnlyList<KeyId> own)
+    public async Task<bool?> CopyIntoAsync(ObjectHandle obj, IReadOnlyList<KeyId> own)
     {
         try
         {
@@ -48,10 +49,10 @@ internal sealed class HomeDevices
             if (members.FirstOrDefault(one => one.Person == _person)?.Devices is not { } known) return null;
             if (!members.SelectMany(one => one.Devices).Intersect(own).Any()) return null;
             foreach (var card in _cards.Values.Where(card => !IsRemoved(card.Device.KeyId) && !known.Contains(card.Device.KeyId)))
-                await SayAsync(obj, new Change.Brings(card)).ConfigureAwait(false);
+                await TryWriteAsync(obj, new Change.AddDevice(card)).ConfigureAwait(false);
             // A device never revokes its current key. But a device that was lost and found again does revoke its former key.
-            foreach (var (_, strike) in _strikes.Where(one => known.Contains(one.Key) && one.Key != own[^1]))
-                await SayAsync(obj, new Change.Strikes(strike)).ConfigureAwait(false);
+            foreach (var (_, revocation) in _revocations.Where(one => known.Contains(one.Key) && one.Key != own[^1]))
+                await TryWriteAsync(obj, new Change.Strikes(revocation)).ConfigureAwait(false);
             return true;
         }
         catch (HhsException)
@@ -60,7 +61,7 @@ internal sealed class HomeDevices
         }
     }
 
-    private static async Task SayAsync(ObjectHandle obj, Change change)
+    private static async Task TryWriteAsync(ObjectHandle obj, Change change)
     {
         try
         {

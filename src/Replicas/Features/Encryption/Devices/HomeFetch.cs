@@ -14,13 +14,13 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     private readonly HashSet<ContentHash> _followed = [];
 
     /// <summary>Receives the progress of each fetch.</summary>
-    public Action<Arriving>? Fetching { get; init; }
+    public Action<ObjectFetchProgress>? OnProgress { get; init; }
 
     /// <summary>Whether the last naming pass left the copy of a moved object unnamed, because the old object's move notice had not arrived.</summary>
-    public bool IsWaitingForNote { get; private set; }
+    public bool IsWaitingForMoveNotice { get; private set; }
 
     /// <summary>Returns whether an object is stored on this device.</summary>
-    public bool IsHere(ContentHash id) => host.Journal.Contains(id, id);
+    public bool IsStored(ContentHash id) => host.Journal.Contains(id, id);
 
     /// <summary>Returns the handle of a locally stored object.</summary>
     public Task<ObjectHandle> OpenAsync(ContentHash id) => host.FollowAsync(id);
@@ -28,17 +28,17 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     /// <summary>
     /// Returns whether an object is fetched automatically: an unrevoked device has listed it, and the user has not deleted it from this device.
     /// </summary>
-    public bool IsWanted(HomeObject one) => one.IsTrusted && !host.Journal.TryGetSetting(StoreKeys.Left + one.Id, out _);
+    public bool ShouldFetch(HomeObject one) => one.IsTrusted && !host.Journal.TryGetSetting(StoreKeys.DroppedPrivate + one.Id, out _);
 
     /// <summary>Waits until the local private objects have received the new entries of the connected peers.</summary>
     public async Task CatchUpAsync()
     {
         if (!await host.HasPeersAsync().ConfigureAwait(false)) return;
-        foreach (var some in PrivateObjects.In(host.Journal).Chunk(TogetherMax))
+        foreach (var batch in PrivateObjects.In(host.Journal).Chunk(BatchSize))
         {
             var all = new List<ObjectHandle>();
-            foreach (var id in some) all.Add(await host.FollowAsync(id).ConfigureAwait(false));
-            await Task.WhenAll(all.Select(one => home.HasComeAsync(one, host.Patience))).ConfigureAwait(false);
+            foreach (var id in batch) all.Add(await host.FollowAsync(id).ConfigureAwait(false));
+            await Task.WhenAll(all.Select(one => home.WaitForObjectAsync(one, host.PeerTimeout))).ConfigureAwait(false);
         }
     }
 
@@ -46,22 +46,22 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     /// <remarks>Objects are requested in batches, so an offline peer costs one timeout for each batch.</remarks>
     public async Task<IReadOnlyList<HomeObject>> FetchAsync(IEnumerable<HomeObject> named)
     {
-        HomeObject[] all = [.. named.Where(one => !IsHere(one.Id))];
+        HomeObject[] all = [.. named.Where(one => !IsStored(one.Id))];
         if (all.Length == 0 || !await host.HasPeersAsync().ConfigureAwait(false)) return all;
         var missing = new List<HomeObject>();
         int fetched = 0;
-        foreach (var some in all.Chunk(TogetherMax))
+        foreach (var batch in all.Chunk(BatchSize))
         {
-            var coming = new List<ObjectHandle>();
-            foreach (var one in some) coming.Add(await FollowAsync(one).ConfigureAwait(false));
+            var handles = new List<ObjectHandle>();
+            foreach (var one in batch) handles.Add(await FollowAsync(one).ConfigureAwait(false));
             var since = Stopwatch.StartNew();
-            for (int i = 0; i < some.Length; i++)
+            for (int i = 0; i < batch.Length; i++)
             {
-                var arriving = new Arriving(++fetched, all.Length, some[i].Name ?? some[i].Id.ToString(), 0);
-                Fetching?.Invoke(arriving);
-                void Tell(int entries) => Fetching?.Invoke(arriving with { Entries = entries });
-                if (await home.HasComeAsync(coming[i], host.Patience - since.Elapsed, Tell).ConfigureAwait(false)) since.Restart();
-                else missing.Add(some[i]);
+                var progress = new ObjectFetchProgress(++fetched, all.Length, batch[i].Name ?? batch[i].Id.ToString(), 0);
+                OnProgress?.Invoke(progress);
+                void ReportEntries(int entries) => OnProgress?.Invoke(progress with { Entries = entries });
+                if (await home.WaitForObjectAsync(handles[i], host.PeerTimeout - since.Elapsed, ReportEntries).ConfigureAwait(false)) since.Restart();
+                else missing.Add(batch[i]);
             }
         }
         return missing;
@@ -71,7 +71,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public async Task FollowAllAsync(HomeRecord record)
     {
         await NameAllAsync(record).ConfigureAwait(false);
-        HomeObject[] wanted = [.. record.Objects.Where(one => IsWanted(one) && !IsHere(one.Id))];
+        HomeObject[] wanted = [.. record.Objects.Where(one => ShouldFetch(one) && !IsStored(one.Id))];
         foreach (var id in _followed.Except(wanted.Select(one => one.Id)).ToArray())
         {
             host.Unfollow(id);
@@ -90,30 +90,30 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public async Task<ObjectHandle?> FollowNamedAsync(string name)
     {
         var record = await home.ReadAsync().ConfigureAwait(false);
-        var called = record.Objects.Where(one => IsWanted(one) && one.Name is not null && Accents.AreSame(one.Name, name));
+        var matches = record.Objects.Where(one => ShouldFetch(one) && one.Name is not null && NameNormalizer.AreSame(one.Name, name));
         // Prefer an object that has not moved, because a moved object keeps its name on devices that do not know about the move yet.
-        if (called.OrderBy(one => record.MoveOf(one.Id) is not null).FirstOrDefault() is not { } found) return null;
-        KeepInviter(found);
+        if (matches.OrderBy(one => record.MoveOf(one.Id) is not null).FirstOrDefault() is not { } found) return null;
+        SaveInviter(found);
         return await FollowAsync(found).ConfigureAwait(false);
     }
 
     /// <summary>Gives unnamed local objects the names that they have on the user's other devices.</summary>
     public async Task NameAllAsync(HomeRecord record)
     {
-        IsWaitingForNote = false;
-        var here = record.Objects.Where(one => IsHere(one.Id));
+        IsWaitingForMoveNotice = false;
+        var stored = record.Objects.Where(one => IsStored(one.Id));
         var named = new LocalNames(host.Journal).All.Select(name => name.Id).ToHashSet();
         foreach (var old in named.ToArray())
         {
-            if (record.MoveOf(old) is not { } move || !IsHere(move.To) || !named.Add(move.To)) continue;
+            if (record.MoveOf(old) is not { } move || !IsStored(move.To) || !named.Add(move.To)) continue;
             // The copy gets the old name only once the owner's move notice in the old object agrees, because a stolen device can write to the home object.
-            var notes = IsHere(old) ? (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Moves : [];
-            if (notes.Any(note => note.To == move.To)) await PassNamesAsync(old, move.To).ConfigureAwait(false);
-            else IsWaitingForNote = true;
+            var notes = IsStored(old) ? (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Moves : [];
+            if (notes.Any(note => note.To == move.To)) await TransferNamesAsync(old, move.To).ConfigureAwait(false);
+            else IsWaitingForMoveNotice = true;
         }
-        foreach (var one in here.Where(one => one.IsTrusted))
+        foreach (var one in stored.Where(one => one.IsTrusted))
         {
-            KeepInviter(one);
+            SaveInviter(one);
             if (one.Name is not null && !named.Contains(one.Id)) await NameAsync(one.Name, one.Id).ConfigureAwait(false);
         }
     }
@@ -124,27 +124,27 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         var at = (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Frontier;
         if ((await home.ReadAsync().ConfigureAwait(false)).MoveOf(old)?.To != copy)
             await home.WriteAsync([new HomeMove(copy, at).FieldFor(old)]).ConfigureAwait(false);
-        await PassNamesAsync(old, copy).ConfigureAwait(false);
-        await home.CompleteAsync().ConfigureAwait(false);
+        await TransferNamesAsync(old, copy).ConfigureAwait(false);
+        await home.UpdateAsync().ConfigureAwait(false);
     }
 
     /// <summary>Transfers the names of a moved object to its copy. The old object is renamed to <c>NAME-old</c>.</summary>
-    public async Task PassNamesAsync(ContentHash old, ContentHash copy)
+    public async Task TransferNamesAsync(ContentHash old, ContentHash copy)
     {
         var all = new LocalNames(host.Journal).All;
         if (all.Any(name => name.Id == copy)) return;
         string[] names = [.. all.Where(name => name.Id == old).Select(name => name.Name)];
         if (names.Length == 0) return;
         // Rename the old object first, so that it still has a name after a crash.
-        string stays = $"{names[0]}-old";
-        if (!names.Any(Stays)) await NameAsync(stays, old).ConfigureAwait(false);
-        foreach (string name in names.Where(name => !Stays(name))) await host.NameAsync(name, copy).ConfigureAwait(false);
+        string oldName = $"{names[0]}-old";
+        if (!names.Any(IsOldName)) await NameAsync(oldName, old).ConfigureAwait(false);
+        foreach (string name in names.Where(name => !IsOldName(name))) await host.NameAsync(name, copy).ConfigureAwait(false);
 
-        bool Stays(string name) => name.StartsWith(stays, StringComparison.Ordinal);
+        bool IsOldName(string name) => name.StartsWith(oldName, StringComparison.Ordinal);
     }
 
     /// <summary>Returns an object's id together with its local name.</summary>
-    public HomeObject Local(ContentHash id) => new(id, new LocalNames(host.Journal).All.FirstOrDefault(name => name.Id == id).Name, null);
+    public HomeObject WithLocalName(ContentHash id) => new(id, new LocalNames(host.Journal).All.FirstOrDefault(name => name.Id == id).Name, null);
 
     /// <summary>Gives an object a name. If another object has that name, a number is appended.</summary>
     public async Task NameAsync(string wanted, ContentHash id)
@@ -153,7 +153,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         for (int number = 1; number < NumbersMax; number++)
         {
             string name = number == 1 ? wanted : $"{wanted}-{number}";
-            if (LocalNames.WhyNot(name) is not null) return;
+            if (LocalNames.WhyInvalid(name) is not null) return;
             if (names.TryFind(name, out var other) && other != id) continue;
             await host.NameAsync(name, id).ConfigureAwait(false);
             return;
@@ -166,11 +166,11 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         return host.FollowAsync(one.Id);
     }
 
-    private void KeepInviter(HomeObject one)
+    private void SaveInviter(HomeObject one)
     {
-        var inviters = new Inviters(host.Journal);
+        var inviters = new StoredInviters(host.Journal);
         if (InvitationOf(one) is not { } from || inviters.Of(one.Id) is not null) return;
-        if (InvitationCodec.TryWrite(from, out byte[] invitation, out _)) inviters.Keep(one.Id, invitation);
+        if (InvitationCodec.TryWrite(from, out byte[] invitation, out _)) inviters.Save(one.Id, invitation);
     }
 
     private static ObjectInvitation? InvitationOf(HomeObject one)
@@ -180,15 +180,15 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     }
 
     /// <summary>Rejection for an object that no connected peer has delivered.</summary>
-    public static readonly Reject Nobody = new(RejectCode.TimedOut, "nobody who is connected has it");
+    public static readonly Reject NoPeerHasIt = new(RejectCode.TimedOut, "nobody who is connected has it");
 
     /// <summary>Progress of fetching one object.</summary>
     /// <param name="Number">The object's position among the fetched objects, starting at 1.</param>
     /// <param name="Of">The total number of objects to fetch.</param>
     /// <param name="Name">The object's name.</param>
     /// <param name="Entries">The number of its entries that are stored so far.</param>
-    internal sealed record Arriving(int Number, int Of, string Name, int Entries);
+    internal sealed record ObjectFetchProgress(int Number, int Of, string Name, int Entries);
 
-    private const int TogetherMax = 64;
+    private const int BatchSize = 64;
     private const int NumbersMax = 1_000;
 }

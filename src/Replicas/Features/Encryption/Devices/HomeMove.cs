@@ -20,7 +20,7 @@ internal sealed record HomeMove(ContentHash To, Position At)
             ? new(to, at) : null;
 
     /// <summary>Counts the changes in the old object that the copy lacks.</summary>
-    public async Task<int> LateChangesAsync(ObjectHandle old)
+    public async Task<int> CountLateChangesAsync(ObjectHandle old)
     {
         var entries = new List<(ContentHash Hash, Position Before, bool IsContent)>();
         await foreach (var entry in old.LogAsync().ConfigureAwait(false))
@@ -34,7 +34,7 @@ internal sealed record HomeMove(ContentHash To, Position At)
         if (late.Length == 0) return 0;
         // The move notice is also encrypted content, but it is not an operation, so it is not counted.
         var operations = await old.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(late)).ConfigureAwait(false);
-        return operations.Count(said => said is not null);
+        return operations.Count(operation => operation is not null);
     }
 
     /// <summary>First word of the names of these fields.</summary>

@@ -11,30 +11,30 @@ namespace Hhs.Actors.Node;
 internal sealed class HomeNames(HomeRecord home)
 {
     /// <summary>Returns the name of a person or device, or null if the user gave none.</summary>
-    public string? Of(KeyId key) => NameIn(home.ValueOf(Person, key.ToString())) ?? NameIn(home.ValueOf(Device, key.ToString()));
+    public string? Of(KeyId key) => ReadName(home.ValueOf(Person, key.ToString())) ?? ReadName(home.ValueOf(Device, key.ToString()));
 
     /// <summary>
     /// Returns the display text for a key: its name, or else its first characters. If two keys share a name, the text has both the name and those characters.
     /// </summary>
-    public string Shown(KeyId key)
+    public string DisplayName(KeyId key)
     {
-        if (Of(key) is not { } name) return Short(key);
-        return People(name).Union(Devices(name)).Any(other => other != key) ? $"{name} ({Short(key)})" : name;
+        if (Of(key) is not { } name) return ShortId(key);
+        return People(name).Union(Devices(name)).Any(other => other != key) ? $"{name} ({ShortId(key)})" : name;
     }
 
     /// <summary>Returns the people who have a name. There can be several if two devices assigned the name concurrently.</summary>
-    public IReadOnlyList<KeyId> People(string name) => Called(Person, name);
+    public IReadOnlyList<KeyId> People(string name) => KeysNamed(Person, name);
 
     /// <summary>Returns the user's devices that have a name, except revoked devices.</summary>
-    public IReadOnlyList<KeyId> Devices(string name) => [.. Called(Device, name).Where(device => !home.Devices.IsRemoved(device))];
+    public IReadOnlyList<KeyId> Devices(string name) => [.. KeysNamed(Device, name).Where(device => !home.Devices.IsRemoved(device))];
 
     /// <summary>Returns the keys of one kind, people or devices, that have a name. The comparison ignores case.</summary>
-    public IReadOnlyList<KeyId> Called(string kind, string name)
+    public IReadOnlyList<KeyId> KeysNamed(string kind, string name)
     {
         var found = new List<KeyId>();
         foreach (var field in home.Of(kind))
         {
-            if (NameIn(field.Value) is { } given && AreSame(given, name) && KeyId.TryParse(field.Key, out var key)) found.Add(key);
+            if (ReadName(field.Value) is { } given && AreSame(given, name) && KeyId.TryParse(field.Key, out var key)) found.Add(key);
         }
         return found;
     }
@@ -45,48 +45,48 @@ internal sealed class HomeNames(HomeRecord home)
     /// <param name="key">The person or the device.</param>
     /// <param name="name">The name.</param>
     /// <exception cref="HhsException">The name is invalid, or another key has it.</exception>
-    public static async Task GiveAsync(PersonHome home, string kind, KeyId key, string name)
+    public static async Task SetAsync(PersonHome home, string kind, KeyId key, string name)
     {
         ArgumentNullException.ThrowIfNull(name);
         var names = (await home.ReadAsync().ConfigureAwait(false)).Names;
-        if ((WhyNot(name) ?? names.WhyTaken(name, key)) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
-        await home.WriteAsync([($"{kind} {key}", Named(name))]).ConfigureAwait(false);
+        if ((Validate(name) ?? names.CheckUnused(name, key)) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
+        await home.WriteAsync([($"{kind} {key}", ToValue(name))]).ConfigureAwait(false);
     }
 
     /// <summary>Returns the field value that stores a name.</summary>
-    public static Literal.Map Named(string name) => Literal.Map.Of(("name", Accents.Seen(name)));
+    public static Literal.Map ToValue(string name) => Literal.Map.Of(("name", NameNormalizer.Clean(name)));
 
     /// <summary>Returns the reason why a text is not a valid name, or null if it is valid.</summary>
-    public static string? WhyNot(string name)
+    public static string? Validate(string name)
     {
-        string seen = Accents.Seen(name);
-        if (seen.Length is 0 or > LengthMax) return $"a name has 1 to {LengthMax} characters";
-        if (seen.Any(IsHidden)) return "a name has no control characters";
-        return KeyId.TryParse(seen, out _) ? "a key id cannot be a name" : null;
+        string normalized = NameNormalizer.Clean(name);
+        if (normalized.Length is 0 or > LengthMax) return $"a name has 1 to {LengthMax} characters";
+        if (normalized.Any(IsHidden)) return "a name has no control characters";
+        return KeyId.TryParse(normalized, out _) ? "a key id cannot be a name" : null;
     }
 
     /// <summary>Returns an error message if another key already has the name, or else null.</summary>
-    public string? WhyTaken(string name, KeyId? key) => People(name).Union(Devices(name)).Where(other => other != key).ToArray() is [var other, ..]
-        ? $"'{Accents.Seen(name)}' is your name for {other} already: take another name, or rename that one first" : null;
+    public string? CheckUnused(string name, KeyId? key) => People(name).Union(Devices(name)).Where(other => other != key).ToArray() is [var other, ..]
+        ? $"'{NameNormalizer.Clean(name)}' is your name for {other} already: take another name, or rename that one first" : null;
 
     /// <summary>Returns an unused name based on the wanted one. For example, the second <c>laptop</c> becomes <c>laptop-2</c>.</summary>
-    public string Free(string wanted)
+    public string UniqueName(string wanted)
     {
-        string stem = Accents.Seen(wanted);
-        if (WhyNot($"{stem}-999") is not null) stem = "device";
+        string stem = NameNormalizer.Clean(wanted);
+        if (Validate($"{stem}-999") is not null) stem = "device";
         string name = stem;
-        for (int number = 2; WhyTaken(name, null) is not null; number++) name = $"{stem}-{number}";
+        for (int number = 2; CheckUnused(name, null) is not null; number++) name = $"{stem}-{number}";
         return name;
     }
 
     /// <summary>Returns the first characters of a key, which are displayed if the key has no name.</summary>
-    public static string Short(KeyId key) => key.ToString()[..ShortLength];
+    public static string ShortId(KeyId key) => key.ToString()[..ShortLength];
 
     // The value is untrusted, because another device may have written anything.
-    private static string? NameIn(Literal.Map? value) => value?.Text("name") is { } name && WhyNot(name) is null ? Accents.Seen(name) : null;
+    private static string? ReadName(Literal.Map? value) => value?.Text("name") is { } name && Validate(name) is null ? NameNormalizer.Clean(name) : null;
 
     private static bool AreSame(string name, string other) =>
-        string.Equals(Accents.Spellings(name)[^1], Accents.Spellings(other)[^1], StringComparison.OrdinalIgnoreCase);
+        string.Equals(NameNormalizer.Spellings(name)[^1], NameNormalizer.Spellings(other)[^1], StringComparison.OrdinalIgnoreCase);
 
     // Zero-width joiners are allowed, because emoji and Persian words need them.
     private static bool IsHidden(char unit) =>

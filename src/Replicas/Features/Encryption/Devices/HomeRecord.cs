@@ -26,7 +26,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         foreach (var field in fields)
         {
             if (field.Name.Split(' ') is not [var kind, var key] || field.Value is not Literal.Map value) continue;
-            read.Add(new(kind, key, value, log.AuthorOf(field.Shown.Entry)));
+            read.Add(new(kind, key, value, log.AuthorOf(field.Winner.Entry)));
         }
         return new(read, new(log));
     }
@@ -54,7 +54,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     {
         return new(fields[0].Object!.Value, Text("name"), Text("from")) { IsTrusted = IsTrusted(fields[0]) };
 
-        string? Text(string what) => fields.Select(field => field.Value.Text(what)).FirstOrDefault(text => text is not null);
+        string? Text(string property) => fields.Select(field => field.Value.Text(property)).FirstOrDefault(text => text is not null);
     }
 
     private static async Task<IReadOnlyList<RecordField>> FieldsAsync(ObjectHandle home)
@@ -63,7 +63,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         {
             return await new RecordHandle(home).FieldsAsync(null, CancellationToken.None).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (refused.Why == LocalObject.NotForUs)
+        catch (HhsException refused) when (refused.Why == LocalObject.NoReadAccess)
         {
             return [];
         }

@@ -18,7 +18,7 @@ internal interface IPersonHost
     string DeviceName { get; }
 
     /// <summary>How long to wait for peers to deliver an object.</summary>
-    TimeSpan Patience { get; }
+    TimeSpan PeerTimeout { get; }
 
     /// <summary>Returns whether this device knows any peers that it could ask.</summary>
     Task<bool> HasPeersAsync();
@@ -33,7 +33,7 @@ internal interface IPersonHost
     void Unfollow(ContentHash id);
 
     /// <summary>Stores locally made entries, and validates them as if a peer had sent them.</summary>
-    Task TakeAsync(ContentHash id, IReadOnlyList<Entry> entries);
+    Task ImportAsync(ContentHash id, IReadOnlyList<Entry> entries);
 
     /// <summary>Gives a local object a name. If another object has that name, it loses the name.</summary>
     Task NameAsync(string name, ContentHash id);

@@ -28,37 +28,37 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
     public OwnNotes Notes => notes;
 
     /// <summary>Starts the periodic checks. The first check runs after a short delay.</summary>
-    /// <param name="note">Receives errors. The failed work is retried.</param>
+    /// <param name="onError">Receives errors. The failed work is retried.</param>
     /// <param name="stopped">Cancelled if the host of the objects stops by itself.</param>
-    public void Begin(Action<Exception> note, CancellationToken stopped = default) => _running = RunAsync(note, stopped);
+    public void Start(Action<Exception> onError, CancellationToken stopped = default) => _running = RunAsync(onError, stopped);
 
     /// <summary>Stops the checks. The next start finds the unfinished work.</summary>
-    public async Task EndAsync()
+    public async Task StopAsync()
     {
         _end.TrySetResult();
-        if (!_running.IsCompleted) await Task.WhenAny(_running, Task.Delay(EndWithin)).ConfigureAwait(false);
+        if (!_running.IsCompleted) await Task.WhenAny(_running, Task.Delay(StopTimeout)).ConfigureAwait(false);
     }
 
     /// <summary>Closes the expired invitations of objects that sync with a peer within the timeout.</summary>
     /// <returns>True if there was no invitation to check.</returns>
-    public Task<bool> CloseLinksAsync(TimeSpan patience, CancellationToken cancel = default) => _links.SeeToAsync(clock.GetUtcNow(), patience, cancel);
+    public Task<bool> CloseLinksAsync(TimeSpan timeout, CancellationToken cancel = default) => _links.CheckAsync(clock.GetUtcNow(), timeout, cancel);
 
     /// <summary>
     /// Writes the pending upkeep entries in each private object that has grown since the last check. Returns false if an object must be checked again.
     /// </summary>
-    public async Task<bool> TendAsync(CancellationToken cancel = default)
+    public async Task<bool> MaintainAsync(CancellationToken cancel = default)
     {
-        var marks = host.Journal.Settings(StoreKeys.Tended).ToDictionary(kept => kept.Key, kept => kept.Value);
+        var marks = host.Journal.Settings(StoreKeys.UpkeepDone).ToDictionary(setting => setting.Key, setting => setting.Value);
         var named = new LocalNames(host.Journal).All.Select(name => name.Id).ToHashSet();
         bool isDone = true;
-        foreach (var one in _private.Now())
+        foreach (var one in _private.Current())
         {
             byte[] count = new byte[sizeof(long)];
             BinaryPrimitives.WriteInt64BigEndian(count, one.EntryCount);
-            if (marks.Remove(StoreKeys.Tended + one.ObjectId, out var mark) && mark.Span.SequenceEqual(count)) continue;
+            if (marks.Remove(StoreKeys.UpkeepDone + one.ObjectId, out var mark) && mark.Span.SequenceEqual(count)) continue;
             // This node only hosts the object as a relay.
             if (!named.Contains(one.ObjectId) && host.Journal.TryGetSetting(StoreKeys.Relay + one.ObjectId, out _)) continue;
-            if (await OwesNothingAsync(one.ObjectId, cancel).ConfigureAwait(false)) host.Journal.PutSetting(StoreKeys.Tended + one.ObjectId, count);
+            if (await MaintainObjectAsync(one.ObjectId, cancel).ConfigureAwait(false)) host.Journal.PutSetting(StoreKeys.UpkeepDone + one.ObjectId, count);
             else isDone = false;
         }
         foreach (string dropped in marks.Keys) host.Journal.PutSetting(dropped, null);
@@ -67,7 +67,7 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
 
     // Does an object's upkeep, and returns true if nothing was written.
     // One write can enable another, so only a pass without writes proves that no work is pending.
-    private async Task<bool> OwesNothingAsync(ContentHash id, CancellationToken cancel)
+    private async Task<bool> MaintainObjectAsync(ContentHash id, CancellationToken cancel)
     {
         try
         {
@@ -79,40 +79,40 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         }
     }
 
-    private async Task RunAsync(Action<Exception> note, CancellationToken stopped)
+    private async Task RunAsync(Action<Exception> onError, CancellationToken stopped)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stopped);
-        var rounds = RoundsAsync(note, end.Token);
+        var rounds = RoundsAsync(onError, end.Token);
         await Task.WhenAny(rounds, _end.Task).ConfigureAwait(false);
         await end.CancelAsync().ConfigureAwait(false);
         await rounds.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task RoundsAsync(Action<Exception> note, CancellationToken end)
+    private async Task RoundsAsync(Action<Exception> onError, CancellationToken end)
     {
-        await Task.Delay(Soon, clock, end).ConfigureAwait(false);
-        for (int untilTending = 0; ; await Task.Delay(Often, clock, end).ConfigureAwait(false))
+        await Task.Delay(InitialDelay, clock, end).ConfigureAwait(false);
+        for (int roundsUntilMaintenance = 0; ; await Task.Delay(Interval, clock, end).ConfigureAwait(false))
         {
             try
             {
                 var (next, isDone) = (wakeUp?.Next, true);
                 if (host.Journal.TryGetSetting(StoreKeys.Person, out _))   // A device without a user identity is not a member of any object.
                 {
-                    if (--untilTending < 0 && await TendAsync(end).ConfigureAwait(false)) untilTending = RoundsBetweenTendings;
-                    isDone = await CloseLinksAsync(PeerWithin, end).ConfigureAwait(false) && untilTending >= 0;
+                    if (--roundsUntilMaintenance < 0 && await MaintainAsync(end).ConfigureAwait(false)) roundsUntilMaintenance = RoundsBetweenMaintenance;
+                    isDone = await CloseLinksAsync(PeerTimeout, end).ConfigureAwait(false) && roundsUntilMaintenance >= 0;
                 }
                 if (isDone && next is not null) await next.WaitAsync(end).ConfigureAwait(false);
             }
             catch (Exception failure) when (!end.IsCancellationRequested)   // After any failure, the next round tries again.
             {
-                note(failure);
+                onError(failure);
             }
         }
     }
 
-    private const int RoundsBetweenTendings = 10;   // After the first pass, another pass only matters if a cluster node has failed with work pending.
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(2);   // After this delay, peers are connected and most short commands have ended.
-    private static readonly TimeSpan Often = TimeSpan.FromSeconds(50);
-    private static readonly TimeSpan PeerWithin = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(5);
+    private const int RoundsBetweenMaintenance = 10;   // After the first pass, another pass only matters if a cluster node has failed with work pending.
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(2);   // After this delay, peers are connected and most short commands have ended.
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 }

@@ -12,34 +12,35 @@ namespace Hhs.Actors.Node;
 internal sealed class KnownRevocations(IJournal journal)
 {
     private readonly StoredPrivateObjects _objects = new(journal);
-    private Dictionary<ContentHash, (long Entries, DeviceRevocation[] Strikes)> _read = [];
+    private Dictionary<ContentHash, (long Entries, DeviceRevocation[] Strikes)> _cache = [];
 
     /// <summary>Returns all revocations, without duplicates.</summary>
     public IReadOnlyList<DeviceRevocation> All()
     {
-        var before = _read;
+        var before = _cache;
         var now = new Dictionary<ContentHash, (long Entries, DeviceRevocation[] Strikes)>();
-        foreach (var one in _objects.Now())
+        foreach (var one in _objects.Current())
         {
             bool isSame = before.TryGetValue(one.ObjectId, out var known) && known.Entries == one.EntryCount;
-            now[one.ObjectId] = isSame ? known : (one.EntryCount, [.. In(one.ObjectId)]);
+            now[one.ObjectId] = isSame ? known : (one.EntryCount, [.. ReadFrom(one.ObjectId)]);
         }
-        _read = now;
-        return [.. now.Values.SelectMany(one => one.Strikes).DistinctBy(strike => (strike.Device, strike.Person.KeyId))];
+        _cache = now;
+        return [.. now.Values.SelectMany(one => one.Strikes).DistinctBy(revocation => (revocation.Device, revocation.Person.KeyId))];
     }
 
-    private IEnumerable<DeviceRevocation> In(ContentHash id)
+    private IEnumerable<DeviceRevocation> ReadFrom(ContentHash id)
     {
         var keys = new TagCode.KeyPool();
-        ContentHash[] entries = [.. journal.ReadIndex(id).Where(HasStrike).Select(entry => entry.Header.Hash)];
+        ContentHash[] entries = [.. journal.ReadIndex(id).Where(HasRevocation).Select(entry => entry.Header.Hash)];
         return entries.SelectMany(entry => ChangesIn(id, entry)).OfType<Change.Strikes>().Select(change => change.Strike);
 
-        bool HasStrike(IndexedEntry entry) => TagCode.TryDecode(entry.Tags.Span, keys, out var tags) && tags.Any(tag => tag.Key == SealedTags.Struck);
+        bool HasRevocation(IndexedEntry entry) =>
+            TagCode.TryDecode(entry.Tags.Span, keys, out var tags) && tags.Any(tag => tag.Key == SealedTags.RevokedDevice);
     }
 
     private IReadOnlyList<Change> ChangesIn(ContentHash id, ContentHash entry)
     {
         if (!journal.TryReadPayload(id, entry, out var stored) || !LiteralReader.TryRead(stored.Span, out var payload, out _)) return [];
-        return payload is Literal.Map map ? SealedEntry.Read(map, isJudged: true, out _)?.Changes ?? [] : [];
+        return payload is Literal.Map map ? SealedEntry.Read(map, isVerified: true, out _)?.Changes ?? [] : [];
     }
 }

@@ -12,16 +12,16 @@ namespace Hhs.Actors.Node;
 /// <param name="home">The new home object.</param>
 /// <param name="pending">The phrase change that is in progress.</param>
 /// <param name="former">The user key ids of earlier phrases.</param>
-/// <param name="letsIn">Decides whether a member is added to a copy.</param>
+/// <param name="shouldAddMember">Decides whether a member is added to a copy.</param>
 internal sealed class ObjectMover(
-    IPersonHost host, PersonHome home, PendingPhrase pending, IReadOnlySet<string> former, Func<ObjectMember, HomeObject, bool> letsIn)
+    IPersonHost host, PersonHome home, PendingPhrase pending, IReadOnlySet<string> former, Func<ObjectMember, HomeObject, bool> shouldAddMember)
 {
     private readonly HomeFetch _fetch = home.Fetch;
 
     /// <summary>Deletes a copy that a crash has left incomplete. The home object records a move only after its copy is complete.</summary>
     public async Task DropIncompleteAsync(HomeRecord record)
     {
-        if (pending.Copying is not { } copy || !_fetch.IsHere(copy)) return;
+        if (pending.Copying is not { } copy || !_fetch.IsStored(copy)) return;
         if (!record.Of(HomeMove.Kind).Any(field => HomeMove.Read(field.Value)?.To == copy)) await host.DropAsync(copy).ConfigureAwait(false);
     }
 
@@ -39,39 +39,41 @@ internal sealed class ObjectMover(
         {
             return before with { Problem = $"It has not moved: {refused.Why.Detail}. Write nothing secret into it any more." };
         }
-        if (!_fetch.IsHere(move.To)) return before with { Problem = $"It has moved to {move.To}, which no connected peer has." };
-        await _fetch.PassNamesAsync(old.Id, move.To).ConfigureAwait(false);
+        if (!_fetch.IsStored(move.To)) return before with { Problem = $"It has moved to {move.To}, which no connected peer has." };
+        await _fetch.TransferNamesAsync(old.Id, move.To).ConfigureAwait(false);
         var copy = await host.FollowAsync(move.To).ConfigureAwait(false);
-        var leftOut = await LetMembersInAsync(old, move.At, copy).ConfigureAwait(false);
-        await CloseAsync(old, move.To).ConfigureAwait(false);
+        var leftOut = await AddMembersAsync(old, move.At, copy).ConfigureAwait(false);
+        await MakeReadOnlyAsync(old, move.To).ConfigureAwait(false);
 
         var members = await copy.MembersAsync().ConfigureAwait(false);
-        bool isTold = (await old.StatusAsync().ConfigureAwait(false)).Moves.Any(note => note.To == move.To);
-        return new(old.Id, _fetch.Local(move.To).Name)
+        bool hasMoveNotice = (await old.StatusAsync().ConfigureAwait(false)).Moves.Any(note => note.To == move.To);
+        return new(old.Id, _fetch.WithLocalName(move.To).Name)
         {
             NewWordsOpen = members.Any(one => one.Person == pending.Person),
             OldWordsOpen = members.Any(one => former.Contains(one.Person.ToString())),
             MovedTo = move.To,
             LeftOut = leftOut,
-            LateChanges = await move.LateChangesAsync(old).ConfigureAwait(false),
-            Problem = isTold ? null : "The move is not noted in the old object, since this device does not belong to an owner. Tell its members yourself.",
+            LateChanges = await move.CountLateChangesAsync(old).ConfigureAwait(false),
+            Problem = hasMoveNotice
+                ? null
+                : "The move is not noted in the old object, since this device does not belong to an owner. Tell its members yourself.",
         };
     }
 
     private async Task<HomeMove> CopyAsync(ObjectHandle old)
     {
-        OpenStep.StayOut();
+        ActiveUndoStep.SuppressRecording();
         // Read the version before the contents, so that a change in between is counted as late instead of being missed.
         var at = (await old.StatusAsync().ConfigureAwait(false)).Frontier;
         var contents = await old.AskAsync<ObjectCopy>(new ObjectCopy.GetWithOldSpellings()).ConfigureAwait(false);
-        var create = Entry.Make(new OwnPerson(host.Journal, host.Identity).Seal(contents.Create), Position.Empty);
-        (pending with { Copying = create.Hash }).Keep(host.Journal);
-        new Inviters(host.Journal).Copy(old.Id, create.Hash);
-        await host.TakeAsync(create.Hash, [create]).ConfigureAwait(false);
+        var create = Entry.Make(new DeviceUser(host.Journal, host.Identity).Seal(contents.Create), Position.Empty);
+        (pending with { Copying = create.Hash }).Save(host.Journal);
+        new StoredInviters(host.Journal).Copy(old.Id, create.Hash);
+        await host.ImportAsync(create.Hash, [create]).ConfigureAwait(false);
         var copy = await host.FollowAsync(create.Hash).ConfigureAwait(false);
         try
         {
-            foreach (var some in contents.Operations.Chunk(WrittenAtOnce)) await copy.ApplyAllAsync(some).ConfigureAwait(false);
+            foreach (var batch in contents.Operations.Chunk(BatchSize)) await copy.ApplyAllAsync(batch).ConfigureAwait(false);
         }
         catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)
         {
@@ -84,7 +86,7 @@ internal sealed class ObjectMover(
     }
 
     // Adds the approved members to the copy, and returns the members who were left out.
-    private async Task<IReadOnlyList<KeyId>> LetMembersInAsync(ObjectHandle old, Position at, ObjectHandle copy)
+    private async Task<IReadOnlyList<KeyId>> AddMembersAsync(ObjectHandle old, Position at, ObjectHandle copy)
     {
         var members = (await old.AskAsync<MemberList>(new MemberMessages.GetMembers(), at).ConfigureAwait(false)).Persons.Select(ObjectMember.Of)
             .Where(one => one.Person != pending.Person && !former.Contains(one.Person.ToString())).ToArray();
@@ -92,31 +94,32 @@ internal sealed class ObjectMover(
         var cards = (await PrivateLog.ReadAsync(old).ConfigureAwait(false)).Cards.DistinctBy(card => (card.Person.KeyId, card.Device.KeyId)).ToArray();
         // A member who has since been removed from the copy is not added again.
         var decided = (await PrivateLog.ReadAsync(copy).ConfigureAwait(false)).Cards.Select(card => card.Person.KeyId).ToHashSet();
-        foreach (var member in members.Where(one => !decided.Contains(one.Person) && letsIn(one, _fetch.Local(copy.Id))))
+        foreach (var member in members.Where(one => !decided.Contains(one.Person) && shouldAddMember(one, _fetch.WithLocalName(copy.Id))))
         {
             var devices = cards.Where(card => card.Person.KeyId == member.Person && member.Devices.Contains(card.Device.KeyId));
-            var gives = new Change.Gives(member.Person.ToString(), member.Right == MemberRight.Own ? Right.Manage : (Right)member.Right);
-            await OwnDevices.TryAsync(copy, new MemberMessages.Decide([gives, .. devices.Select(card => new Change.Brings(card))])).ConfigureAwait(false);
+            var gives = new Change.GrantRight(member.Person.ToString(), member.Right == MemberRight.Own ? Right.Manage : (Right)member.Right);
+            await OwnDevices.TryApplyAsync(copy, new MemberMessages.Decide([gives, .. devices.Select(card => new Change.AddDevice(card))]))
+                .ConfigureAwait(false);
         }
-        var inside = (await copy.MembersAsync().ConfigureAwait(false)).Select(one => one.Person);
-        return [.. members.Select(one => one.Person).Except(inside).Except(decided)];
+        var added = (await copy.MembersAsync().ConfigureAwait(false)).Select(one => one.Person);
+        return [.. members.Select(one => one.Person).Except(added).Except(decided)];
     }
 
     // Makes the old object read-only, because the old phrase can still decrypt it. This device may lack the right to do so, and refusals are ignored here.
-    private static async Task CloseAsync(ObjectHandle old, ContentHash copy)
+    private static async Task MakeReadOnlyAsync(ObjectHandle old, ContentHash copy)
     {
-        await OwnDevices.TryAsync(old, new MoveMessages.Move(copy)).ConfigureAwait(false);
+        await OwnDevices.TryApplyAsync(old, new MoveMessages.Move(copy)).ConfigureAwait(false);
         var closings = (await old.LinksAsync().ConfigureAwait(false)).Select(link => (Change)new Change.Closes(link.Link.ToString()));
         var members = await old.MembersAsync().ConfigureAwait(false);
         // Use a separate entry for managers: only an owner can take their rights, and one refused change would refuse the whole entry.
-        await DecideAsync([.. closings, .. Takings(MemberRight.Write)]).ConfigureAwait(false);
-        await DecideAsync([.. Takings(MemberRight.Manage)]).ConfigureAwait(false);
+        await DecideAsync([.. closings, .. RightRemovals(MemberRight.Write)]).ConfigureAwait(false);
+        await DecideAsync([.. RightRemovals(MemberRight.Manage)]).ConfigureAwait(false);
 
-        IEnumerable<Change> Takings(MemberRight right) =>
+        IEnumerable<Change> RightRemovals(MemberRight right) =>
             members.Where(one => one.Right == right).Select(one => new Change.Takes(one.Person.ToString(), Right.Write));
 
-        Task DecideAsync(Change[] changes) => changes.Length == 0 ? Task.CompletedTask : OwnDevices.TryAsync(old, new MemberMessages.Decide(changes));
+        Task DecideAsync(Change[] changes) => changes.Length == 0 ? Task.CompletedTask : OwnDevices.TryApplyAsync(old, new MemberMessages.Decide(changes));
     }
 
-    private const int WrittenAtOnce = 1_000;
+    private const int BatchSize = 1_000;
 }

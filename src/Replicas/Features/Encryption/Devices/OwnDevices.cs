@@ -11,10 +11,10 @@ namespace Hhs.Actors.Node;
 /// <param name="home">The user's home object on that host.</param>
 internal sealed class OwnDevices(IPersonHost host, PersonHome home)
 {
-    private readonly OwnPerson _own = new(host.Journal, host.Identity);
+    private readonly DeviceUser _own = new(host.Journal, host.Identity);
 
     /// <summary>Receives the progress of each fetch.</summary>
-    public Action<HomeFetch.Arriving>? Fetching { get; init; }
+    public Action<HomeFetch.ObjectFetchProgress>? OnProgress { get; init; }
 
     /// <summary>Whether the user's home object was found, either locally or at a peer.</summary>
     public bool HasFoundHome { get; private set; }
@@ -33,11 +33,11 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     /// <exception cref="HhsException">The key is not one of the user's devices, or the name is invalid or taken.</exception>
     public async Task<KeyId> NameAsync(KeyId device, string name)
     {
-        _own.Ensure();
+        _own.GetOrCreate();
         var keys = SameDevice.KeysOf(await home.ReadAsync().ConfigureAwait(false), device);
         var found = (await ListAsync().ConfigureAwait(false)).FirstOrDefault(one => keys.Contains(one.Key))
-            ?? throw new HhsException(new(RejectCode.InvalidOperation, $"{device} is none of your devices: {Advice.ListDevices}"));
-        await HomeNames.GiveAsync(home, HomeNames.Device, found.Key, name).ConfigureAwait(false);
+            ?? throw new HhsException(new(RejectCode.InvalidOperation, $"{device} is none of your devices: {MessageHints.ListDevices}"));
+        await HomeNames.SetAsync(home, HomeNames.Device, found.Key, name).ConfigureAwait(false);
         return found.Key;
     }
 
@@ -50,16 +50,17 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         var unusedObjects = new UnusedObjects(host, home);
         var unused = await unusedObjects.FindAsync(earlier).ConfigureAwait(false);
         RequireNoLoss(words, earlier, unused);
-        var record = await BelongToAsync(words, host.Patience).ConfigureAwait(false);
-        var fetch = new HomeFetch(host, home) { Fetching = Fetching };
+        var record = await SwitchUserAsync(words, host.PeerTimeout).ConfigureAwait(false);
+        var fetch = new HomeFetch(host, home) { OnProgress = OnProgress };
         foreach (var missing in await fetch.FetchAsync(record.Objects.Where(one => one.IsTrusted)).ConfigureAwait(false))
-            yield return (missing, HomeFetch.Nobody);
-        foreach (var doubtful in record.Objects.Where(one => !one.IsTrusted && !fetch.IsHere(one.Id))) yield return (doubtful, Doubtful(doubtful.Id));
+            yield return (missing, HomeFetch.NoPeerHasIt);
+        foreach (var untrusted in record.Objects.Where(one => !one.IsTrusted && !fetch.IsStored(one.Id)))
+            yield return (untrusted, UntrustedRejection(untrusted.Id));
         var person = new MemberSecret(words);
-        foreach (var one in unused) await unusedObjects.ReplaceAsync(one, record, words.KeyId, id => ComeInAsync(id, person)).ConfigureAwait(false);
+        foreach (var one in unused) await unusedObjects.ReplaceAsync(one, record, words.KeyId, id => JoinAsync(id, person)).ConfigureAwait(false);
         await fetch.NameAllAsync(record).ConfigureAwait(false);
-        foreach (var id in home.Objects) yield return (fetch.Local(id), await ComeInAsync(id, person).ConfigureAwait(false));
-        await home.CompleteAsync().ConfigureAwait(false);
+        foreach (var id in home.Objects) yield return (fetch.WithLocalName(id), await JoinAsync(id, person).ConfigureAwait(false));
+        await home.UpdateAsync().ConfigureAwait(false);
     }
 
     // Throws if objects would be lost, because switching to another phrase destroys the phrase that is stored on this device.
@@ -71,27 +72,27 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         var all = home.Objects.Concat(record.Objects.Select(one => one.Id));
         if (!all.Except(unused.Select(one => one.Handle.Id)).Any()) return;
         throw HhsException.Invalid(
-            $"this device has private objects whose recovery phrase has not been written down, and they would be lost: {Advice.WriteDownPhrase}");
+            $"this device has private objects whose recovery phrase has not been written down, and they would be lost: {MessageHints.WriteDownPhrase}");
     }
 
     /// <summary>
     /// Makes this device one of the user's devices, and adds it to the home object. Returns that object's contents, which are empty if it was not found.
     /// </summary>
     /// <param name="words">The key of the recovery phrase.</param>
-    /// <param name="patience">How long to wait for peers to deliver the home object.</param>
-    public async Task<HomeRecord> BelongToAsync(SecretKey words, TimeSpan patience)
+    /// <param name="timeout">How long to wait for peers to deliver the home object.</param>
+    public async Task<HomeRecord> SwitchUserAsync(SecretKey words, TimeSpan timeout)
     {
         string? name = (await ListAsync().ConfigureAwait(false)) is [var own, ..] ? own.Name : null;
         // In an object, a device key always stays with its first user. So a device that changes users needs a new key.
-        bool isAnothers = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.In(host.Journal).Count > 0;
-        await home.TakePersonAsync(words, isAnothers, name).ConfigureAwait(false);
-        if (await home.FindAsync(patience).ConfigureAwait(false) is { } found)
+        bool belongsToOtherUser = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.In(host.Journal).Count > 0;
+        await home.SwitchUserAsync(words, belongsToOtherUser, name).ConfigureAwait(false);
+        if (await home.FindAsync(timeout).ConfigureAwait(false) is { } found)
         {
             HasFoundHome = true;
             var devices = new HomeDevices(await PrivateLog.ReadAsync(found).ConfigureAwait(false));
             // A revoked key is never used again, because a thief may have a copy of it.
-            if (devices.IsRemoved(_own.Known!.Value.Card.Device.KeyId)) await home.TakePersonAsync(words, withNewKey: true, name).ConfigureAwait(false);
-            await ComeInAsync(found.Id, new(words)).ConfigureAwait(false);
+            if (devices.IsRemoved(_own.Known!.Value.Card.Device.KeyId)) await home.SwitchUserAsync(words, withNewKey: true, name).ConfigureAwait(false);
+            await JoinAsync(found.Id, new(words)).ConfigureAwait(false);
         }
         return await home.ReadAsync().ConfigureAwait(false);
     }
@@ -99,30 +100,30 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     /// <summary>
     /// Adds this device to an object, signed with the user's own key. Returns the reason why the device is still not a member, or null on success.
     /// </summary>
-    public async Task<Reject?> ComeInAsync(ContentHash id, MemberSecret person)
+    public async Task<Reject?> JoinAsync(ContentHash id, MemberSecret person)
     {
         var handle = await host.FollowAsync(id).ConfigureAwait(false);
         var card = _own.Known!.Value.Card;
-        if ((await handle.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Person == person.Signing.KeyId) is not { } member) return NoMember;
+        if ((await handle.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Person == person.Signing.KeyId) is not { } member) return NotAMember;
         Reject? refusal = null;
         if (!member.Devices.Contains(card.Device.KeyId))
-            refusal = await TryAsync(handle, new MemberMessages.Decide(new Change.Brings(card)) { By = person }).ConfigureAwait(false);
+            refusal = await TryApplyAsync(handle, new MemberMessages.Decide(new Change.AddDevice(card)) { By = person }).ConfigureAwait(false);
         // The user's own key can decrypt the object's keys only if the user is an owner. Otherwise the phrase's virtual "paper" device may have them.
         // An existing member device can also lack keys, if a lost device created them and its entries arrived late.
-        var holder = member.Right == MemberRight.Own ? person : PaperOf(person);
+        var holder = member.Right == MemberRight.Own ? person : PaperDeviceOf(person);
         if (holder == person || member.Devices.Contains(holder.Signing.KeyId))
-            await TryAsync(handle, new MemberMessages.Decide() { By = holder }).ConfigureAwait(false);
+            await TryApplyAsync(handle, new MemberMessages.Decide() { By = holder }).ConfigureAwait(false);
         var keys = new MemberKeys(host.Journal, host.Identity).Ids;
-        return (await handle.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Intersect(keys).Any()) ? null : refusal ?? NoMember;
+        return (await handle.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Intersect(keys).Any()) ? null : refusal ?? NotAMember;
     }
 
     /// <summary>
     /// Returns the virtual "paper" device of a recovery phrase. Members give it keys like any other device, so the phrase alone can decrypt their objects.
     /// </summary>
-    public static MemberSecret PaperOf(MemberSecret person) => new(SecretKey.FromSeed(person.Derive("paper")));
+    public static MemberSecret PaperDeviceOf(MemberSecret person) => new(SecretKey.FromSeed(person.Derive("paper")));
 
     /// <summary>Writes a membership change. Returns the rejection if the object's rules refuse the change, or null on success.</summary>
-    public static async Task<Reject?> TryAsync(ObjectHandle obj, IObjectCommand change)
+    public static async Task<Reject?> TryApplyAsync(ObjectHandle obj, IObjectCommand change)
     {
         try
         {
@@ -136,22 +137,22 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     }
 
     /// <summary>Returns whether a rejection comes from an object's rules, so that a retry would not help.</summary>
-    public static bool IsFinal(Reject why) => why.Code is RejectCode.InvalidOperation or RejectCode.Unsupported || why == LocalObject.NotForUs;
+    public static bool IsFinal(Reject why) => why.Code is RejectCode.InvalidOperation or RejectCode.Unsupported || why == LocalObject.NoReadAccess;
 
     /// <summary>Parses a recovery phrase, and returns its key.</summary>
     /// <exception cref="HhsException">A word is mistyped.</exception>
-    public static SecretKey Read(string words)
+    public static SecretKey ParsePhrase(string words)
     {
         ArgumentNullException.ThrowIfNull(words);
-        return PersonWords.TryRead(words, out var person, out var why) ? person : throw new HhsException(why);
+        return RecoveryPhraseWords.TryRead(words, out var person, out var why) ? person : throw new HhsException(why);
     }
 
     /// <summary>Enumerates the results, and returns the ids of the objects for which the operation succeeded.</summary>
-    public static async Task<IReadOnlyList<ContentHash>> DoneAsync(
-        IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, CancellationToken cancel = default)
+    public static async Task<IReadOnlyList<ContentHash>> SucceededIdsAsync(
+        IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> results, CancellationToken cancel = default)
     {
         var done = new List<ContentHash>();
-        await foreach (var (one, why) in said.WithCancellation(cancel).ConfigureAwait(false))
+        await foreach (var (one, why) in results.WithCancellation(cancel).ConfigureAwait(false))
         {
             if (why is null) done.Add(one.Id);
             cancel.ThrowIfCancellationRequested();
@@ -160,9 +161,9 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     }
 
     /// <summary>Returns the rejection for an object that is not fetched automatically, because only a revoked device has listed it.</summary>
-    public static Reject Doubtful(ContentHash id) =>
-        new(RejectCode.Declined, $"only a removed device has listed it as yours. {Advice.JoinById} {id}");
+    public static Reject UntrustedRejection(ContentHash id) =>
+        new(RejectCode.Declined, $"only a removed device has listed it as yours. {MessageHints.JoinById} {id}");
 
-    private static readonly Reject NoMember = new(RejectCode.InvalidOperation,
-        $"this recovery phrase is not a member of the object. {Advice.AddCard}");
+    private static readonly Reject NotAMember = new(RejectCode.InvalidOperation,
+        $"this recovery phrase is not a member of the object. {MessageHints.AddCard}");
 }

@@ -15,21 +15,21 @@ namespace Hhs.Actors.Node;
 /// <param name="clock">The clock by which invitations expire.</param>
 internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider clock) : IOwnNotes
 {
-    private readonly KnownRevocations _strikes = new(host.Journal);
+    private readonly KnownRevocations _revocations = new(host.Journal);
     private readonly AccessInvitationTimes _times = new(host.Journal);
-    private Read? _last;
+    private CachedHome? _cached;
 
     /// <summary>Whether the store is read on the caller's thread. A web page needs this to run its calls in order.</summary>
-    public bool IsInOrder { get; init; }
+    public bool ReadsOnCallerThread { get; init; }
 
     /// <summary>Returns the notes of the device that hosts an object.</summary>
     public static OwnNotes Of(ObjectHandle obj) => (OwnNotes)obj.Host.Notes;
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<DeviceRevocation>> StrikesAsync() => IsInOrder ? Task.FromResult(_strikes.All()) : Task.Run(_strikes.All);
+    public Task<IReadOnlyList<DeviceRevocation>> RevocationsAsync() => ReadsOnCallerThread ? Task.FromResult(_revocations.All()) : Task.Run(_revocations.All);
 
     /// <inheritdoc/>
-    public string? WhyNoName(string name) => HomeNames.WhyNot(name);
+    public string? ValidateName(string name) => HomeNames.Validate(name);
 
     /// <inheritdoc/>
     public async Task<Func<KeyId, string?>> NamesAsync(ObjectHandle obj) => (await AllNamesAsync(obj).ConfigureAwait(false)).Of;
@@ -39,7 +39,7 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     public async Task<string> NameAsync(KeyId person, string name)
     {
         if (new MemberKeys(host.Journal, host.Identity).Has(person)) throw HhsException.Invalid($"{person} is the key of this device, not of a person");
-        await HomeNames.GiveAsync(home, HomeNames.Person, person, name).ConfigureAwait(false);
+        await HomeNames.SetAsync(home, HomeNames.Person, person, name).ConfigureAwait(false);
         return (await ReadAsync().ConfigureAwait(false)).Names.Of(person)
             ?? throw HhsException.Invalid("the name was stored, but this device cannot read it back");
     }
@@ -57,17 +57,17 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
             record = HomeRecord.Empty;
         }
         var guests = await GuestsAsync(record, obj).ConfigureAwait(false);
-        var fields = guests.Select(guest => new HomeField(HomeNames.Person, guest.Key.ToString(), HomeNames.Named(guest.Value), default));
+        var fields = guests.Select(guest => new HomeField(HomeNames.Person, guest.Key.ToString(), HomeNames.ToValue(guest.Value), default));
         return (record with { Fields = [.. record.Fields, .. fields] }).Names;
     }
 
     /// <inheritdoc/>
-    public async Task KeepAsync(ContentHash id, KeyId link, string? name, TimeSpan? expires)
+    public async Task SaveInvitationAsync(ContentHash id, KeyId link, string? name, TimeSpan? expires)
     {
         if (name is null && expires is null) return;
         var now = clock.GetUtcNow();
         var note = new AccessInvitationNote(id, link, name, expires < DateTimeOffset.MaxValue - now ? now + expires : null);
-        if (note.Ends is { } end) _times.Keep(id, link, end);
+        if (note.ExpiresAt is { } end) _times.Save(id, link, end);
         try
         {
             await home.WriteAsync([(note.Field, note.Value)]).ConfigureAwait(false);
@@ -84,20 +84,21 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     public async Task<IReadOnlyList<AccessInvitationNote>> LinksAsync()
     {
         var inHome = AccessInvitationNote.In(await ReadAsync().ConfigureAwait(false));
-        var here = _times.All.Select(kept => new AccessInvitationNote(kept.Id, kept.Link, null, kept.End));
-        return [.. inHome.Concat(here).GroupBy(note => (note.Id, note.Link)).Select(same => same.First() with { Ends = same.Min(note => note.Ends) })];
+        var local = _times.All.Select(stored => new AccessInvitationNote(stored.Id, stored.Link, null, stored.End));
+        return [.. inHome.Concat(local).GroupBy(note => (note.Id, note.Link)).Select(same =>
+            same.First() with { ExpiresAt = same.Min(note => note.ExpiresAt) })];
     }
 
     /// <summary>Deletes the note of an invitation that has ended. If exactly one guest joined, that guest gets the name from the note.</summary>
     /// <param name="note">The note.</param>
     /// <param name="link">The invitation, or null if this device does not know it.</param>
-    public async Task EndAsync(AccessInvitationNote note, LinkList.Listed? link)
+    public async Task FinishInvitationAsync(AccessInvitationNote note, LinkList.Listed? link)
     {
-        _times.Forget(note.Id, note.Link);
+        _times.Remove(note.Id, note.Link);
         var record = await ReadAsync().ConfigureAwait(false);
         if (record.ValueOf(AccessInvitationNote.Kind, note.Link.ToString()) is null) return;
         List<(string, Literal.Map?)> fields = [(note.Field, null)];
-        if (GuestOf(note, link, record.Names) is { } guest) fields.Add(($"{HomeNames.Person} {guest}", HomeNames.Named(note.For!)));
+        if (GuestOf(note, link, record.Names) is { } guest) fields.Add(($"{HomeNames.Person} {guest}", HomeNames.ToValue(note.GuestName!)));
         await home.WriteAsync(fields).ConfigureAwait(false);
     }
 
@@ -105,14 +106,14 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     // because until then another guest may turn out to have used the invitation too.
     private static async Task<Dictionary<KeyId, string>> GuestsAsync(HomeRecord record, ObjectHandle obj)
     {
-        AccessInvitationNote[] notes = [.. AccessInvitationNote.In(record).Where(note => note.Id == obj.Root && note.For is not null)];
+        AccessInvitationNote[] notes = [.. AccessInvitationNote.In(record).Where(note => note.Id == obj.Root && note.GuestName is not null)];
         var guests = new Dictionary<KeyId, string>();
         if (notes.Length == 0) return guests;
-        var links = await obj.AllLinksAsync(CancellationToken.None).ConfigureAwait(false);
+        var links = await obj.AllInvitationsAsync(CancellationToken.None).ConfigureAwait(false);
         foreach (var note in notes)
         {
-            if (guests.Values.Contains(note.For, StringComparer.OrdinalIgnoreCase)) continue;
-            if (GuestOf(note, links.Find(note.Link), record.Names) is { } guest) guests.TryAdd(guest, note.For!);
+            if (guests.Values.Contains(note.GuestName, StringComparer.OrdinalIgnoreCase)) continue;
+            if (GuestOf(note, links.Find(note.Link), record.Names) is { } guest) guests.TryAdd(guest, note.GuestName!);
         }
         return guests;
     }
@@ -120,9 +121,9 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     // Returns the guest who gets the note's name. With several guests it returns null, because the intended guest is unknown.
     private static KeyId? GuestOf(AccessInvitationNote note, LinkList.Listed? link, HomeNames names)
     {
-        if (note.For is null || link is not { Guests: [var only] }) return null;
+        if (note.GuestName is null || link is not { Guests: [var only] }) return null;
         var guest = KeyId.Parse(only);
-        return names.Of(guest) is null && names.WhyTaken(note.For, guest) is null ? guest : null;
+        return names.Of(guest) is null && names.CheckUnused(note.GuestName, guest) is null ? guest : null;
     }
 
     // Caches the result by version, because every member listing calls this method, and a read goes through the home object's whole log.
@@ -131,11 +132,11 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         if (home.Id is not { } id || !host.Journal.Contains(id, id)) return HomeRecord.Empty;
         var handle = await host.FollowAsync(id).ConfigureAwait(false);
         var version = (await handle.StatusAsync().ConfigureAwait(false)).Frontier;
-        if (_last is { } last && last.Version.Equals(version)) return last.Record;
+        if (_cached is { } last && last.Version.Equals(version)) return last.Record;
         var record = await HomeRecord.ReadAsync(handle).ConfigureAwait(false);
-        _last = new(version, record);
+        _cached = new(version, record);
         return record;
     }
 
-    private sealed record Read(Position Version, HomeRecord Record);
+    private sealed record CachedHome(Position Version, HomeRecord Record);
 }

@@ -15,25 +15,25 @@ internal sealed record PendingPhrase(KeyId Person, KeyId From, ContentHash? From
     public ContentHash? Copying { get; init; }
 
     /// <summary>Reads the unfinished change from a store. Returns null if there is none.</summary>
-    public static PendingPhrase? In(IJournal journal)
+    public static PendingPhrase? Load(IJournal journal)
     {
         if (!journal.TryGetSetting(StoreKeys.NewPhrase, out var text) || !LiteralReader.TryRead(text.Span, out var literal, out _)) return null;
-        if (literal is not Literal.Map kept || Hash("person") is not { } person || Hash("from") is not { } from) return null;
-        return new(new(person), new(from), Hash("home"), kept.Has("move")) { Copying = Hash("copying") };
+        if (literal is not Literal.Map map || Hash("person") is not { } person || Hash("from") is not { } from) return null;
+        return new(new(person), new(from), Hash("home"), map.Has("move")) { Copying = Hash("copying") };
 
         ContentHash? Hash(string field) => ContentHash.TryParse(((Literal.Map)literal).Text(field), out var hash) ? hash : null;
     }
 
     /// <summary>Saves this change durably.</summary>
-    public void Keep(IJournal journal)
+    public void Save(IJournal journal)
     {
-        var kept = Literal.Map.Of(("person", Person.ToString()), ("from", From.ToString()));
-        if (FromHome is { } home) kept = kept.With("home", home.ToString());
-        if (Moves) kept = kept.With("move", true);
-        if (Copying is { } copy) kept = kept.With("copying", copy.ToString());
-        journal.PutSetting(StoreKeys.NewPhrase, JsonText.Write(kept));
+        var map = Literal.Map.Of(("person", Person.ToString()), ("from", From.ToString()));
+        if (FromHome is { } home) map = map.With("home", home.ToString());
+        if (Moves) map = map.With("move", true);
+        if (Copying is { } copy) map = map.With("copying", copy.ToString());
+        journal.PutSetting(StoreKeys.NewPhrase, JsonText.Write(map));
     }
 
     /// <summary>Deletes the stored change once it is finished.</summary>
-    public static void End(IJournal journal) => journal.PutSetting(StoreKeys.NewPhrase, null);
+    public static void Delete(IJournal journal) => journal.PutSetting(StoreKeys.NewPhrase, null);
 }

@@ -18,20 +18,20 @@ namespace Hhs.Actors.Node;
 /// <param name="home">The user's home object on that host.</param>
 internal sealed class PhraseChange(IPersonHost host, PersonHome home)
 {
-    private readonly OwnPerson _own = new(host.Journal, host.Identity);
+    private readonly DeviceUser _own = new(host.Journal, host.Identity);
     private readonly OwnDevices _devices = new(host, home);
     private readonly MemberKeys _keys = new(host.Journal, host.Identity);
 
     /// <summary>Receives the progress of each fetch.</summary>
-    public Action<HomeFetch.Arriving>? Fetching { get; init; }
+    public Action<HomeFetch.ObjectFetchProgress>? OnProgress { get; init; }
 
     /// <summary>Receives each object's outcome as soon as that object is done.</summary>
-    public Action<NewWordsOutcome>? Done { get; init; }
+    public Action<NewWordsOutcome>? OnObjectDone { get; init; }
 
     /// <summary>
     /// Decides whether a member of a moved object is added to its copy. The decision is needed because a thief with the old phrase may have added anybody.
     /// </summary>
-    public Func<ObjectMember, HomeObject, bool> LetsIn { get; init; } = (_, _) => false;
+    public Func<ObjectMember, HomeObject, bool> ShouldAddMember { get; init; } = (_, _) => false;
 
     /// <summary>Returns the new phrases that devices have announced in the local home object. A thief with the old phrase can also announce one.</summary>
     public async Task<IReadOnlyList<Announced>> AnnouncedAsync()
@@ -40,7 +40,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         var found = new List<Announced>();
         foreach (var field in record.Of(Phrase).Where(record.IsTrusted))
         {
-            if (KeyId.TryParse(field.Value.Text("person"), out var person)) found.Add(new(person, record.Names.Shown(field.Device), field.Value.Has("moved")));
+            if (KeyId.TryParse(field.Value.Text("person"), out var person))
+                found.Add(new(person, record.Names.DisplayName(field.Device), field.Value.Has("moved")));
         }
         return [.. found.DistinctBy(one => one.Person)];
     }
@@ -52,7 +53,7 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     /// <exception cref="HhsException">The phrase is not new.</exception>
     public async Task<IReadOnlyList<NewWordsOutcome>> RunAsync(SecretKey words, bool move, CancellationToken cancel = default)
     {
-        var fetch = new HomeFetch(host, home) { Fetching = Fetching };
+        var fetch = new HomeFetch(host, home) { OnProgress = OnProgress };
         await fetch.CatchUpAsync().ConfigureAwait(false);
         var pending = await BeginAsync(words, move).ConfigureAwait(false);
         var old = await ReadAsync(pending.FromHome).ConfigureAwait(false);
@@ -61,58 +62,58 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         var named = record.Objects.Concat(old.Objects).Where(one => one.IsTrusted).DistinctBy(one => one.Id);
         var outcomes = new List<NewWordsOutcome>();
         var missing = await fetch.FetchAsync(named).ConfigureAwait(false);
-        foreach (var one in missing) Tell(new(one.Id, one.Name) { Problem = NotHere });
-        foreach (var one in old.Objects.Where(one => !one.IsTrusted && !fetch.IsHere(one.Id)))
-            Tell(new(one.Id, one.Name) { Problem = $"It was not fetched: {OwnDevices.Doubtful(one.Id).Detail}. Then repeat this." });
+        foreach (var one in missing) Report(new(one.Id, one.Name) { Problem = NoPeerMessage });
+        foreach (var one in old.Objects.Where(one => !one.IsTrusted && !fetch.IsStored(one.Id)))
+            Report(new(one.Id, one.Name) { Problem = $"It was not fetched: {OwnDevices.UntrustedRejection(one.Id).Detail}. Then repeat this." });
         await fetch.NameAllAsync(record).ConfigureAwait(false);
         // Use the old home object's names but not its moves, because a thief with the old phrase may have written those.
         await fetch.NameAllAsync(old with { Fields = [.. old.Fields.Where(field => field.Object is not null)] }).ConfigureAwait(false);
 
         var person = new MemberSecret(words);
-        var paper = Card.Make(person, OwnDevices.PaperOf(person));
+        var paper = Card.Create(person, OwnDevices.PaperDeviceOf(person));
         var former = record.Of(Former).Where(record.IsTrusted).Select(field => field.Key).ToHashSet();
-        var mover = new ObjectMover(host, home, pending, former, LetsIn);
+        var mover = new ObjectMover(host, home, pending, former, ShouldAddMember);
         await mover.DropIncompleteAsync(record).ConfigureAwait(false);
         foreach (var id in home.Objects)
         {
             cancel.ThrowIfCancellationRequested();
             var obj = await host.FollowAsync(id).ConfigureAwait(false);
-            await LetInAsync(obj, paper).ConfigureAwait(false);
-            await _devices.ComeInAsync(id, person).ConfigureAwait(false);
+            await AddPhraseAsync(obj, paper).ConfigureAwait(false);
+            await _devices.JoinAsync(id, person).ConfigureAwait(false);
             var members = await obj.MembersAsync().ConfigureAwait(false);
             if (members.Any(one => one.Person == words.KeyId && one.Right == MemberRight.Own)) continue;
             bool isOwn = members.Any(one => one.Right == MemberRight.Own && former.Contains(one.Person.ToString()));
-            var outcome = OutcomeOf(fetch.Local(id), members, paper, former, pending.Moves);
-            if (isOwn && pending.Moves) Tell(await mover.MoveAsync(obj, outcome, record.MoveOf(id)).ConfigureAwait(false));
-            else if (isOwn || outcome.OldWordsOpen || outcome.NewWordsOpen) Tell(outcome);
+            var outcome = OutcomeOf(fetch.WithLocalName(id), members, paper, former, pending.Moves);
+            if (isOwn && pending.Moves) Report(await mover.MoveAsync(obj, outcome, record.MoveOf(id)).ConfigureAwait(false));
+            else if (isOwn || outcome.OldWordsOpen || outcome.NewWordsOpen) Report(outcome);
         }
-        await home.CompleteAsync().ConfigureAwait(false);
-        if (missing.Count == 0) PendingPhrase.End(host.Journal);
+        await home.UpdateAsync().ConfigureAwait(false);
+        if (missing.Count == 0) PendingPhrase.Delete(host.Journal);
         return outcomes;
 
-        void Tell(NewWordsOutcome outcome)
+        void Report(NewWordsOutcome outcome)
         {
             outcomes.Add(outcome);
-            Done?.Invoke(outcome);
+            OnObjectDone?.Invoke(outcome);
         }
     }
 
     private async Task<PendingPhrase> BeginAsync(SecretKey words, bool move)
     {
-        var now = _own.Ensure().Card.Person.KeyId;
+        var currentUser = _own.GetOrCreate().Card.Person.KeyId;
         var record = await home.ReadAsync().ConfigureAwait(false);
         if (record.ValueOf(Former, words.KeyId.ToString()) is not null)
             throw HhsException.Invalid("this is an earlier recovery phrase of yours, not a new one");
-        var pending = PendingPhrase.In(host.Journal);
+        var pending = PendingPhrase.Load(host.Journal);
         if (pending?.Person != words.KeyId)
         {
             // The current phrase is accepted only to continue a change that was started earlier, or on another device.
-            if (now == words.KeyId && !record.Of(Former).Any())
+            if (currentUser == words.KeyId && !record.Of(Former).Any())
                 throw HhsException.Invalid("this is the recovery phrase that you have had so far, not a new one");
-            pending = new(words.KeyId, now, now == words.KeyId ? null : home.Id, move) { Copying = pending?.Copying };
+            pending = new(words.KeyId, currentUser, currentUser == words.KeyId ? null : home.Id, move) { Copying = pending?.Copying };
         }
         pending = pending with { Moves = pending.Moves || move };
-        pending.Keep(host.Journal);
+        pending.Save(host.Journal);
         return pending;
     }
 
@@ -121,14 +122,15 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     {
         // Another device may have created the new phrase without announcing it: because a thief had revoked that device, or as the second of two changes.
         bool isAnnounced = old.Of(Phrase).Any(field => !_keys.Has(field.Device));
-        var record = await _devices.BelongToAsync(words, isAnnounced ? host.Patience : UnannouncedWithin).ConfigureAwait(false);
+        var record = await _devices.SwitchUserAsync(words, isAnnounced ? host.PeerTimeout : UnannouncedTimeout).ConfigureAwait(false);
         var fields = old.Fields.Where(field => IsCarriedOver(field, old)).Select(field => (field.Name, field.Value)).ToList();
         if (pending.From != words.KeyId) fields.Add(($"{Former} {pending.From}", Literal.Map.Empty));
-        fields.Add(($"{HomeNames.Device} {OwnDevices.PaperOf(new(words)).Id}", HomeNames.Named("recovery phrase")));
+        fields.Add(($"{HomeNames.Device} {OwnDevices.PaperDeviceOf(new(words)).Id}", HomeNames.ToValue("recovery phrase")));
         var has = record.Fields.Select(field => field.Name).ToHashSet();
         await home.WriteAsync([.. fields.DistinctBy(field => field.Name).Where(field => !has.Contains(field.Name))]).ConfigureAwait(false);
-        bool isSaid = old.Of(Phrase).Any(field => field.Value.Text("person") == words.KeyId.ToString() && field.Value.Has("moved") == pending.Moves);
-        if (old != HomeRecord.Empty && !isSaid) await AnnounceAsync(pending).ConfigureAwait(false);
+        bool isAlreadyAnnounced = old.Of(Phrase).Any(field =>
+            field.Value.Text("person") == words.KeyId.ToString() && field.Value.Has("moved") == pending.Moves);
+        if (old != HomeRecord.Empty && !isAlreadyAnnounced) await AnnounceAsync(pending).ConfigureAwait(false);
         return await home.ReadAsync().ConfigureAwait(false);
     }
 
@@ -144,13 +146,13 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     // Announces the new phrase in the old home object. If this device was revoked there, the write is refused, and the other devices are not notified.
     private async Task AnnounceAsync(PendingPhrase pending)
     {
-        var said = Literal.Map.Of(("person", pending.Person.ToString()));
-        var set = new RecordMessages.Set(($"{Phrase} {host.Identity.KeyId}", pending.Moves ? said.With("moved", true) : said));
-        await OwnDevices.TryAsync(await host.FollowAsync(pending.FromHome!.Value).ConfigureAwait(false), set).ConfigureAwait(false);
+        var announcement = Literal.Map.Of(("person", pending.Person.ToString()));
+        var set = new RecordMessages.Set(($"{Phrase} {host.Identity.KeyId}", pending.Moves ? announcement.With("moved", true) : announcement));
+        await OwnDevices.TryApplyAsync(await host.FollowAsync(pending.FromHome!.Value).ConfigureAwait(false), set).ConfigureAwait(false);
     }
 
     // Adds the new phrase to an object as a member. It becomes a manager only if this device is an owner's, because only owners can grant that right.
-    private async Task LetInAsync(ObjectHandle obj, Card paper)
+    private async Task AddPhraseAsync(ObjectHandle obj, Card paper)
     {
         var members = await obj.MembersAsync().ConfigureAwait(false);
         var person = members.FirstOrDefault(one => one.Person == paper.Person.KeyId);
@@ -163,17 +165,17 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
             null when isOwner => Right.Manage,
             null => Right.Write,
         };
-        await OwnDevices.TryAsync(obj, new MemberMessages.LetIn(paper, right)).ConfigureAwait(false);
+        await OwnDevices.TryApplyAsync(obj, new MemberMessages.LetIn(paper, right)).ConfigureAwait(false);
     }
 
-    private static NewWordsOutcome OutcomeOf(HomeObject obj, IReadOnlyList<ObjectMember> members, Card paper, HashSet<string> former, bool isSeen)
+    private static NewWordsOutcome OutcomeOf(HomeObject obj, IReadOnlyList<ObjectMember> members, Card paper, HashSet<string> former, bool isCompromised)
     {
         bool opens = members.Any(one => one.Devices.Contains(paper.Device.KeyId));
         var old = members.FirstOrDefault(one => former.Contains(one.Person.ToString()));
-        string? problem = (opens, isSeen && old is not null) switch
+        string? problem = (opens, isCompromised && old is not null) switch
         {
-            (false, false) => $"{Advice.AskToAddNewCard}.",
-            (false, true) => $"{Advice.AskToAddNewCard}, and then to remove your old person {old!.Person}.",
+            (false, false) => $"{MessageHints.AskToAddNewCard}.",
+            (false, true) => $"{MessageHints.AskToAddNewCard}, and then to remove your old person {old!.Person}.",
             (true, true) => $"Ask an owner to remove your old person {old!.Person}.",
             (true, false) => null,
         };
@@ -193,8 +195,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     public const string Former = "former";
 
     // This timeout is short, because an unannounced phrase is usually new, and no peer has its home object.
-    private static readonly TimeSpan UnannouncedWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan UnannouncedTimeout = TimeSpan.FromSeconds(3);
 
     private const string Link = "link", Phrase = "phrase";
-    private const string NotHere = "No connected peer has it. Repeat this when a device or relay that has it is connected.";
+    private const string NoPeerMessage = "No connected peer has it. Repeat this when a device or relay that has it is connected.";
 }

@@ -3,9 +3,9 @@ namespace Hhs.Actors.Node;
 /// <summary>Background task that keeps the user's home object up to date while a node or browser tab runs.</summary>
 /// <remarks>It runs soon after a local change, and periodically to process changes from other devices.</remarks>
 /// <param name="home">The user's home object.</param>
-/// <param name="note">Receives errors. The failed work is retried.</param>
+/// <param name="onError">Receives errors. The failed work is retried.</param>
 /// <param name="wakeUp">Signals new work. If it is null, the task runs periodically even when nothing has happened.</param>
-internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, WakeUp? wakeUp = null)
+internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> onError, WakeUp? wakeUp = null)
 {
     private readonly SemaphoreSlim _due = new(0);
     private readonly CancellationTokenSource _end = new();
@@ -15,10 +15,10 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
 
     /// <summary>Starts the background task.</summary>
     /// <param name="stopped">Cancelled if the host of the objects stops by itself.</param>
-    public void Begin(CancellationToken stopped = default) => _running = RunAsync(CancellationTokenSource.CreateLinkedTokenSource(_end.Token, stopped).Token);
+    public void Start(CancellationToken stopped = default) => _running = RunAsync(CancellationTokenSource.CreateLinkedTokenSource(_end.Token, stopped).Token);
 
     /// <summary>Requests an update, because a local change affects the home object.</summary>
-    public void Look()
+    public void RequestUpdate()
     {
         _due.Release();
         wakeUp?.Signal();
@@ -28,21 +28,21 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
     public void FetchAll()
     {
         home.FetchesAll = true;
-        Look();
+        RequestUpdate();
     }
 
     /// <summary>Stops the background task, and writes any requested update. It waits at most five seconds.</summary>
-    public async Task EndAsync()
+    public async Task StopAsync()
     {
         await _end.CancelAsync().ConfigureAwait(false);
-        var last = EndedAsync();
-        if (!last.IsCompleted) await Task.WhenAny(last, Task.Delay(EndWithin)).ConfigureAwait(false);
+        var last = FinishAsync();
+        if (!last.IsCompleted) await Task.WhenAny(last, Task.Delay(StopTimeout)).ConfigureAwait(false);
     }
 
-    private async Task EndedAsync()
+    private async Task FinishAsync()
     {
         await _running.ConfigureAwait(false);
-        if (_due.CurrentCount > 0) await CompleteAsync().ConfigureAwait(false);
+        if (_due.CurrentCount > 0) await UpdateAsync().ConfigureAwait(false);
     }
 
     private async Task RunAsync(CancellationToken end)
@@ -52,14 +52,14 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
             while (true)
             {
                 // Wait briefly, so that objects created together are written in one batch, with their names.
-                await Task.Delay(Soon, end).ConfigureAwait(false);
+                await Task.Delay(BatchDelay, end).ConfigureAwait(false);
                 var next = wakeUp?.Next;
                 bool isDue = false;
                 while (await _due.WaitAsync(0, CancellationToken.None).ConfigureAwait(false)) isDue = true;
-                bool isDone = await TryAsync(() => home.CompleteAsync(onlyNews: !isDue)).ConfigureAwait(false);
+                bool isDone = await TryAsync(() => home.UpdateAsync(onlyIfChanged: !isDue)).ConfigureAwait(false);
                 if (isDone && next is not null) await next.WaitAsync(end).ConfigureAwait(false);
                 // Restore the request, so that a shutdown during the next delay still sees it.
-                if (await _due.WaitAsync(Often, end).ConfigureAwait(false)) Look();
+                if (await _due.WaitAsync(Interval, end).ConfigureAwait(false)) RequestUpdate();
             }
         }
         catch (OperationCanceledException)
@@ -68,10 +68,10 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
     }
 
     /// <summary>Updates the home object now. Errors are reported to the callback, not thrown.</summary>
-    public Task CompleteAsync() => TryAsync(() => home.CompleteAsync());
+    public Task UpdateAsync() => TryAsync(() => home.UpdateAsync());
 
     /// <summary>Records in the home object that an object was deleted from this device.</summary>
-    public Task LeaveAsync(ContentHash id) => TryAsync(() => home.LeaveAsync(id));
+    public Task RemoveObjectAsync(ContentHash id) => TryAsync(() => home.RemoveObjectAsync(id));
 
     private async Task<bool> TryAsync(Func<Task> work)
     {
@@ -82,12 +82,12 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, 
         }
         catch (Exception failure)   // Any failure is only reported, so that it does not fail an operation that the user requested.
         {
-            note(failure);
+            onError(failure);
             return false;
         }
     }
 
-    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Often = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 }

@@ -9,7 +9,7 @@ internal sealed class PrivateLog
 {
     private readonly Dictionary<ContentHash, KeyId> _authors = [];
     private readonly List<Card> _cards = [];
-    private readonly List<DeviceRevocation> _strikes = [];
+    private readonly List<DeviceRevocation> _revocations = [];
 
     /// <summary>The key ids of the object's owners.</summary>
     public IReadOnlyList<KeyId> Owners { get; private set; } = [];
@@ -18,7 +18,7 @@ internal sealed class PrivateLog
     public IReadOnlyList<Card> Cards => _cards;
 
     /// <summary>All device revocations.</summary>
-    public IReadOnlyList<DeviceRevocation> Strikes => _strikes;
+    public IReadOnlyList<DeviceRevocation> Revocations => _revocations;
 
     /// <summary>Reads the log of a locally stored object.</summary>
     public static async Task<PrivateLog> ReadAsync(ObjectHandle obj)
@@ -34,15 +34,15 @@ internal sealed class PrivateLog
     private void Add(ContentHash entry, Literal.Map payload)
     {
         _authors[entry] = KeyId.Parse(payload.Text(SignedPayload.Author));
-        if (payload["owners"] is Literal.Array owners) Owners = [.. owners.Items.ToArray().Select(owner => Owner.Read(owner, isJudged: true)!.Person.KeyId)];
+        if (payload["owners"] is Literal.Array owners) Owners = [.. owners.Items.ToArray().Select(owner => Owner.Read(owner, isVerified: true)!.Person.KeyId)];
         if (payload["change"] is not Literal.Array changes) return;
-        foreach (var said in changes.Items)
+        foreach (var change in changes.Items)
         {
-            switch (Change.Read(said, isJudged: true))
+            switch (Change.Read(change, isVerified: true))
             {
-                case Change.Brings(var card): _cards.Add(card); break;
+                case Change.AddDevice(var card): _cards.Add(card); break;
                 case Change.Joins join: _cards.Add(join.Card); break;
-                case Change.Strikes(var strike): _strikes.Add(strike); break;
+                case Change.Strikes(var revocation): _revocations.Add(revocation); break;
             }
         }
     }

@@ -31,7 +31,7 @@ public sealed class PrivateMembers
     /// <summary>The outcome that <see cref="RestoreTextsAsync"/> would have. Changes nothing.</summary>
     /// <inheritdoc cref="RestoreTextsAsync"/>
     public Task<MemberUndo> PreviewRestoreTextsAsync(ContentHash id, ContentHash removal, CancellationToken cancel = default) =>
-        UndoingAsync(id, undoing => undoing.RestoreTextsAsync([removal], isMeant: false, cancel), cancel);
+        RunUndoAsync(id, undoer => undoer.RestoreTextsAsync([removal], commit: false, cancel), cancel);
 
     /// <summary>Restores the changes that a removed member wrote before learning of the removal. The member stays removed, and gets no key.</summary>
     /// <remarks>
@@ -42,7 +42,7 @@ public sealed class PrivateMembers
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The entry is not a removal, or you are not an owner.</exception>
     public Task<MemberUndo> RestoreTextsAsync(ContentHash id, ContentHash removal, CancellationToken cancel = default) =>
-        UndoingAsync(id, undoing => undoing.RestoreTextsAsync([removal], isMeant: true, cancel), cancel);
+        RunUndoAsync(id, undoer => undoer.RestoreTextsAsync([removal], commit: true, cancel), cancel);
 
     /// <summary>
     /// Returns the outcome that <see cref="UndoAsync"/> would have: the resulting members, and the changes that would count. Changes nothing.
@@ -52,7 +52,7 @@ public sealed class PrivateMembers
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The object is not private, or you are not an owner.</exception>
     public Task<MemberUndo> PreviewUndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) =>
-        UndoingAsync(id, undoing => undoing.UndoAsync(undoing.Of(who), isMeant: false, cancel: cancel), cancel);
+        RunUndoAsync(id, undoer => undoer.UndoAsync(undoer.EntriesOf(who), commit: false, cancel: cancel), cancel);
 
     /// <summary>Undoes the membership changes that a person or device, such as a stolen one, has made in a private object. Only owners can do this.</summary>
     /// <remarks>
@@ -63,10 +63,10 @@ public sealed class PrivateMembers
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The object is not private, or you are not an owner.</exception>
     public Task<MemberUndo> UndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) =>
-        UndoingAsync(id, undoing => undoing.UndoAsync(undoing.Of(who), isMeant: true, cancel: cancel), cancel);
+        RunUndoAsync(id, undoer => undoer.UndoAsync(undoer.EntriesOf(who), commit: true, cancel: cancel), cancel);
 
     // Runs on the thread pool, because the operation reads the object's whole log from the store.
-    private Task<MemberUndo> UndoingAsync(ContentHash id, Func<MemberChangeUndo, Task<MemberUndo>> undo, CancellationToken cancel)
+    private Task<MemberUndo> RunUndoAsync(ContentHash id, Func<MemberChangeUndo, Task<MemberUndo>> undo, CancellationToken cancel)
     {
         _throwIfStopped();
         return Task.Run(() => undo(new(_host.Journal, _host.Identity, new(_objects, id))), cancel);

@@ -11,10 +11,11 @@ namespace Hhs.Actors.Node;
 internal static class SameDevice
 {
     /// <summary>Creates the signed field that links the two keys.</summary>
-    public static (string Field, Literal.Map Value) Make(SecretKey node, SecretKey member)
+    public static (string Field, Literal.Map Value) CreateField(SecretKey node, SecretKey member)
     {
-        var said = Literal.Map.Of(("member", member.PublicKey.ToBase64()), ("node", node.PublicKey.ToBase64()));
-        var signed = said.With("byMember", Statement.Sign(said, Protocol, member)).With("byNode", Statement.Sign(said, Protocol, node));
+        var statement = Literal.Map.Of(("member", member.PublicKey.ToBase64()), ("node", node.PublicKey.ToBase64()));
+        var signed = statement.With("byMember", SignedStatement.Sign(statement, Protocol, member))
+            .With("byNode", SignedStatement.Sign(statement, Protocol, node));
         return ($"{Kind} {member.KeyId}", signed);
     }
 
@@ -28,9 +29,10 @@ internal static class SameDevice
 
     private static (KeyId Node, KeyId Member)? Read(Literal.Map value)
     {
-        if (Statement.ReadKey(value.Text("node")) is not { } node || Statement.ReadKey(value.Text("member")) is not { } member) return null;
-        var said = value.Without("byMember").Without("byNode");
-        bool isSigned = Statement.IsSigned(said, Protocol, value.Text("byNode"), node) && Statement.IsSigned(said, Protocol, value.Text("byMember"), member);
+        if (SignedStatement.ReadKey(value.Text("node")) is not { } node || SignedStatement.ReadKey(value.Text("member")) is not { } member) return null;
+        var statement = value.Without("byMember").Without("byNode");
+        bool isSigned = SignedStatement.IsSigned(statement, Protocol, value.Text("byNode"), node)
+            && SignedStatement.IsSigned(statement, Protocol, value.Text("byMember"), member);
         return isSigned ? (node.KeyId, member.KeyId) : null;
     }
 

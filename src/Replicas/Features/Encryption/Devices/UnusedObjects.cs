@@ -46,8 +46,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
     public async Task ReplaceAsync(Unused unused, HomeRecord record, KeyId person, Func<ContentHash, Task<Reject?>> enterAsync)
     {
         bool isOwned = unused.Owner == person;
-        var sameName = record.Objects.Where(one => one.Name is not null && Accents.AreSame(one.Name, unused.Name));
-        var candidates = sameName.Where(one => one.IsTrusted && one.Id != unused.Handle.Id && home.Fetch.IsHere(one.Id));
+        var sameName = record.Objects.Where(one => one.Name is not null && NameNormalizer.AreSame(one.Name, unused.Name));
+        var candidates = sameName.Where(one => one.IsTrusted && one.Id != unused.Handle.Id && home.Fetch.IsStored(one.Id));
         foreach (var candidate in candidates.OrderBy(one => record.MoveOf(one.Id) is not null))
         {
             if (await enterAsync(candidate.Id).ConfigureAwait(false) is not null) continue;
@@ -57,8 +57,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
             return;
         }
         if (isOwned) return;
-        var create = Entry.Make(new OwnPerson(host.Journal, host.Identity).Seal(unused.Create), Position.Empty);
-        await host.TakeAsync(create.Hash, [create]).ConfigureAwait(false);
+        var create = Entry.Make(new DeviceUser(host.Journal, host.Identity).Seal(unused.Create), Position.Empty);
+        await host.ImportAsync(create.Hash, [create]).ConfigureAwait(false);
         await MoveAsync(unused, await host.FollowAsync(create.Hash).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
@@ -97,7 +97,7 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         await host.NameAsync(unused.Name, next.Id).ConfigureAwait(false);
         // The move notice makes the object read-only, so no write can happen between the count and the deletion.
         // The notice itself counts as one content entry.
-        bool isReadOnly = await OwnDevices.TryAsync(old, new MoveMessages.Move(next.Id)).ConfigureAwait(false) is null;
+        bool isReadOnly = await OwnDevices.TryApplyAsync(old, new MoveMessages.Move(next.Id)).ConfigureAwait(false) is null;
         if (isReadOnly && await CountContentsAsync(old, 2).ConfigureAwait(false) == 1)
         {
             await host.DropAsync(old.Id).ConfigureAwait(false);

@@ -16,7 +16,7 @@ public sealed class UserDevices
     /// <summary>
     /// Returns this device's card. Other people pass the card to <see cref="ObjectHandle.AddMemberAsync"/> to add the device to their private objects.
     /// </summary>
-    public Task<string> CardAsync(CancellationToken cancel = default) => OfPersonAsync(own => CardText.Write(own.Ensure().Card), cancel);
+    public Task<string> CardAsync(CancellationToken cancel = default) => WithPersonAsync(own => CardText.Write(own.GetOrCreate().Card), cancel);
 
     /// <summary>
     /// Returns your 24-word recovery phrase, which alone can recover your private objects. Returns null once the phrase was deleted from this device.
@@ -24,12 +24,12 @@ public sealed class UserDevices
     /// <remarks>
     /// Ask the user to write the phrase on paper, and then call <see cref="ForgetWordsAsync"/>. Until then, anybody who steals the device gets the phrase.
     /// </remarks>
-    public Task<string?> WordsAsync(CancellationToken cancel = default) => OfPersonAsync(PersonWords.OfNew, cancel);
+    public Task<string?> WordsAsync(CancellationToken cancel = default) => WithPersonAsync(RecoveryPhraseWords.OfDevice, cancel);
 
     /// <summary>Deletes the recovery phrase from this device. If you have not written it down, losing your last device loses your private objects.</summary>
-    public Task ForgetWordsAsync(CancellationToken cancel = default) => OfPersonAsync(own =>
+    public Task ForgetWordsAsync(CancellationToken cancel = default) => WithPersonAsync(own =>
     {
-        own.Forget();
+        own.ErasePhrase();
         return true;
     }, cancel);
 
@@ -44,7 +44,7 @@ public sealed class UserDevices
     /// <param name="cancel">Cancels the operation between two objects.</param>
     /// <exception cref="HhsException">A word is mistyped, or the device has objects of another recovery phrase that would be lost.</exception>
     public Task<IReadOnlyList<ContentHash>> AddAsync(string words, CancellationToken cancel = default) =>
-        OfHomeAsync(home => OwnDevices.DoneAsync(new OwnDevices(_host, home).AddAsync(OwnDevices.Read(words)), cancel), cancel);
+        WithHomeAsync(home => OwnDevices.SucceededIdsAsync(new OwnDevices(_host, home).AddAsync(OwnDevices.ParsePhrase(words)), cancel), cancel);
 
     /// <summary>
     /// Revokes one of your devices, such as a lost one, so that it cannot read future changes. Returns the ids of the objects that it was removed from.
@@ -58,12 +58,12 @@ public sealed class UserDevices
     /// <param name="cancel">Cancels the operation before anything is revoked.</param>
     /// <exception cref="HhsException">A word is mistyped, the key is not one of your devices, or the device can still read an object afterwards.</exception>
     public Task<IReadOnlyList<ContentHash>> RemoveAsync(string words, KeyId device, CancellationToken cancel = default) =>
-        OfHomeAsync(home => new DeviceRemoval(_host, home, OwnDevices.Read(words)).DoneAsync(device, cancel), cancel);
+        WithHomeAsync(home => new DeviceRemoval(_host, home, OwnDevices.ParsePhrase(words)).RunOrThrowAsync(device, cancel), cancel);
 
     /// <summary>Returns your devices, as far as this device knows them. This device comes first, and revoked devices come last.</summary>
-    public Task<IReadOnlyList<OwnDevice>> ListAsync(CancellationToken cancel = default) => OfHomeAsync(async home =>
+    public Task<IReadOnlyList<OwnDevice>> ListAsync(CancellationToken cancel = default) => WithHomeAsync(async home =>
     {
-        await _index.CompleteAsync().ConfigureAwait(false);
+        await _index.UpdateAsync().ConfigureAwait(false);
         return await new OwnDevices(_host, home).ListAsync().ConfigureAwait(false);
     }, cancel);
 
@@ -75,11 +75,11 @@ public sealed class UserDevices
     public Task NameAsync(KeyId device, string name, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return OfHomeAsync(home => new OwnDevices(_host, home).NameAsync(device, name), cancel);
+        return WithHomeAsync(home => new OwnDevices(_host, home).NameAsync(device, name), cancel);
     }
 
     /// <summary>Generates a new recovery phrase for the user to write down. Nothing changes until you pass it to <see cref="UseNewWordsAsync"/>.</summary>
-    public Task<string> NewWordsAsync(CancellationToken cancel = default) => OfPersonAsync(_ => PersonWords.New(), cancel);
+    public Task<string> NewWordsAsync(CancellationToken cancel = default) => WithPersonAsync(_ => RecoveryPhraseWords.New(), cancel);
 
     /// <summary>Gives a new recovery phrase access to your private objects. Returns the resulting state of each object.</summary>
     /// <remarks>
@@ -97,20 +97,20 @@ public sealed class UserDevices
     /// <param name="cancel">Cancels the operation between two objects.</param>
     /// <exception cref="HhsException">A word is mistyped, or the phrase is not new.</exception>
     public Task<IReadOnlyList<NewWordsOutcome>> UseNewWordsAsync(
-        string words, bool move = false, IReadOnlyCollection<KeyId>? members = null, CancellationToken cancel = default) => OfHomeAsync(home =>
+        string words, bool move = false, IReadOnlyCollection<KeyId>? members = null, CancellationToken cancel = default) => WithHomeAsync(home =>
     {
-        var change = new PhraseChange(_host, home) { LetsIn = (member, _) => members?.Contains(member.Person) == true };
-        return change.RunAsync(OwnDevices.Read(words), move, cancel);
+        var change = new PhraseChange(_host, home) { ShouldAddMember = (member, _) => members?.Contains(member.Person) == true };
+        return change.RunAsync(OwnDevices.ParsePhrase(words), move, cancel);
     }, cancel);
 
     // Runs on the thread pool, because reading the store may block.
-    private Task<T> OfPersonAsync<T>(Func<OwnPerson, T> ask, CancellationToken cancel)
+    private Task<T> WithPersonAsync<T>(Func<DeviceUser, T> work, CancellationToken cancel)
     {
         _throwIfStopped();
-        return Task.Run(() => ask(new(_host.Journal, _host.Identity)), cancel);
+        return Task.Run(() => work(new(_host.Journal, _host.Identity)), cancel);
     }
 
-    private Task<T> OfHomeAsync<T>(Func<PersonHome, Task<T>> work, CancellationToken cancel)
+    private Task<T> WithHomeAsync<T>(Func<PersonHome, Task<T>> work, CancellationToken cancel)
     {
         _throwIfStopped();
         return Task.Run(() => work(_index.Home), cancel);

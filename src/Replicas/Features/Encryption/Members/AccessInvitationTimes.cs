@@ -12,14 +12,14 @@ namespace Hhs.Actors.Node;
 internal sealed class AccessInvitationTimes(IJournal journal)
 {
     /// <summary>All stored expiry times.</summary>
-    public IEnumerable<(ContentHash Id, KeyId Link, DateTimeOffset End)> All => journal.Settings(StoreKeys.LinkEnd).Select(kept =>
+    public IEnumerable<(ContentHash Id, KeyId Link, DateTimeOffset End)> All => journal.Settings(StoreKeys.LinkEnd).Select(setting =>
     {
-        string[] names = kept.Key[StoreKeys.LinkEnd.Length..].Split(' ');
-        return (ContentHash.Parse(names[0]), KeyId.Parse(names[1]), TimeIn(kept.Value));
+        string[] names = setting.Key[StoreKeys.LinkEnd.Length..].Split(' ');
+        return (ContentHash.Parse(names[0]), KeyId.Parse(names[1]), ReadTime(setting.Value));
     });
 
     /// <summary>Stores the expiry time of an object's invitation.</summary>
-    public void Keep(ContentHash id, KeyId link, DateTimeOffset end)
+    public void Save(ContentHash id, KeyId link, DateTimeOffset end)
     {
         var seconds = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64BigEndian(seconds, end.ToUnixTimeSeconds());
@@ -27,15 +27,16 @@ internal sealed class AccessInvitationTimes(IJournal journal)
     }
 
     /// <summary>Returns the expiry time of an invitation, or null if this device has stored none.</summary>
-    public DateTimeOffset? Of(ContentHash id, KeyId link) => journal.TryGetSetting(KeyOf(id, link), out var seconds) ? TimeIn(seconds) : null;
+    public DateTimeOffset? Of(ContentHash id, KeyId link) => journal.TryGetSetting(KeyOf(id, link), out var seconds) ? ReadTime(seconds) : null;
 
     /// <summary>Deletes the expiry time of an invitation.</summary>
-    public void Forget(ContentHash id, KeyId link)
+    public void Remove(ContentHash id, KeyId link)
     {
         if (Of(id, link) is not null) journal.PutSetting(KeyOf(id, link), null);
     }
 
-    private static DateTimeOffset TimeIn(ReadOnlyMemory<byte> seconds) => DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(seconds.Span));
+    private static DateTimeOffset ReadTime(ReadOnlyMemory<byte> seconds) =>
+        DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(seconds.Span));
 
     private static string KeyOf(ContentHash id, KeyId link) => $"{StoreKeys.LinkEnd}{id} {link}";
 }

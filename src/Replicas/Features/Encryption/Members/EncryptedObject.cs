@@ -18,17 +18,17 @@ namespace Hhs.Actors.Objects;
 internal sealed class EncryptedObject(LocalObject local)
 {
     /// <summary>This device's keys and decrypted contents. Null if the object is not private, or if no key for reading was given.</summary>
-    public MemberSide? Members =>
-        local.Reader is { } reader ? field ??= new(Outer, new MemberKeys(local.Journal, reader)) : null;
+    public MemberView? Members =>
+        local.DecryptionKey is { } reader ? field ??= new(Outer, new MemberKeys(local.Journal, reader)) : null;
 
     /// <summary>True if the object is private and its log knows one of this device's keys, even if the device was removed later.</summary>
     public bool HasJoined
     {
         get
         {
-            if (local.Reader is not { } own) return false;
-            if (Outer.Knows(own.KeyId.ToString())) return true;
-            return new MemberKeys(local.Journal, own).Ids.Any(key => Outer.Knows(key.ToString()));
+            if (local.DecryptionKey is not { } own) return false;
+            if (Outer.HasDevice(own.KeyId.ToString())) return true;
+            return new MemberKeys(local.Journal, own).Ids.Any(key => Outer.HasDevice(key.ToString()));
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class EncryptedObject(LocalObject local)
     public Reject? Write(IObjectCommand command, DagVersion on, SecretKey author, LocalObject.Batch batch)
     {
         if (command is ObjectMessages.At at) command = at.Command;
-        if (Members is not { } members) return LocalObject.NotForUs;
+        if (Members is not { } members) return LocalObject.NoReadAccess;
         on = LimitHeads(on);
         return command is IMemberCommand change
             ? WriteMemberChange(change, members, on, batch)
@@ -68,13 +68,13 @@ internal sealed class EncryptedObject(LocalObject local)
             // The subscriber stays at its version, so that it receives all changes once this device becomes a member.
             if (query is ObjectMessages.Since { Version: var unchanged })
                 return new ObjectProtocol.Answered(new ObjectMessages.Changed(null, unchanged));
-            return new ObjectProtocol.Refused(LocalObject.NotForUs);
+            return new ObjectProtocol.Refused(LocalObject.NoReadAccess);
         }
         if (query is not ObjectMessages.Since since) return new ObjectProtocol.Answered(query.Answer(contents, at));
 
         // Translate the caller's version from the outer log to the log of the contents.
         if (local.WhyNoVersion(since.Version, out var before) is { } unknown) return new ObjectProtocol.Refused(unknown);
-        if (before.Tips.Length > 0) before = ContentsAt(since.WasFrontier ? Members!.ShownThen(before) : before)!.Value.At;
+        if (before.Tips.Length > 0) before = ContentsAt(since.WasFrontier ? Members!.VersionShownAt(before) : before)!.Value.At;
         var change = since.Delta.Between(contents, before, at);
         return new ObjectProtocol.Answered(new ObjectMessages.Changed(change, Log.PositionOf(version)));
     }
@@ -101,12 +101,12 @@ internal sealed class EncryptedObject(LocalObject local)
 
     private DagLog Log => local.Replica.Log;
 
-    private AccessWatch.Standing CurrentAccess => Members?.StandingAt(local.VisibleVersion) ?? AccessWatch.Standing.Stranger;
+    private AccessTracker.AccessState CurrentAccess => Members?.AccessAt(local.VisibleVersion) ?? AccessTracker.AccessState.NeverMember;
 
     // A removed device may try this too, because it can rejoin, or write with the recovery phrase.
-    private Reject? WriteMemberChange(IMemberCommand command, MemberSide members, DagVersion on, LocalObject.Batch batch)
+    private Reject? WriteMemberChange(IMemberCommand command, MemberView members, DagVersion on, LocalObject.Batch batch)
     {
-        var removed = members.StandingAt(Log.FrontierVersion).End;
+        var removed = members.AccessAt(Log.FrontierVersion).End;
         // The command may have nothing to write. Its acknowledgement then names the create entry.
         if (batch.Last == default) batch.Last = local.Replica.Id;
         Reject why = default;
@@ -115,17 +115,17 @@ internal sealed class EncryptedObject(LocalObject local)
         return why == default ? null : why;
     }
 
-    private Reject? WriteEdit(IObjectCommand command, MemberSide members, DagVersion on, SecretKey author, LocalObject.Batch batch)
+    private Reject? WriteEdit(IObjectCommand command, MemberView members, DagVersion on, SecretKey author, LocalObject.Batch batch)
     {
-        if (members.StandingAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
-        if (ContentsAt(on) is not var (contents, at)) return LocalObject.NotForUs;
+        if (members.AccessAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
+        if (ContentsAt(on) is not var (contents, at)) return LocalObject.NoReadAccess;
         if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
         // Check the latest permissions: an edit on an earlier version would be admitted, but ignored at once.
         if (!members.MayWrite) return NoWriter;
 
         if (LocalObject.Build(command, contents, at, author, out var why) is not Literal.Map operation) return why;
-        if (JsonText.Write(operation.Without(GuardedObject.Nonce)).Length > MemberSide.OperationBytesMax)
-            return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberSide.OperationBytesMax:N0} bytes");
+        if (JsonText.Write(operation.Without(GuardedObject.Nonce)).Length > MemberView.OperationBytesMax)
+            return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberView.OperationBytesMax:N0} bytes");
         if (contents.Check(operation, at) is Verdict.Refused(var refused)) return refused;
 
         // Write new keys on the latest version, even for an edit on an earlier one. A device that receives such a key
@@ -149,7 +149,7 @@ internal sealed class EncryptedObject(LocalObject local)
     }
 
     private DagVersion LimitHeads(DagVersion version) =>
-        version.Tips.Length > local.TipsMax ? Members!.Sealed.Fewer(version, local.TipsMax, local.LastOwnEntry) : version;
+        version.Tips.Length > local.TipsMax ? Members!.Sealed.LimitHeads(version, local.TipsMax, local.LastOwnEntry) : version;
 
     private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
 }

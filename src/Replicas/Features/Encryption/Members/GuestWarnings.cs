@@ -3,25 +3,25 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Objects;
 
 /// <summary>Warnings about guests of a private object whom a manager must add or remove. Each warning is given once, and only to a manager.</summary>
-internal sealed class GuestWarnings(LocalObject local, Action<ObjectEffect> carryOut)
+internal sealed class GuestWarnings(LocalObject local, Action<ObjectEffect> emit)
 {
     private string _extra = "", _late = "";
 
     /// <summary>Gives each warning whose list of guests has changed since the last check.</summary>
-    public void Look()
+    public void Check()
     {
         var (obj, at) = (local.Members!.Sealed, local.Replica.Log.FrontierVersion);
-        if (obj.JudgeFrom(at).Of(local.Members.Own.Id, at) < Right.Manage) return;
-        var roster = new Roster(obj, at);
-        Warn(ref _extra, roster.Extras, "an invitation was used by more people than it was for");
-        Warn(ref _late, roster.Late.Select(join => join.Card.Person.KeyId.ToString()), "guests joined by a revoked invitation, and have no access");
+        if (obj.JudgeFrom(at).Of(local.Members.WritingKey.Id, at) < Right.Manage) return;
+        var roster = new MemberRoster(obj, at);
+        Warn(ref _extra, roster.ExcessGuests, "an invitation was used by more people than it was for");
+        Warn(ref _late, roster.LateJoins.Select(join => join.Card.Person.KeyId.ToString()), "guests joined by a revoked invitation, and have no access");
     }
 
-    private void Warn(ref string warned, IEnumerable<string> persons, string what)
+    private void Warn(ref string warned, IEnumerable<string> persons, string message)
     {
-        string some = string.Join(' ', persons.Distinct().Order(StringComparer.Ordinal).Take(PersonsMax));
-        if (some.Length > 0 && some != warned) carryOut(new ObjectEffect.Warn($"{what}. Add or remove each of: {some}"));
-        warned = some;
+        string list = string.Join(' ', persons.Distinct().Order(StringComparer.Ordinal).Take(PersonsMax));
+        if (list.Length > 0 && list != warned) emit(new ObjectEffect.Warn($"{message}. Add or remove each of: {list}"));
+        warned = list;
     }
 
     private const int PersonsMax = 16;

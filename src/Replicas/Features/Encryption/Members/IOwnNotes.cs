@@ -7,15 +7,15 @@ namespace Hhs.Actors.Node;
 internal interface IOwnNotes
 {
     /// <summary>Returns the device revocations from all private objects in the store, including the user's home object.</summary>
-    Task<IReadOnlyList<DeviceRevocation>> StrikesAsync();
+    Task<IReadOnlyList<DeviceRevocation>> RevocationsAsync();
 
     /// <summary>Returns a function that gives the user's name for a member of an object, or null if the member has no name.</summary>
     Task<Func<KeyId, string?>> NamesAsync(ObjectHandle obj);
 
     /// <summary>Returns the reason why a text is not a valid name for a person, or null if it is valid.</summary>
-    string? WhyNoName(string name);
+    string? ValidateName(string name);
 
     /// <summary>Stores an invitation's guest name and expiry time, for all of the user's devices.</summary>
     /// <exception cref="HhsException">The name could not be stored.</exception>
-    Task KeepAsync(ContentHash id, KeyId link, string? name, TimeSpan? expires);
+    Task SaveInvitationAsync(ContentHash id, KeyId link, string? name, TimeSpan? expires);
 }

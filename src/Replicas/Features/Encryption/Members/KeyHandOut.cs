@@ -14,26 +14,26 @@ namespace Hhs.Actors.Node;
 /// </remarks>
 internal sealed class KeyHandOut(ObjectHandle root, CancellationToken cancel)
 {
-    private int _owed;   // Number of requests that no attempt has covered yet.
-    private int _withinMs = WithinMsMin;
-    private long? _wroteAt;
+    private int _pendingRequests;   // Number of requests that no attempt has covered yet.
+    private int _delayMsMax = WindowMsMin;
+    private long? _lastWrite;
 
-    public void Soon()
+    public void Request()
     {
-        if (Interlocked.Increment(ref _owed) == 1) _ = RunAsync();
+        if (Interlocked.Increment(ref _pendingRequests) == 1) _ = RunAsync();
     }
 
     private async Task RunAsync()
     {
         try
         {
-            for (int covered = 0; Interlocked.Add(ref _owed, -covered) > 0;)
+            for (int covered = 0; Interlocked.Add(ref _pendingRequests, -covered) > 0;)
             {
-                if (_wroteAt is { } last && Stopwatch.GetElapsedTime(last) > Calm) _withinMs = WithinMsMin;
-                await Task.Delay(RandomNumberGenerator.GetInt32(PauseMsMin, _withinMs), cancel).ConfigureAwait(false);
-                covered = Volatile.Read(ref _owed);
+                if (_lastWrite is { } last && Stopwatch.GetElapsedTime(last) > BackOffResetAfter) _delayMsMax = WindowMsMin;
+                await Task.Delay(RandomNumberGenerator.GetInt32(DelayMsMin, _delayMsMax), cancel).ConfigureAwait(false);
+                covered = Volatile.Read(ref _pendingRequests);
                 if (await IsDoneByOthersAsync().ConfigureAwait(false)) continue;
-                (_withinMs, _wroteAt) = (Math.Min(2 * _withinMs, WithinMsMax), Stopwatch.GetTimestamp());
+                (_delayMsMax, _lastWrite) = (Math.Min(2 * _delayMsMax, WindowMsMax), Stopwatch.GetTimestamp());
             }
         }
         catch (Exception ended) when (ended is OperationCanceledException or ObjectDisposedException)
@@ -55,6 +55,6 @@ internal sealed class KeyHandOut(ObjectHandle root, CancellationToken cancel)
         }
     }
 
-    private const int PauseMsMin = 100, WithinMsMin = 1000, WithinMsMax = 32_000;
-    private static readonly TimeSpan Calm = TimeSpan.FromMinutes(1);
+    private const int DelayMsMin = 100, WindowMsMin = 1000, WindowMsMax = 32_000;
+    private static readonly TimeSpan BackOffResetAfter = TimeSpan.FromMinutes(1);
 }

@@ -19,18 +19,19 @@ internal static class LinkMessages
     public sealed record ComeIn(byte[] Link, Card Card) : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             var (obj, at, link) = (members.Sealed, on(), new MemberSecret(SecretKey.FromSeed(Link)));
             string device = Card.Device.KeyId.ToString();
             var judge = obj.JudgeFrom(at);
             var right = judge.Of(device, at);
             // Also find a closed invitation, so that the object's rules can report that it is closed.
-            var opened = judge.Open(link.Id, at) ?? obj.Within(at, SealedTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
+            var opened = judge.OpenLinkAt(link.Id, at)
+                ?? obj.EntriesTagged(at, SealedTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
             why = opened is null && right == Right.None ? NotOpened : default;
             if (opened is null || right >= opened.Right) return why == default ? [] : null;
-            string byLink = Statement.Sign(Change.JoinText(device, obj.Id, obj.Scope.Log.PositionOf(at)), Change.JoinProtocol, link.Signing);
-            return members.With(link).Entries(null, [new Change.Joins(link.Id, Card, byLink, opened.Right)], on);
+            string byLink = SignedStatement.Sign(Change.JoinStatement(device, obj.Id, obj.Scope.Log.PositionOf(at)), Change.JoinProtocol, link.Signing);
+            return members.WithInvitation(link).Entries(null, [new Change.Joins(link.Id, Card, byLink, opened.Right)], on);
         }
     }
 
@@ -39,19 +40,19 @@ internal static class LinkMessages
     public sealed record SendAway(string Key) : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             var (obj, at) = (members.Sealed, on());
-            var roster = new Roster(obj, at);
+            var roster = new MemberRoster(obj, at);
             if (roster.PersonOf(Key) is not { } person) return MemberMessages.Refuse($"nobody is removed: {roster.Describe(Key)}", out why);
-            if (obj.Owners.ContainsKey(person)) return MemberMessages.Refuse(OfOwner(person), out why);
+            if (obj.Owners.ContainsKey(person)) return MemberMessages.Refuse(OwnerMessage(person), out why);
             why = default;
-            var links = roster.Links.Where(link => link.IsOpen && (MakerOf(obj, link, at) == person || roster.GuestsOf(link).Contains(person)));
+            var links = roster.Links.Where(link => link.IsOpen && (CreatorOf(obj, link, at) == person || roster.GuestsOf(link).Contains(person)));
             return members.Entries(null, [new Change.Takes(person, Right.Read), .. links.Select(link => new Change.Closes(link.Id))], on);
         }
 
-        private string OfOwner(string owner) => owner == Key ? $"nobody is removed: {Key} is an owner, and an owner stays for good"
-            : $"nobody is removed: {Key} is a device of the owner {owner}. {Advice.OwnerRemovesDevice}";
+        private string OwnerMessage(string owner) => owner == Key ? $"nobody is removed: {Key} is an owner, and an owner stays for good"
+            : $"nobody is removed: {Key} is a device of the owner {owner}. {MessageHints.OwnerRemovesDevice}";
     }
 
     /// <summary>Command that closes an invitation, so that nobody else can join with it.</summary>
@@ -59,37 +60,39 @@ internal static class LinkMessages
     public sealed record Close(string Key) : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            var roster = new Roster(members.Sealed, on());
+            var roster = new MemberRoster(members.Sealed, on());
             if (roster.LinkOf(Key) is null) return MemberMessages.Refuse($"no invitation is closed: {roster.Describe(Key)}", out why);
             why = default;
             return members.Entries(null, [new Change.Closes(Key)], on);
         }
     }
 
-    /// <summary>Command that writes the automatic upkeep entries of a member's node. It usually writes nothing. See <see cref="Upkeep"/>.</summary>
+    /// <summary>
+    /// Command that writes the automatic upkeep entries of a member's node. It usually writes nothing. See <see cref="EncryptionMaintenance"/>.
+    /// </summary>
     public sealed record Tend : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             why = default;
-            return members.Tend(on);
+            return members.UpkeepEntries(on);
         }
 
         /// <summary>Returns whether there are upkeep entries to write, without writing them.</summary>
-        public static bool IsOwed(LocalObject local) => local.IsTended && local.Members!.Tend(() => local.Replica.Log.FrontierVersion).Any();
+        public static bool IsPending(LocalObject local) => local.HasJoined && local.Members!.UpkeepEntries(() => local.Replica.Log.FrontierVersion).Any();
 
         /// <summary>Returns a random delay for the upkeep after new entries arrive, so that the nodes do not all write the same entries at once.</summary>
-        public static TimeSpan After(IRandomSource random)
+        public static TimeSpan RandomDelay(IRandomSource random)
         {
             Span<byte> part = stackalloc byte[2];
             random.Fill(part);
-            return LongestWait * ((part[0] << 8) | part[1]) / ushort.MaxValue;
+            return DelayMax * ((part[0] << 8) | part[1]) / ushort.MaxValue;
         }
 
-        private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+        private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(10);
     }
 
     /// <summary>Query for all invitations that were ever created. The response is <see cref="LinkList"/>.</summary>
@@ -98,12 +101,12 @@ internal static class LinkMessages
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            if (target is not SealedObject obj) return MemberMessages.Open;
-            var roster = new Roster(obj, at);
+            if (target is not SealedObject obj) return MemberMessages.NotPrivate;
+            var roster = new MemberRoster(obj, at);
             return new LinkList([.. roster.Links.Select(Listed)]);
 
-            LinkList.Listed Listed(Roster.Link link) =>
-                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Joins.Count, MakerOf(obj, link, at), link.IsOpen, [.. roster.GuestsOf(link)]);
+            LinkList.Listed Listed(MemberRoster.Link link) =>
+                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Joins.Count, CreatorOf(obj, link, at), link.IsOpen, [.. roster.GuestsOf(link)]);
         }
     }
 
@@ -111,7 +114,8 @@ internal static class LinkMessages
     public static readonly Reject NotOpened = new(RejectCode.InvalidOperation,
         "the invitation for this device has not arrived yet: the member who shared it has to sync the object with a peer");
 
-    private static string MakerOf(SealedObject obj, Roster.Link link, DagVersion at) => obj.CardOf(link.Maker, at)?.Person.KeyId.ToString() ?? link.Maker;
+    private static string CreatorOf(SealedObject obj, MemberRoster.Link link, DagVersion at) =>
+        obj.CardOf(link.Maker, at)?.Person.KeyId.ToString() ?? link.Maker;
 }
 
 /// <summary>Access invitations of a private object.</summary>

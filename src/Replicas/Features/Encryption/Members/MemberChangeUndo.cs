@@ -17,21 +17,21 @@ namespace Hhs.Actors.Node;
 internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, ObjectHandle handle)
 {
     /// <summary>Flushes all writes to the store. A host that acknowledges writes before storing them must set it.</summary>
-    public Func<Task> StoreAsync { get; init; } = () => Task.CompletedTask;
+    public Func<Task> FlushAsync { get; init; } = () => Task.CompletedTask;
 
     /// <summary>Returns the entries that can be undone, newest first.</summary>
     /// <exception cref="HhsException">The object is not private.</exception>
-    public IReadOnlyList<Undoable> All() => AllIn(SealedIn(Copy()));
+    public IReadOnlyList<Undoable> All() => AllIn(SealedIn(LoadCopy()));
 
     /// <summary>Returns the entries of a person or device that can be undone without the recovery phrase.</summary>
     /// <exception cref="HhsException">The key is not a known person or device.</exception>
-    public IReadOnlyList<ContentHash> Of(KeyId who)
+    public IReadOnlyList<ContentHash> EntriesOf(KeyId who)
     {
-        var (obj, key) = (SealedIn(Copy()), who.ToString());
+        var (obj, key) = (SealedIn(LoadCopy()), who.ToString());
         var at = obj.Scope.Log.FrontierVersion;
-        var roster = new Roster(obj, at);
+        var roster = new MemberRoster(obj, at);
         if (roster.PersonOf(key) is null && obj.CardOf(key, at) is null) throw HhsException.Invalid($"nothing is undone: {roster.Describe(key)}");
-        return [.. AllIn(obj).Where(one => !one.TakesWords && (one.Person == key || one.Author == key)).Select(one => one.Entry)];
+        return [.. AllIn(obj).Where(one => !one.NeedsRecoveryPhrase && (one.Person == key || one.Author == key)).Select(one => one.Entry)];
     }
 
     /// <summary>
@@ -40,7 +40,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     /// </summary>
     public IReadOnlyList<ContentHash> DecisionsOf(IEnumerable<ContentHash> entries)
     {
-        var obj = SealedIn(Copy());
+        var obj = SealedIn(LoadCopy());
         var log = obj.Scope.Log;
         return [.. entries.Select(hash => log.TryIndex(hash, out int entry) ? log.HashOf(Decision(entry)) : hash)];
 
@@ -55,56 +55,56 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
 
     /// <summary>Undoes the membership changes of some entries, or previews the outcome.</summary>
     /// <param name="entries">The entries.</param>
-    /// <param name="isMeant">True to write the undo, or false for a preview.</param>
-    /// <param name="by">The key that signs the undo, or null for this device's key.</param>
+    /// <param name="commit">True to write the undo, or false for a preview.</param>
+    /// <param name="signer">The key that signs the undo, or null for this device's key.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The object is not private, or the signer is not an owner.</exception>
-    public async Task<MemberUndo> UndoAsync(IReadOnlyList<ContentHash> entries, bool isMeant, MemberSecret? by = null, CancellationToken cancel = default)
+    public async Task<MemberUndo> UndoAsync(IReadOnlyList<ContentHash> entries, bool commit, MemberSecret? signer = null, CancellationToken cancel = default)
     {
         List<IObjectCommand> commands = [.. entries.Distinct().Chunk(SealedEntry.ChangesMax).Select(Undoes)];
-        var (before, after) = Try(commands);
+        var (before, after) = Simulate(commands);
         // Restored members get keys at once. So first add the revocations of their devices that happened in the meantime.
-        var back = after.Members.Select(one => one.Person).Except(before.Members.Where(one => !one.IsShutOut).Select(one => one.Person)).ToHashSet();
-        var known = back.Count == 0 ? [] : await handle.Host.Notes.StrikesAsync().ConfigureAwait(false);
-        if (known.Where(strike => back.Contains(strike.Person.KeyId.ToString())).ToArray() is [_, ..] strikes)
+        var restored = after.Members.Select(one => one.Person).Except(before.Members.Where(one => !one.IsShutOut).Select(one => one.Person)).ToHashSet();
+        var known = restored.Count == 0 ? [] : await handle.Host.Notes.RevocationsAsync().ConfigureAwait(false);
+        if (known.Where(revocation => restored.Contains(revocation.Person.KeyId.ToString())).ToArray() is [_, ..] revocations)
         {
-            commands.Insert(0, MemberMessages.BringAlong.Of(strikes));
-            (before, after) = Try(commands);
+            commands.Insert(0, MemberMessages.BringAlong.Of(revocations));
+            (before, after) = Simulate(commands);
         }
-        if (isMeant && entries.Count > 0) after = await SayAsync(commands, entries, cancel).ConfigureAwait(false);
+        if (commit && entries.Count > 0) after = await CommitAsync(commands, entries, cancel).ConfigureAwait(false);
         return await OutcomeAsync(entries, before, after).ConfigureAwait(false);
 
-        IObjectCommand Undoes(ContentHash[] some) => new MemberMessages.Decide([.. some.Select(entry => new Change.Undoes(entry))]) { By = by };
+        IObjectCommand Undoes(ContentHash[] some) => new MemberMessages.Decide([.. some.Select(entry => new Change.UndoEntry(entry))]) { By = signer };
     }
 
     /// <summary>Restores the content that removals have excluded, or previews the outcome. If there is no such content, nothing is written.</summary>
     /// <param name="removals">The entries of the removals.</param>
-    /// <param name="isMeant">True to restore the content, or false for a preview.</param>
+    /// <param name="commit">True to restore the content, or false for a preview.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">An entry is not a removal, or this device does not belong to an owner.</exception>
-    public async Task<MemberUndo> RestoreTextsAsync(IReadOnlyList<ContentHash> removals, bool isMeant, CancellationToken cancel = default)
+    public async Task<MemberUndo> RestoreTextsAsync(IReadOnlyList<ContentHash> removals, bool commit, CancellationToken cancel = default)
     {
         removals = [.. DecisionsOf(removals).Distinct()];
         IObjectCommand[] commands = [new MemberMessages.RestoreTexts(removals)];
-        var (before, after) = Try(commands);
-        if (!before.Void.Keys.Any(after.Counting.Contains)) return await OutcomeAsync([], before, before).ConfigureAwait(false);
-        if (isMeant) after = await SayAsync(commands, removals, cancel).ConfigureAwait(false);
+        var (before, after) = Simulate(commands);
+        if (!before.Ignored.Keys.Any(after.Counting.Contains)) return await OutcomeAsync([], before, before).ConfigureAwait(false);
+        if (commit) after = await CommitAsync(commands, removals, cancel).ConfigureAwait(false);
         return await OutcomeAsync(removals, before, after).ConfigureAwait(false);
     }
 
-    private (Standing Before, Standing After) Try(IReadOnlyList<IObjectCommand> commands)
+    private (MembershipSnapshot Before, MembershipSnapshot After) Simulate(IReadOnlyList<IObjectCommand> commands)
     {
-        var copy = Copy();
-        var before = Standing.Of(SealedIn(copy));
+        var copy = LoadCopy();
+        var before = MembershipSnapshot.EntriesOf(SealedIn(copy));
         if (copy.Write(commands, device).Refused is { } refused) throw new HhsException(refused.Why);
-        return (before, Standing.Of(SealedIn(copy)));
+        return (before, MembershipSnapshot.EntriesOf(SealedIn(copy)));
     }
 
-    private async Task<Standing> SayAsync(IReadOnlyList<IObjectCommand> commands, IReadOnlyList<ContentHash> undone, CancellationToken cancel)
+    private async Task<MembershipSnapshot> CommitAsync(IReadOnlyList<IObjectCommand> commands, IReadOnlyList<ContentHash> undone, CancellationToken cancel)
     {
         foreach (var command in commands) await handle.RootHandle.ApplyAsync(command, cancel).ConfigureAwait(false);
-        await StoreAsync().ConfigureAwait(false);
-        var obj = SealedIn(Copy());
+        await FlushAsync().ConfigureAwait(false);
+        var obj = SealedIn(LoadCopy());
         var log = obj.Scope.Log;
         var judge = obj.JudgeFrom(log.FrontierVersion);
         foreach (var hash in undone)
@@ -112,31 +112,31 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
             if (!log.TryIndex(hash, out int entry) || !judge.IsUndone(entry))
                 throw HhsException.Invalid($"entry {hash} is not undone: this device was removed meanwhile");
         }
-        int said = obj.Within(log.FrontierVersion, SealedTags.Undone, undone[^1].ToString())[^1];
-        return Standing.Of(obj) with { Entry = log.HashOf(said) };
+        int undoEntry = obj.EntriesTagged(log.FrontierVersion, SealedTags.Undone, undone[^1].ToString())[^1];
+        return MembershipSnapshot.EntriesOf(obj) with { Entry = log.HashOf(undoEntry) };
     }
 
-    private async Task<MemberUndo> OutcomeAsync(IReadOnlyList<ContentHash> undone, Standing before, Standing after)
+    private async Task<MemberUndo> OutcomeAsync(IReadOnlyList<ContentHash> undone, MembershipSnapshot before, MembershipSnapshot after)
     {
         var names = await handle.Host.Notes.NamesAsync(handle).ConfigureAwait(false);
-        ContentHash[] back = [.. before.Void.Keys.Where(after.Counting.Contains)];
-        return new(undone, Members(before), Members(after), back, [.. after.Void.Keys.Where(before.Counting.Contains)])
+        ContentHash[] restored = [.. before.Ignored.Keys.Where(after.Counting.Contains)];
+        return new(undone, Members(before), Members(after), restored, [.. after.Ignored.Keys.Where(before.Counting.Contains)])
         {
             Entry = after.Entry,
-            Writers = [.. back.Select(entry => before.Void[entry]).Distinct().Order(StringComparer.Ordinal).Select(person => KeyId.Parse(person))],
+            Writers = [.. restored.Select(entry => before.Ignored[entry]).Distinct().Order(StringComparer.Ordinal).Select(person => KeyId.Parse(person))],
             Reopened = [.. after.Links.Except(before.Links).Select(link => KeyId.Parse(link))],
         };
 
-        ObjectMember[] Members(Standing standing) => [.. standing.Members.Select(one => ObjectMember.Of(one).Named(names))];
+        ObjectMember[] Members(MembershipSnapshot standing) => [.. standing.Members.Select(one => ObjectMember.Of(one).Named(names))];
     }
 
     private static IReadOnlyList<Undoable> AllIn(SealedObject obj)
     {
         var log = obj.Scope.Log;
         var judge = obj.JudgeFrom(log.FrontierVersion);
-        return [.. obj.Within(log.FrontierVersion, SealedTags.Plain.Key, SealedTags.Plain.Value).Reverse().Where(entry => entry > 0)
+        return [.. obj.EntriesTagged(log.FrontierVersion, SealedTags.Plain.Key, SealedTags.Plain.Value).Reverse().Where(entry => entry > 0)
             .Select(entry => (Entry: entry, Said: Read(entry)))
-            .Where(one => one.Said.TakesWords || (one.Said.Changes.Count > 0 && !judge.IsUndone(one.Entry))).Select(one => one.Said)];
+            .Where(one => one.Said.NeedsRecoveryPhrase || (one.Said.Changes.Count > 0 && !judge.IsUndone(one.Entry))).Select(one => one.Said)];
 
         Undoable Read(int entry)
         {
@@ -152,11 +152,11 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     }
 
     // Loads an in-memory copy of the object. Writes to the copy are never stored.
-    private LocalObject Copy()
+    private LocalObject LoadCopy()
     {
         var payloads = new PayloadStore(handle.Root, journal, CacheBytes);
-        var replica = StoredReplica.Read(handle.Root, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance);
-        return new(replica, payloads) { AnswersAhead = true, Reader = device };
+        var replica = ReplicaStorage.Load(handle.Root, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance);
+        return new(replica, payloads) { ReadsUnstored = true, DecryptionKey = device };
     }
 
     private static SealedObject SealedIn(LocalObject copy) =>
@@ -164,8 +164,8 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
 
     // Device cards cannot be undone. A revocation can be undone only if the recovery phrase wrote its entry, and that only restores concurrent writes:
     // the device stays revoked. Source: docs/protocol/private.md#rights.
-    private static bool CanUndo(Change change, string author) => change is Change.Gives or Change.Takes or Change.Opens or Change.Closes
-        || (change is Change.Strikes(var strike) && strike.Person.KeyId.ToString() == author);
+    private static bool CanUndo(Change change, string author) => change is Change.GrantRight or Change.Takes or Change.OpenLink or Change.Closes
+        || (change is Change.Strikes(var revocation) && revocation.Person.KeyId.ToString() == author);
 
     private const int CacheBytes = 16 << 20;
 
@@ -179,20 +179,21 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         /// <summary>
         /// Whether the entry revokes a device. Undoing it needs an owner's recovery phrase, and can be repeated for changes that arrive later.
         /// </summary>
-        public bool TakesWords => Changes.Any(change => change is Change.Strikes);
+        public bool NeedsRecoveryPhrase => Changes.Any(change => change is Change.Strikes);
     }
 
     // Snapshot of the members, the open invitations, the content entries that count, and the ignored content entries with their authors.
-    private sealed record Standing(MemberList.Listed[] Members, string[] Links, HashSet<ContentHash> Counting, Dictionary<ContentHash, string> Void)
+    private sealed record MembershipSnapshot(MemberList.Listed[] Members, string[] Links, HashSet<ContentHash> Counting,
+        Dictionary<ContentHash, string> Ignored)
     {
         public ContentHash? Entry { get; init; }   // The undo entry, once it is written.
 
-        public static Standing Of(SealedObject obj)
+        public static MembershipSnapshot EntriesOf(SealedObject obj)
         {
             var log = obj.Scope.Log;
             var at = log.FrontierVersion;
             var contents = Enumerable.Range(0, log.Count).Where(entry => obj.EntryAt(entry).Content is not null).ToLookup(obj.JudgeFrom(at).Counts);
-            return new(MemberList.Of(obj, at).Persons, [.. new Roster(obj, at).Links.Where(link => link.IsOpen).Select(link => link.Id)],
+            return new(MemberList.Of(obj, at).Persons, [.. new MemberRoster(obj, at).Links.Where(link => link.IsOpen).Select(link => link.Id)],
                 [.. contents[true].Select(log.HashOf)], contents[false].ToDictionary(log.HashOf, entry => PersonOf(obj, entry)));
         }
     }

@@ -16,10 +16,10 @@ internal interface IMemberCommand : IObjectCommand
     /// <param name="on">Returns the version that the next entry is based on.</param>
     /// <param name="why">The reason if the command is refused.</param>
     /// <returns>The payloads, an empty sequence if nothing needs to change, or null if the command is refused.</returns>
-    IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why);
+    IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why);
 
     Literal? IObjectCommand.Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-        ObjectTypes.Refuse(MemberMessages.Open, out why);
+        CommandHelpers.Refuse(MemberMessages.NotPrivate, out why);
 }
 
 /// <summary>Commands and queries for the members of a private object and their rights.</summary>
@@ -37,9 +37,9 @@ internal static class MemberMessages
         public MemberSecret? By { get; init; }
 
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
-            Change[] read = [.. All.Items.ToArray().Select(change => Change.Read(change, isJudged: true)).OfType<Change>()];
+            Change[] read = [.. All.Items.ToArray().Select(change => Change.Read(change, isVerified: true)).OfType<Change>()];
             why = read.Length == All.Items.Length ? default : new(RejectCode.InvalidOperation, "a membership change is malformed");
             return why == default ? (By is null ? members : new(members.Sealed, By)).Entries(null, read, on) : null;
         }
@@ -51,11 +51,11 @@ internal static class MemberMessages
     public sealed record LetIn(Card Card, Right Right) : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             string person = Card.Person.KeyId.ToString();
             if (Right is < Right.Read or > Right.Manage) return Refuse("a user can be added as a reader, a writer or a manager", out why);
-            if (!new Roster(members.Sealed, on()).IsStruck(Card)) return Add(members, on, person, [Card], Right, out why);
+            if (!new MemberRoster(members.Sealed, on()).IsDeviceRevoked(Card)) return Add(members, on, person, [Card], Right, out why);
             return Refuse($"nobody is added: the card is of the device {Card.Device.KeyId}, which {person} has removed. Ask for a new card", out why);
         }
     }
@@ -66,17 +66,17 @@ internal static class MemberMessages
     public sealed record LetInKnown(string Key, Right Right) : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             var (obj, at) = (members.Sealed, on());
-            var roster = new Roster(obj, at);
+            var roster = new MemberRoster(obj, at);
             if (roster.PersonOf(Key) is not { } person) return Refuse($"nobody is added: {roster.Describe(Key)}. Ask for a card", out why);
             Change.Joins[] joins = [.. roster.JoinsOf(Key).Where(join => join.Card.Person.KeyId.ToString() == person)];
             var right = Right > Right.None ? Right : joins.Select(join => join.Right).DefaultIfEmpty(Right.Write).Max();
             // An existing member's extra device that joined too late may be stolen. So that device is added only if the caller passes its own key.
             var judge = obj.JudgeFrom(at);
-            bool isMeant = person != Key || !roster.IsAdded(person);
-            var cards = joins.Select(join => join.Card).Where(card => isMeant || judge.DeviceOf(card.Device.KeyId.ToString(), at) is not null);
+            bool isExplicit = person != Key || !roster.IsAdded(person);
+            var cards = joins.Select(join => join.Card).Where(card => isExplicit || judge.DeviceOf(card.Device.KeyId.ToString(), at) is not null);
             return Add(members, on, person, [.. cards.DistinctBy(card => card.Device.KeyId)], right, out why);
         }
     }
@@ -87,36 +87,37 @@ internal static class MemberMessages
     public sealed record BringAlong(Literal.Array Strikes, string Device) : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             why = default;
             var (obj, at) = (members.Sealed, on());
-            var known = Strikes.Items.ToArray().Select(strike => DeviceRevocation.Read(strike, isJudged: true)).OfType<DeviceRevocation>();
-            Change[] missing = [.. known.Where(IsMissing).DistinctBy(strike => strike.Device).Select(strike => new Change.Strikes(strike))];
+            var known = Strikes.Items.ToArray().Select(revocation => DeviceRevocation.Read(revocation, isVerified: true)).OfType<DeviceRevocation>();
+            Change[] missing = [.. known.Where(IsMissing).DistinctBy(revocation => revocation.Device).Select(revocation => new Change.Strikes(revocation))];
             return missing.Length == 0 ? [] : members.Entries(null, missing, on);
 
-            bool IsMissing(DeviceRevocation strike) => strike.Device != members.Own.Id
-                && (strike.Device == Device || obj.CardOf(strike.Device, at)?.Person.Equals(strike.Person) == true)
-                && obj.Within(at, SealedTags.Struck, SealedTags.StruckBy(strike.Device, strike.Person.KeyId.ToString())).Count == 0;
+            bool IsMissing(DeviceRevocation revocation) => revocation.Device != members.WritingKey.Id
+                && (revocation.Device == Device || obj.CardOf(revocation.Device, at)?.Person.Equals(revocation.Person) == true)
+                && obj.EntriesTagged(at, SealedTags.RevokedDevice,
+                    SealedTags.RevokedDeviceValue(revocation.Device, revocation.Person.KeyId.ToString())).Count == 0;
         }
 
         /// <summary>Creates the command for the given revocations.</summary>
         public static BringAlong Of(IEnumerable<DeviceRevocation> strikes, string device = "") =>
-            new(new([.. strikes.Select(strike => (Literal)strike.Map)]), device);
+            new(new([.. strikes.Select(revocation => (Literal)revocation.Map)]), device);
     }
 
     /// <summary>
-    /// Command that restores the content that removals have excluded, without changing any member's current right. See <see cref="LateTexts"/>.
+    /// Command that restores the content that removals have excluded, without changing any member's current right. See <see cref="LateTextRecovery"/>.
     /// </summary>
     /// <param name="Removals">The entries of the removals.</param>
     public sealed record RestoreTexts(IReadOnlyList<ContentHash> Removals) : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             var (obj, at) = (members.Sealed, on());
-            if (obj.JudgeFrom(at).Of(members.Own.Id, at) < Right.Own) return Refuse("only an owner can restore late changes: ask an owner", out why);
-            if (new LateTexts(obj, at).Plan(Removals, out string? not) is not { } plan) return Refuse(not!, out why);
+            if (obj.JudgeFrom(at).Of(members.WritingKey.Id, at) < Right.Own) return Refuse("only an owner can restore late changes: ask an owner", out why);
+            if (new LateTextRecovery(obj, at).Plan(Removals, out string? reason) is not { } plan) return Refuse(reason!, out why);
             why = default;
             return plan.SelectMany(changes => members.Entries(null, changes, on));
         }
@@ -129,7 +130,7 @@ internal static class MemberMessages
         public string? Only { get; init; }
 
         /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => target is SealedObject obj ? MemberList.Of(obj, at, Only) : Open;
+        public object Answer(ReplicatedObject target, DagVersion at) => target is SealedObject obj ? MemberList.Of(obj, at, Only) : NotPrivate;
     }
 
     /// <summary>
@@ -140,12 +141,13 @@ internal static class MemberMessages
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => (IReadOnlyList<Literal?>)
-            [.. Entries.Select(hash => target.Scope.Log.TryIndex(hash, out int entry) && target.Scope.PayloadOf(entry) is { Count: > 0 } said ? said : null)];
+            [.. Entries.Select(hash =>
+                target.Scope.Log.TryIndex(hash, out int entry) && target.Scope.PayloadOf(entry) is { Count: > 0 } payload ? payload : null)];
     }
 
     /// <summary>Rejection of a member command or query on an object that is not private.</summary>
-    public static readonly Reject Open = new(RejectCode.InvalidOperation,
-        $"the object is not private, so it has no members: anybody with its id can read it. {Advice.CreatePrivate}");
+    public static readonly Reject NotPrivate = new(RejectCode.InvalidOperation,
+        $"the object is not private, so it has no members: anybody with its id can read it. {MessageHints.CreatePrivate}");
 
     /// <summary>Sets the reason for refusing a command, and returns null.</summary>
     public static IEnumerable<Literal.Map>? Refuse(string detail, out Reject why)
@@ -154,18 +156,18 @@ internal static class MemberMessages
         return null;
     }
 
-    private static IEnumerable<Literal.Map> Add(MemberSide members, Func<DagVersion> on, string person, Card[] cards, Right right, out Reject why)
+    private static IEnumerable<Literal.Map> Add(MemberView members, Func<DagVersion> on, string person, Card[] cards, Right right, out Reject why)
     {
         why = default;
         var (obj, at) = (members.Sealed, on());
         var judge = obj.JudgeFrom(at);
         var changes = new List<Change>();
         // Grant a guest the right explicitly, because a right from an invitation ends if that invitation turns out to have been closed.
-        bool isGuest = judge.Of(members.Own.Id, at) >= Right.Manage && !obj.Owners.ContainsKey(person) && !new Roster(obj, at).IsAdded(person);
-        if (isGuest || judge.OfPerson(person, at) < right || Reader.IsBackByChance(obj, person, at)) changes.Add(new Change.Gives(person, right));
+        bool isGuest = judge.Of(members.WritingKey.Id, at) >= Right.Manage && !obj.Owners.ContainsKey(person) && !new MemberRoster(obj, at).IsAdded(person);
+        if (isGuest || judge.OfPerson(person, at) < right || KeyRecipient.IsRemovalVoid(obj, person, at)) changes.Add(new Change.GrantRight(person, right));
         // Add only the missing cards. A former member's card is still in the log, but a guest has none.
         var missing = cards.Where(card => judge.DeviceOf(card.Device.KeyId.ToString(), at) != (person, Right.Own));
-        return members.Entries(null, [.. changes, .. missing.Select(card => new Change.Brings(card))], on);
+        return members.Entries(null, [.. changes, .. missing.Select(card => new Change.AddDevice(card))], on);
     }
 }
 
@@ -186,19 +188,19 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
     public Listed? Member(string key) => Find(Persons, key);
 
     /// <summary>Returns the member, late guest or former member who has the given user or device key, or null.</summary>
-    public Listed? Anybody(string key) => Find(Persons, key) ?? Find([.. Late, .. Former], key);
+    public Listed? AnyKnown(string key) => Find(Persons, key) ?? Find([.. Late, .. Former], key);
 
     public static MemberList Of(SealedObject obj, DagVersion at, string? only = null)
     {
-        var (judge, roster) = (obj.JudgeFrom(at), new Roster(obj, at));
+        var (judge, roster) = (obj.JudgeFrom(at), new MemberRoster(obj, at));
         string[] Named(string key) => [.. obj.Scope.TagsWithKey(key).Select(tag => tag.Value).Distinct()];
         var named = only is null ? Named(SealedTags.Device).Concat(Named(SealedTags.Guest)).Distinct() : obj.DevicesNamedBy(only, at);
         var devices = named.ToLookup(id => judge.DeviceOf(id, at)?.Person);
         var persons = only is null ? obj.Owners.Keys.Concat(Named(SealedTags.RightOf(Right.Read))).Distinct() : [only];
-        var extras = roster.Extras;
+        var extras = roster.ExcessGuests;
         Listed[] all = [.. persons.Order(StringComparer.Ordinal).Select(ListedOf)];
-        Listed[] late = [.. roster.Late.GroupBy(join => join.Card.Person.KeyId.ToString()).OrderBy(of => of.Key, StringComparer.Ordinal).Select(LateOf)];
-        var former = all.Where(one => one.Right == Right.None && obj.Within(at, SealedTags.Person, one.Person).Count > 0);
+        Listed[] late = [.. roster.LateJoins.GroupBy(join => join.Card.Person.KeyId.ToString()).OrderBy(of => of.Key, StringComparer.Ordinal).Select(LateOf)];
+        var former = all.Where(one => one.Right == Right.None && obj.EntriesTagged(at, SealedTags.Person, one.Person).Count > 0);
         return new([.. all.Where(one => one.Right > Right.None)])
         {
             Late = late, Former = [.. former.ExceptBy(late.Select(one => one.Person), one => one.Person)],
@@ -206,7 +208,7 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
 
         Listed ListedOf(string person) => new(person, judge.OfPerson(person, at), [.. devices[person].Order(StringComparer.Ordinal)])
         {
-            IsShutOut = Reader.IsBackByChance(obj, person, at), IsExtra = extras.Contains(person),
+            IsShutOut = KeyRecipient.IsRemovalVoid(obj, person, at), IsExtra = extras.Contains(person),
         };
 
         static Listed LateOf(IGrouping<string, Change.Joins> joins) => new(joins.Key, joins.Max(join => join.Right),
@@ -219,10 +221,10 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
     /// <summary>Person with a right and a list of devices.</summary>
     public sealed record Listed(string Person, Right Right, string[] Devices)
     {
-        /// <summary>Whether the member gets no new keys. See <see cref="Reader.IsBackByChance"/>.</summary>
+        /// <summary>Whether the member gets no new keys. See <see cref="KeyRecipient.IsRemovalVoid"/>.</summary>
         public bool IsShutOut { get; init; }
 
-        /// <summary>Whether the member joined by an invitation that more people used than it was for. See <see cref="Roster.Extras"/>.</summary>
+        /// <summary>Whether the member joined by an invitation that more people used than it was for. See <see cref="MemberRoster.ExcessGuests"/>.</summary>
         public bool IsExtra { get; init; }
     }
 }

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Objects;
 /// <param name="local">The object. If it is not private, no upkeep is ever scheduled.</param>
 /// <param name="setup">The driver's settings.</param>
 /// <param name="carryOut">Carries out each effect.</param>
-internal sealed class MemberUpkeep(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut)
+internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> carryOut)
 {
     private GuestWarnings? _guests;
 
@@ -20,20 +20,20 @@ internal sealed class MemberUpkeep(LocalObject local, ReplicaSetup setup, Action
     public bool IsScheduled { get; private set; }
 
     /// <summary>True if the object is private and peers can connect.</summary>
-    public bool MayBeNeeded => !setup.IsAlone && local.Replica.Object is SealedObject;
+    public bool MayBeNeeded => !setup.IsOffline && local.Replica.Object is SealedObject;
 
     /// <summary>Arms the timer, unless it is armed already, no peer can connect, or this device has never joined the object.</summary>
     public void Schedule()
     {
-        if (setup.IsAlone || IsScheduled || !local.IsTended) return;
+        if (setup.IsOffline || IsScheduled || !local.HasJoined) return;
         IsScheduled = true;
-        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Upkeep, LinkMessages.Tend.After(setup.Random)));
+        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Upkeep, LinkMessages.Tend.RandomDelay(setup.Random)));
     }
 
     /// <summary>Schedules the upkeep if it would write an entry now.</summary>
     public void ScheduleIfNeeded()
     {
-        if (LinkMessages.Tend.IsOwed(local)) Schedule();
+        if (LinkMessages.Tend.IsPending(local)) Schedule();
     }
 
     /// <summary>Clears <see cref="IsScheduled"/>, and returns its previous value.</summary>
@@ -50,6 +50,6 @@ internal sealed class MemberUpkeep(LocalObject local, ReplicaSetup setup, Action
     {
         var admitted = local.Write([new LinkMessages.Tend()], setup.Identity, admit).Admitted;
         if (admitted.Count > 0) carryOut(new ObjectEffect.Wrote(admitted, By: null));
-        (_guests ??= new(local, carryOut)).Look();
+        (_guests ??= new(local, carryOut)).Check();
     }
 }

@@ -14,7 +14,7 @@ internal static class MoveMessages
     public sealed record Move(ContentHash To) : IMemberCommand
     {
         /// <inheritdoc/>
-        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        public IEnumerable<Literal.Map>? Entries(MemberView members, Func<DagVersion> on, out Reject why)
         {
             why = default;
             return members.Moves.Any(move => move.To == To) ? [] : members.Move(To, on);

@@ -17,7 +17,7 @@ namespace Hhs.Actors.Collections;
 /// </remarks>
 public sealed class CountersMember
 {
-    internal CountersMember(string name, NamedMembers members) => (Name, Counters) = (name, members.CountersBelow(name + Separator));
+    internal CountersMember(string name, NamedMembers members) => (Name, Counters) = (name, members.CountersWithPrefix(name + Separator));
 
     /// <summary>The name of the group, which prefixes the name of each counter.</summary>
     public string Name { get; }
@@ -41,21 +41,23 @@ public sealed class CountersMember
     {
         if (amount == 0) return Add(Add(transaction, key, 1), key, -1);
         var payload = CounterPayloads.Add(amount);
-        return Counters.TryGetValue(Given.NotNull(key), out var counter)
+        return Counters.TryGetValue(ArgumentChecks.NotNull(key), out var counter)
             ? transaction.Do(counter, payload) : transaction.Do(NamedCounters.Operation(NameOf(key), payload));
     }
 
     private Requirement Condition(string key, string kind, long bound)
     {
         string text = bound.ToString(CultureInfo.InvariantCulture);
-        return Counters.TryGetValue(Given.NotNull(key), out var counter) ? counter.Condition(kind, text) : NamedCounters.Condition(NameOf(key), kind, text);
+        return Counters.TryGetValue(ArgumentChecks.NotNull(key), out var counter)
+            ? counter.Condition(kind, text)
+            : NamedCounters.Condition(NameOf(key), kind, text);
     }
 
     private string NameOf(string key)
     {
-        int most = SpaceFormats.NameUnitsMax - Name.Length - 1;
-        if (key.Length > 0 && key.Length <= most && Surrogates.FirstLone(key) < 0) return Name + Separator + key;
-        string why = $"'{Surrogates.Replace(Reject.Excerpt(key))}' cannot be a key of {Name}: a key has 1 to {most} characters of valid UTF-16";
+        int maxLength = SpaceFormats.NameUnitsMax - Name.Length - 1;
+        if (key.Length > 0 && key.Length <= maxLength && Surrogates.FirstLone(key) < 0) return Name + Separator + key;
+        string why = $"'{Surrogates.Replace(Reject.Excerpt(key))}' cannot be a key of {Name}: a key has 1 to {maxLength} characters of valid UTF-16";
         throw new HhsException(new(RejectCode.InvalidOperation, why));
     }
 
@@ -68,7 +70,7 @@ public static class SpaceCounters
     /// <summary>Adds to the total of a key. Adding 0 creates the key's counter, so that other nodes can use it.</summary>
     /// <exception cref="HhsException">The key is empty, too long, or not valid UTF-16.</exception>
     public static Transaction Increment(this Transaction transaction, CountersMember counters, string key, long amount = 1) =>
-        Given.NotNull(counters).Add(Given.NotNull(transaction), key, amount);
+        ArgumentChecks.NotNull(counters).Add(ArgumentChecks.NotNull(transaction), key, amount);
 
     /// <summary>Subtracts from the total of a key. To prevent a negative total, also require <see cref="CountersMember.AtLeast"/>.</summary>
     /// <exception cref="HhsException">The key is empty, too long, or not valid UTF-16.</exception>
@@ -79,7 +81,7 @@ public static class SpaceCounters
     /// <exception cref="HhsException">The key's counter is not in the snapshot.</exception>
     public static long ValueOf(this SpaceSnapshot snapshot, CountersMember counters, string key)
     {
-        var counter = Given.NotNull(counters).Counters.GetValueOrDefault(Given.NotNull(key))
+        var counter = ArgumentChecks.NotNull(counters).Counters.GetValueOrDefault(ArgumentChecks.NotNull(key))
             ?? snapshot.Members.OfType<CounterMember>().FirstOrDefault(added => counters.KeyOf(added.Name) == key);
         return counter is null ? 0 : long.CreateSaturating(snapshot.ValueOf(counter));
     }
@@ -88,7 +90,7 @@ public static class SpaceCounters
     public static IReadOnlyDictionary<string, long> ValuesOf(this SpaceSnapshot snapshot, CountersMember counters)
     {
         var totals = new SortedDictionary<string, long>(StringComparer.Ordinal);
-        foreach (var (key, counter) in new CountersMember(Given.NotNull(counters).Name, new(snapshot.Members)).Counters)
+        foreach (var (key, counter) in new CountersMember(ArgumentChecks.NotNull(counters).Name, new(snapshot.Members)).Counters)
             totals.Add(key, long.CreateSaturating(snapshot.ValueOf(counter)));
         return totals;
     }

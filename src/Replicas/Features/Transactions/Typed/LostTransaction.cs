@@ -36,21 +36,21 @@ public sealed class LostTransaction<T> where T : class
     /// </summary>
     public IReadOnlyList<TItem> ItemsOf<TItem>(Func<T, LogMember<TItem>> log) where TItem : notnull
     {
-        var member = Given.NotNull(log)(_members);
+        var member = ArgumentChecks.NotNull(log)(_members);
         return Readable(member.Format, PayloadsFor(member.Log).Select(append => append["value"]).OfType<Literal>());
     }
 
     /// <summary>Returns the items that the transaction would have inserted into a list.</summary>
     public IReadOnlyList<TItem> ItemsOf<TItem>(Func<T, ListMember<TItem>> list) where TItem : notnull
     {
-        var member = Given.NotNull(list)(_members);
+        var member = ArgumentChecks.NotNull(list)(_members);
         return Readable(member.Format, PayloadsFor(member.List).SelectMany(insert => (insert["items"] as Literal.Array)?.Items.ToArray() ?? []));
     }
 
     /// <summary>Returns the complete map items that the transaction would have added or changed, as its author saw them after writing it.</summary>
     public IReadOnlyDictionary<string, TItem> ItemsOf<TItem>(Func<T, MapMember<TItem>> map) where TItem : notnull
     {
-        var member = Given.NotNull(map)(_members);
+        var member = ArgumentChecks.NotNull(map)(_members);
         var items = new Dictionary<string, TItem>(StringComparer.Ordinal);
         foreach (var item in StoredItem.From(_lost.Maps.Where(written => written.Member == member.Record.Id).SelectMany(written => written.Fields)))
             if (member.Format.TryRead(item, out var value, out _)) items.Add(item.Key, value);
@@ -60,7 +60,7 @@ public sealed class LostTransaction<T> where T : class
     /// <summary>Returns the amounts that the transaction would have added to counters, by key. A decrement is negative.</summary>
     public IReadOnlyDictionary<string, long> AmountsOf(Func<T, CountersMember> counters)
     {
-        var member = Given.NotNull(counters)(_members);
+        var member = ArgumentChecks.NotNull(counters)(_members);
         var amounts = new Dictionary<string, long>(StringComparer.Ordinal);
         foreach (var (counter, payload) in Account.Operations)
         {

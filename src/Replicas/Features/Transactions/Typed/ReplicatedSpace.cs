@@ -18,7 +18,7 @@ namespace Hhs.Actors.Collections;
 internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Func<CancellationToken, Task<PublicKey>> ownKey, SpaceShape<T> shape)
     : IReplicatedSpace<T> where T : class
 {
-    private NamedObject? _named;
+    private CollectionObject? _named;
     private SpaceHandle? _space;
 
     /// <summary>Creates or finds the space, and adds its members. It also succeeds if a joined space or its members have not arrived yet.</summary>
@@ -29,7 +29,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         {
             await MembersAsync(cancel).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (IsYetToCome(refused))
+        catch (HhsException refused) when (IsNotSyncedYet(refused))
         {
             // The space and its members will arrive by sync.
         }
@@ -39,23 +39,23 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         Action<T, Transaction> build, OnConflict onConflict = OnConflict.Review, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(build);
-        var (space, members) = await CompleteAsync(cancel).ConfigureAwait(false);
+        var (space, members) = await EnsureMembersAsync(cancel).ConfigureAwait(false);
         return await space.TransactAsync(transaction => build(shape.Make(members), transaction), onConflict, cancel).ConfigureAwait(false);
     }
 
-    public async Task<T> MembersAsync(CancellationToken cancel = default) => shape.Make((await CompleteAsync(cancel).ConfigureAwait(false)).Members);
+    public async Task<T> MembersAsync(CancellationToken cancel = default) => shape.Make((await EnsureMembersAsync(cancel).ConfigureAwait(false)).Members);
 
     public async Task<TResult> ReadAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(read);
-        var (space, _) = await CompleteAsync(cancel).ConfigureAwait(false);
+        var (space, _) = await EnsureMembersAsync(cancel).ConfigureAwait(false);
         var snapshot = await space.ReadAsync([], cancel).ConfigureAwait(false);
         return read(shape.Make(new(snapshot.Members)), snapshot);
     }
 
     public async Task<IReadOnlyDictionary<string, long>> ReadAsync(Func<T, CountersMember> counters, CancellationToken cancel = default)
     {
-        var (space, member) = await ChooseAsync(counters, cancel).ConfigureAwait(false);
+        var (space, member) = await SelectMemberAsync(counters, cancel).ConfigureAwait(false);
         // Reading an empty list of members would read all members.
         if (member.Counters.Count == 0) return new Dictionary<string, long>(StringComparer.Ordinal);
         return (await space.ReadAsync([.. member.Counters.Values], cancel).ConfigureAwait(false)).ValuesOf(member);
@@ -64,19 +64,19 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     public async Task<IReadOnlyDictionary<string, TItem>> ReadAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default)
         where TItem : notnull
     {
-        var (space, member) = await ChooseAsync(map, cancel).ConfigureAwait(false);
+        var (space, member) = await SelectMemberAsync(map, cancel).ConfigureAwait(false);
         return (await space.ReadAsync([member.Record], cancel).ConfigureAwait(false)).ItemsOf(member);
     }
 
     public async Task<IReadOnlyList<TItem?>> ReadAsync<TItem>(Func<T, ListMember<TItem>> list, CancellationToken cancel = default) where TItem : notnull
     {
-        var (space, member) = await ChooseAsync(list, cancel).ConfigureAwait(false);
+        var (space, member) = await SelectMemberAsync(list, cancel).ConfigureAwait(false);
         return (await space.ReadAsync([member.List], cancel).ConfigureAwait(false)).ItemsOf(member);
     }
 
     public async Task<IReadOnlyList<TItem?>> ReadAsync<TItem>(Func<T, LogMember<TItem>> log, CancellationToken cancel = default) where TItem : notnull
     {
-        var (space, member) = await ChooseAsync(log, cancel).ConfigureAwait(false);
+        var (space, member) = await SelectMemberAsync(log, cancel).ConfigureAwait(false);
         return (await space.ReadAsync([member.Log], cancel).ConfigureAwait(false)).ItemsOf(member);
     }
 
@@ -84,7 +84,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     {
         ArgumentOutOfRangeException.ThrowIfNegative(skip);
         ArgumentOutOfRangeException.ThrowIfNegative(most);
-        var (space, _) = await CompleteAsync(cancel).ConfigureAwait(false);
+        var (space, _) = await EnsureMembersAsync(cancel).ConfigureAwait(false);
         var lost = await space.Object.AskAsync<ReviewMessages.Lost[]>(new ReviewMessages.GetLost(skip, most), null, cancel).ConfigureAwait(false);
         // Read the members again, so that they include every member that the result refers to.
         var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
@@ -98,10 +98,10 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
 
     public async IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var named = await NamedAsync(cancel).ConfigureAwait(false);
-        await foreach (var review in LiveQuery.RepeatAsync(NewsAsync, TryReviewAsync, AreSame, cancel).ConfigureAwait(false)) yield return review;
+        var named = await GetNamedObjectAsync(cancel).ConfigureAwait(false);
+        await foreach (var review in LiveQuery.RepeatAsync(ChangesAsync, TryReviewAsync, AreSame, cancel).ConfigureAwait(false)) yield return review;
 
-        IAsyncEnumerable<object> NewsAsync(CancellationToken stop) => named.ChangesAsync<object>(new ReviewMessages.Touched(), withAll: true, stop);
+        IAsyncEnumerable<object> ChangesAsync(CancellationToken stop) => named.ChangesAsync<object>(new ReviewMessages.Touched(), withAll: true, stop);
 
         static bool AreSame(IReadOnlyList<LostTransaction<T>> a, IReadOnlyList<LostTransaction<T>> b) =>
             a.Select(lost => (lost.Entry, lost.Reason)).SequenceEqual(b.Select(lost => (lost.Entry, lost.Reason)));
@@ -110,14 +110,15 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     public async Task<string> InviteAsync(CancellationToken cancel = default)
     {
         await OpenAsync(cancel).ConfigureAwait(false);   // In a cluster this can be the first call, and the guest needs the members.
-        return await (await NamedAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
+        return await (await GetNamedObjectAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
     }
 
     public async Task JoinAsync(string invitation, CancellationToken cancel = default)
     {
         if (ObjectInvitations.Read(invitation).TypeName == SealedType.Id)
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a private object, but the space '{name}' cannot be private"));
-        await (await NamedAsync(cancel).ConfigureAwait(false)).JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
+        await (await GetNamedObjectAsync(cancel).ConfigureAwait(false))
+            .JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
     }
 
     public async Task<SpaceHandle> SpaceAsync(CancellationToken cancel = default)
@@ -125,7 +126,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         var space = await HandleAsync(cancel).ConfigureAwait(false);
         try
         {
-            await space.LearnCreateAsync(cancel).ConfigureAwait(false);
+            await space.LoadCreateAsync(cancel).ConfigureAwait(false);
         }
         catch (ObjectNotHereException)
         {
@@ -140,21 +141,21 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         {
             return await ReviewAsync(cancel: cancel).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (IsYetToCome(refused))
+        catch (HhsException refused) when (IsNotSyncedYet(refused))
         {
             return null;   // The arrival of the space or its members triggers the query again.
         }
     }
 
-    private async Task<(SpaceHandle Space, TMember Member)> ChooseAsync<TMember>(Func<T, TMember> choose, CancellationToken cancel)
+    private async Task<(SpaceHandle Space, TMember Member)> SelectMemberAsync<TMember>(Func<T, TMember> selector, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(choose);
-        var (space, members) = await CompleteAsync(cancel).ConfigureAwait(false);
-        return (space, choose(shape.Make(members)));
+        ArgumentNullException.ThrowIfNull(selector);
+        var (space, members) = await EnsureMembersAsync(cancel).ConfigureAwait(false);
+        return (space, selector(shape.Make(members)));
     }
 
     // Returns the space and its members, after adding any declared members that are missing.
-    private async Task<(SpaceHandle Space, NamedMembers Members)> CompleteAsync(CancellationToken cancel)
+    private async Task<(SpaceHandle Space, NamedMembers Members)> EnsureMembersAsync(CancellationToken cancel)
     {
         var space = await HandleAsync(cancel).ConfigureAwait(false);
         var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
@@ -166,22 +167,22 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     // Resolve the name on each call, because a join assigns the name to another space.
     private async Task<SpaceHandle> HandleAsync(CancellationToken cancel)
     {
-        var target = await (await NamedAsync(cancel).ConfigureAwait(false)).OpenAsync(cancel).ConfigureAwait(false);
+        var target = await (await GetNamedObjectAsync(cancel).ConfigureAwait(false)).OpenAsync(cancel).ConfigureAwait(false);
         return _space is { } known && known.Object == target ? known : _space = new(target, null);
     }
 
-    private async Task<NamedObject> NamedAsync(CancellationToken cancel)
+    private async Task<CollectionObject> GetNamedObjectAsync(CancellationToken cancel)
     {
         if (_named is { } known) return known;
         var creator = await ownKey(cancel).ConfigureAwait(false);
         return _named = new(name, SpaceType.Id, seed => SpacePayloads.Create(new() { Seed = seed, Creators = [creator] }), objects)
         {
-            Hidden = count => $"'{name}' has {count} transactions of its own, which joining would hide. Two spaces never merge: "
+            DescribeHiddenData = count => $"'{name}' has {count} transactions of its own, which joining would hide. Two spaces never merge: "
                 + "let the other node join this one, join under another name, or start with an empty data folder",
         };
     }
 
-    private static bool IsYetToCome(HhsException refused) => refused is ObjectNotHereException || refused.Why == NamedMemberMessages.NoCreator;
+    private static bool IsNotSyncedYet(HhsException refused) => refused is ObjectNotHereException || refused.Why == NamedMemberMessages.NotCreator;
 
     private const string Advice = "run this version of the app there, and let the two nodes sync";
 }

@@ -32,7 +32,7 @@ internal static class ReviewMessages
             {
                 var keys = map.SelectMany(done => RecordPayloads.FieldsOf(done.Payload)).Select(KeyOf).ToHashSet(StringComparer.Ordinal);
                 var record = (RecordState)space.Settle(space.Scope.Log.VersionOf(entry)).Member(map.Key)!;
-                var fields = record.Held().Where(field => keys.Contains(KeyOf(field.Key))).Select(field => new RecordField(field.Key, field.Value));
+                var fields = record.FieldsWithValues().Where(field => keys.Contains(KeyOf(field.Key))).Select(field => new RecordField(field.Key, field.Value));
                 written.Add(new(map.Key, [.. fields]));
             }
             return new(account, [.. written]);

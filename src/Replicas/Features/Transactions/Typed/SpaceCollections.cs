@@ -35,7 +35,7 @@ public static class SpaceCollections
         JsonTypeInfo<T>? type = null,
         IReadOnlyDictionary<string, string>? requires = null) where T : notnull
     {
-        var format = new ItemSerializer<T>(type).ForListOfSpace();   // Check the item type first, because a member cannot be removed.
+        var format = new ItemSerializer<T>(type).RequireNoVersion();   // Check the item type first, because a member cannot be removed.
         return new(await space.AddListAsync(name, requires).ConfigureAwait(false), format);
     }
 
@@ -64,7 +64,7 @@ public static class SpaceCollections
 
     /// <summary>Adds an item, or writes the changed properties if the item exists.</summary>
     public static Transaction Put<T>(this Transaction transaction, MapMember<T> map, string key, T item) where T : notnull =>
-        transaction.Do(new SpaceOperation(map.Record.Id, new PutItem(map.Format.Write(key, item), map.Format.IsWhole)));
+        transaction.Do(new SpaceOperation(map.Record.Id, new PutItem(map.Format.Write(key, item), map.Format.ReplacesAllProperties)));
 
     /// <summary>
     /// Writes one property of an existing item: <c>Set(products, "pen", p => p.Stock, 4)</c>. To ensure that the item exists, also require <c>Has(key)</c>.
@@ -78,13 +78,13 @@ public static class SpaceCollections
     {
         ArgumentNullException.ThrowIfNull(key);
         var (names, write) = map.Format.Property(property);
-        return map.Format.TellsCaseApart ? transaction.Set(map.Record, StoredItem.Field(key, names[0]), write(value))
+        return map.Format.IsCaseSensitive ? transaction.Set(map.Record, StoredItem.Field(key, names[0]), write(value))
             : transaction.Do(new SpaceOperation(map.Record.Id, new SetProperty(key, names[0], write(value))));
     }
 
     /// <summary>Removes an item.</summary>
     public static Transaction Remove<T>(this Transaction transaction, MapMember<T> map, string key) where T : notnull =>
-        transaction.Remove(map.Record, StoredItem.Field(Given.NotNull(key), ""));
+        transaction.Remove(map.Record, StoredItem.Field(ArgumentChecks.NotNull(key), ""));
 
     /// <summary>Inserts items into a list. The index refers to the list before the transaction, and -1 means the end.</summary>
     public static Transaction Insert<T>(this Transaction transaction, ListMember<T> list, int index, params IReadOnlyList<T> items) where T : notnull =>
@@ -137,7 +137,7 @@ public static class SpaceCollections
             foreach (var part in ItemBatches.Of([IsWhole || now.Itself is null ? Item.WithoutOthers(now.Names) : Item]))
             {
                 var fields = new List<(string, Literal)>();
-                now.Write(part[0], fields, room: 0);
+                now.Write(part[0], fields, inlineCapacity: 0);
                 yield return RecordPayloads.Set([.. fields]);
             }
         }

@@ -64,12 +64,13 @@ internal sealed class SpaceShape<T> where T : class
 
     // Prefer the oldest name that exists in the space, so that all versions of the app write to the same member.
     private static string NameIn(NamedMembers members, string[] names, Kind kind) => names.Length == 1 ? names[0]
-        : names.LastOrDefault(name => kind.Create is null ? members.CountersBelow(name + CountersMember.Separator).Count > 0 : members.Has(name), names[0]);
+        : names.LastOrDefault(name =>
+            kind.Create is null ? members.CountersWithPrefix(name + CountersMember.Separator).Count > 0 : members.Has(name), names[0]);
 
     private static string[] NamesOf(ParameterInfo parameter)
     {
         const int UnitsMax = SpaceFormats.NameUnitsMax - 2;   // A counter's name also needs a separator and a key of at least one character.
-        if (parameter.Name!.Length > UnitsMax) throw Wrong(parameter, $"has a name of more than {UnitsMax} characters");
+        if (parameter.Name!.Length > UnitsMax) throw InvalidParameter(parameter, $"has a name of more than {UnitsMax} characters");
         var former = parameter.GetCustomAttribute<FormerNamesAttribute>() ?? typeof(T).GetProperty(parameter.Name)?.GetCustomAttribute<FormerNamesAttribute>();
         return [parameter.Name, .. former?.Names ?? []];
     }
@@ -77,30 +78,31 @@ internal sealed class SpaceShape<T> where T : class
     private Kind KindOf(ParameterInfo parameter)
     {
         var type = parameter.ParameterType;
-        if (Plain.TryGetValue(type, out var plain)) return plain;
-        if (!type.IsGenericType || !Typed.TryGetValue(type.GetGenericTypeDefinition(), out string? maker))
-            throw Wrong(parameter, $"is a {type.Name}: take MapMember<T>, ListMember<T>, LogMember<T>, {string.Join(", ", Plain.Keys.Select(t => t.Name))}");
+        if (PlainKinds.TryGetValue(type, out var plain)) return plain;
+        if (!type.IsGenericType || !GenericFactories.TryGetValue(type.GetGenericTypeDefinition(), out string? factoryName))
+            throw InvalidParameter(parameter,
+                $"is a {type.Name}: take MapMember<T>, ListMember<T>, LogMember<T>, {string.Join(", ", PlainKinds.Keys.Select(t => t.Name))}");
         var item = type.GenericTypeArguments[0];
-        var known = _types is null ? null : _types.GetTypeInfo(item) ?? throw Wrong(parameter, $"needs [JsonSerializable] for {item.Name}");
-        var method = typeof(SpaceShape<T>).GetMethod(maker, BindingFlags.NonPublic | BindingFlags.Static)!.MakeGenericMethod(item);
-        return (Kind)method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [known], null)!;
+        var typeInfo = _types is null ? null : _types.GetTypeInfo(item) ?? throw InvalidParameter(parameter, $"needs [JsonSerializable] for {item.Name}");
+        var method = typeof(SpaceShape<T>).GetMethod(factoryName, BindingFlags.NonPublic | BindingFlags.Static)!.MakeGenericMethod(item);
+        return (Kind)method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [typeInfo], null)!;
     }
 
-    private static Kind MapOf<TItem>(JsonTypeInfo<TItem>? known) where TItem : notnull
+    private static Kind MapOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
-        var format = MapMember<TItem>.Checked(new(known));
+        var format = MapMember<TItem>.Checked(new(typeInfo));
         return Of<RecordMember>(NewRecord, record => new MapMember<TItem>(record, format));
     }
 
-    private static Kind ListOf<TItem>(JsonTypeInfo<TItem>? known) where TItem : notnull
+    private static Kind ListOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
-        var format = new ItemSerializer<TItem>(known).ForListOfSpace();
+        var format = new ItemSerializer<TItem>(typeInfo).RequireNoVersion();
         return Of<ListMember>(SequencePayloads.Create, list => new ListMember<TItem>(list, format));
     }
 
-    private static Kind LogOf<TItem>(JsonTypeInfo<TItem>? known) where TItem : notnull
+    private static Kind LogOf<TItem>(JsonTypeInfo<TItem>? typeInfo) where TItem : notnull
     {
-        var format = new ItemSerializer<TItem>(known);
+        var format = new ItemSerializer<TItem>(typeInfo);
         return Of<LogMember>(LogPayloads.Create, log => new LogMember<TItem>(log, format));
     }
 
@@ -109,19 +111,19 @@ internal sealed class SpaceShape<T> where T : class
 
     private static Literal.Map NewRecord(string seed) => RecordPayloads.Create(seed);
 
-    private static ArgumentException Wrong(ParameterInfo parameter, string why) => new($"{typeof(T).Name}.{parameter.Name} {why}");
+    private static ArgumentException InvalidParameter(ParameterInfo parameter, string why) => new($"{typeof(T).Name}.{parameter.Name} {why}");
 
     /// <summary>Describes how to create and bind one kind of constructor parameter.</summary>
     /// <param name="Create">Builds the create payload from a seed; null for a group of counters, whose members are added key by key.</param>
     /// <param name="Make">Builds the constructor argument from the member's name.</param>
     private sealed record Kind(Func<string, Literal.Map>? Create, Func<string, NamedMembers, object> Make);
 
-    private static readonly Dictionary<Type, string> Typed = new()
+    private static readonly Dictionary<Type, string> GenericFactories = new()
     {
         [typeof(ListMember<>)] = nameof(ListOf), [typeof(LogMember<>)] = nameof(LogOf), [typeof(MapMember<>)] = nameof(MapOf),
     };
 
-    private static readonly Dictionary<Type, Kind> Plain = new()
+    private static readonly Dictionary<Type, Kind> PlainKinds = new()
     {
         [typeof(CountersMember)] = new(null, (name, members) => new CountersMember(name, members)),
         [typeof(CounterMember)] = Of<CounterMember>(seed => CounterPayloads.Create(seed)),

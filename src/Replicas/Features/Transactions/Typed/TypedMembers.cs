@@ -17,10 +17,10 @@ public sealed class MapMember<T> where T : notnull
     internal ItemSerializer<T> Format { get; }
 
     /// <summary>Returns the condition that the map has an item with the key.</summary>
-    public Requirement Has(string key) => Record.IsPresent(StoredItem.Field(Given.NotNull(key), ""));
+    public Requirement Has(string key) => Record.IsPresent(StoredItem.Field(ArgumentChecks.NotNull(key), ""));
 
     /// <summary>Returns the condition that the map has no item with the key.</summary>
-    public Requirement Lacks(string key) => Record.IsAbsent(StoredItem.Field(Given.NotNull(key), ""));
+    public Requirement Lacks(string key) => Record.IsAbsent(StoredItem.Field(ArgumentChecks.NotNull(key), ""));
 
     /// <summary>Returns the condition that a property of an item equals a value: <c>Is("12", seat => seat.Row, 3)</c>.</summary>
     /// <remarks>Decimals and times compare as in C#: 0 equals 0.00, and the time zone is ignored. Writing 0.0 over 0.00 is still a change.</remarks>
@@ -28,7 +28,7 @@ public sealed class MapMember<T> where T : notnull
     {
         var (names, write) = Format.Property(property);
         var wanted = write(value);
-        return EqualValues.Note(Record.Is(StoredItem.Field(Given.NotNull(key), names[0]), wanted), Format.PatternOf(names[0], value, wanted));
+        return EqualValues.Annotate(Record.Is(StoredItem.Field(ArgumentChecks.NotNull(key), names[0]), wanted), Format.PatternOf(names[0], value, wanted));
     }
 
     /// <summary>
@@ -43,10 +43,10 @@ public sealed class MapMember<T> where T : notnull
         var properties = form.Properties.Entries.ToArray().Select(property =>
         {
             var (name, value) = property;
-            bool isDefault = value.Equals(ItemJson.Absent) || EqualValues.Are(value, pattern?[name], defaults[name]);
-            return SameItem.Property(Format.NamesOf(name), value, pattern?[name], isDefault);
+            bool isDefault = value.Equals(ItemJson.Absent) || EqualValues.AreEqual(value, pattern?[name], defaults[name]);
+            return UnchangedItemCondition.Property(Format.NamesOf(name), value, pattern?[name], isDefault);
         });
-        return SameItem.Of(Record, key, form.Itself!, [.. properties], Format.IsWhole);
+        return UnchangedItemCondition.Of(Record, key, form.Itself!, [.. properties], Format.ReplacesAllProperties);
     }
 
     /// <summary>
@@ -64,7 +64,7 @@ public sealed class MapMember<T> where T : notnull
 /// <summary>A list in a space whose items have your own type. Items cannot be edited in place: delete an item and insert its replacement.</summary>
 public sealed class ListMember<T> where T : notnull
 {
-    internal ListMember(ListMember list, ItemSerializer<T> format) => (List, Format) = (list, format.ForListOfSpace());
+    internal ListMember(ListMember list, ItemSerializer<T> format) => (List, Format) = (list, format.RequireNoVersion());
 
     /// <summary>The untyped list that stores the items.</summary>
     public ListMember List { get; }
@@ -78,7 +78,7 @@ public sealed class ListMember<T> where T : notnull
     public Requirement ElementAt(int index, T item)
     {
         var wanted = Format.Write(item);
-        return EqualValues.Note(List.ElementAt(index, wanted), Format.Patterns.Of(item, wanted));
+        return EqualValues.Annotate(List.ElementAt(index, wanted), Format.Patterns.Of(item, wanted));
     }
 }
 

@@ -144,7 +144,7 @@ public sealed class AdditionTests
         var other = Device.Of(copy.Create);
         other.Write(copy.Operations);
         Assert.Equal(8, other.Stock());
-        Assert.Equal(["pen/", "pen/Stock"], other.Look((record, _) => record.FieldsEver.ToArray()));
+        Assert.Equal(["pen/", "pen/Stock"], other.Look((record, _) => record.AllFieldNames.ToArray()));
     }
 
     [Fact]

@@ -27,8 +27,8 @@ internal sealed class ShopWithPart : IPayloadSource
         var create = Entry.Make(whole.Look((record, _) => record.Scope.PayloadOf(0)), Position.Empty);
         var fields = whole.Look((record, at) => record.StateAt(at).First(each => each.Name == StateNames.Fields).Items().ToArray());
         Array.Sort(fields, (one, other) => StateTree.Compare(one.Key, other.Key));
-        HeldRange pen = new(StateNames.Fields, new StateRange.Keys("pen/"u8.ToArray(), (byte[])[.. "pen/"u8, 0xff]), fields, 0, fields.Length);
-        _replica = Replica.OpenPart(create, whole.Version, new([pen], "item pen"), this, _payloads.Add, TypeRegistry.BuiltIn, null, null);
+        SnapshotRange pen = new(StateNames.Fields, new StateRange.Keys("pen/"u8.ToArray(), (byte[])[.. "pen/"u8, 0xff]), fields, 0, fields.Length);
+        _replica = Replica.OpenPartialCopy(create, whole.Version, new([pen], "item pen"), this, _payloads.Add, TypeRegistry.BuiltIn, null, null);
     }
 
     public List<Entry> Written { get; } = [];

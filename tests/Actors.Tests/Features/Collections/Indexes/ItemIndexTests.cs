@@ -38,7 +38,7 @@ public sealed class ItemIndexTests : TwoNodes
         Assert.Equal(2, await record.Object.AskAsync<int>(new QueryMessages.Count(new([ItemCondition.Of(v, ItemTest.AtMost, 2)], []))));
 
         var last = new QueryMessages.Find(new([ItemCondition.Of(v, ItemTest.Less, 100)], [new(v, IsDescending: true)], Take: 1));
-        await using var answers = LiveQuery.AnswersAsync(record.Object, last, TestContext.Current.CancellationToken).GetAsyncEnumerator();
+        await using var answers = LiveQuery.ResultsAsync(record.Object, last, TestContext.Current.CancellationToken).GetAsyncEnumerator();
         Assert.True(await answers.MoveNextAsync());
         Assert.Equal("i", Assert.Single(answers.Current).Key);
         await record.SetAsync(("i/v", 100));
@@ -123,7 +123,7 @@ public sealed class ItemIndexTests : TwoNodes
                 rows.Remove(row);
             }
             var actual = new List<IndexRow>();
-            for (long place = rows.Seek([2], isPast: false), end = rows.Seek([7], isPast: true); place < end; place = rows.After(place)) actual.Add(rows[place]);
+            for (long place = rows.Seek([2], isPast: false), end = rows.Seek([7], isPast: true); place < end; place = rows.Next(place)) actual.Add(rows[place]);
             Assert.Equal(expected.Where(row => row.Sort[0] >= 2), actual);
         }
     }

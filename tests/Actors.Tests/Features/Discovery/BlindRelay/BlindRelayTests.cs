@@ -60,9 +60,9 @@ public sealed class BlindRelayTests
         var address = relay.Address();
         await relay.DisposeAsync();
         await using var ann = await HhsNode.StartAsync(new() { Via = [address] }, LogProbe.Config);
-        await Eventually.Holds(async () => (await ann.DoorTroublesAsync()) is [{ } trouble] && trouble.Relay == address && $"{trouble}".Contains("Connection refused. It is tried again"), "Ann is told");
+        await Eventually.Holds(async () => (await ann.BlindRelayErrorsAsync()) is [{ } trouble] && trouble.Relay == address && $"{trouble}".Contains("Connection refused. It is tried again"), "Ann is told");
         await using var again = await StartRelayAsync(key, relay.Listening[0]);
-        await Eventually.Holds(async () => (await ann.DoorTroublesAsync()).Length == 0, "the relay is back");
+        await Eventually.Holds(async () => (await ann.BlindRelayErrorsAsync()).Length == 0, "the relay is back");
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class BlindRelayTests
 
         // Eve stands by, calls herself, and does not read what comes.
         var (at, secret, cancel) = (relay.Listening[0], new byte[RelayedAddress.SecretBytes], TestContext.Current.CancellationToken);
-        await using var eve = await RawPeer.ConnectAsync(RelayedAddress.At(at, RelayedAddress.StandPath));
+        await using var eve = await RawPeer.ConnectAsync(RelayedAddress.At(at, RelayedAddress.RegisterPath));
         await eve.HandshakeAsync(KeyAgreement.Native);
         await eve.SendSealedAsync(new BlindRelayMessage.Stand(secret).Write());
         Assert.Equal("\u0002", await eve.NextTextAsync());

@@ -25,7 +25,7 @@ public sealed class BrokenCallTests : IAsyncDisposable
         _node = Inbox.Create(_system);
         _doors = _system.ActorOf(BlindRelayActor.Props(new(HandshakeSettings.For(_key), SystemRandom.Instance, OnePlace, null, Hang.Wait)));
         _requests = new(_doors, OnePlace, new());
-        _doors.Tell(new BlindRelayActor.Stand(_key.KeyId, "127.0.0.1:1", _secret), _node.Receiver);
+        _doors.Tell(new BlindRelayActor.RegisterStandby(_key.KeyId, "127.0.0.1:1", _secret), _node.Receiver);
     }
 
     public async ValueTask DisposeAsync() => await _system.Terminate();
@@ -84,7 +84,7 @@ public sealed class BrokenCallTests : IAsyncDisposable
     private Task Call(CancellationToken gone) => Request(RelayedAddress.CallPath, RelayedAddress.NameOf(_key.KeyId, _secret), gone);
 
     private Task Request(string path, string name, CancellationToken gone) =>
-        _requests.Take(new(new DefaultHttpContext { Request = { Path = $"/{path}/{name}" }, RequestAborted = gone }, () => { }))!;
+        _requests.TryHandle(new(new DefaultHttpContext { Request = { Path = $"/{path}/{name}" }, RequestAborted = gone }, () => { }))!;
 
     private static async Task EndOf(Task request) => await request.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

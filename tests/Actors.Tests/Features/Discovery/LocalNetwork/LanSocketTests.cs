@@ -18,10 +18,10 @@ public sealed class LanSocketTests
         foreach (byte[] packet in (byte[][])[[], other[..^1], [.. other, 0], [.. other, .. new byte[2000]], [], Of(port: 2)])
             await saying.SendToAsync(packet, hearing.LocalEndPoint!, TestContext.Current.CancellationToken);
 
-        var (said, from) = await LanSocket.HearAsync(hearing);
+        var (said, from) = await LanSocket.ReceiveAsync(hearing);
 
         Assert.Equal((2, IPAddress.Loopback), (said.Port, from));
     }
 
-    private static byte[] Of(int port) => Announcement.Make(new(ContentHash.Of("Ann"u8)), new byte[Announcement.NonceBytes], port, asks: false).Bytes.ToArray();
+    private static byte[] Of(int port) => Announcement.Create(new(ContentHash.Of("Ann"u8)), new byte[Announcement.NonceBytes], port, isQuery: false).Bytes.ToArray();
 }

@@ -15,7 +15,7 @@ public sealed class LanSwitchTests
         Assert.Throws<InvalidOperationException>(() => new LanSocket(AddressFamily.InterNetwork));
         await using var node = await HhsNode.StartAsync(new() { Lan = true }, LogProbe.Config);
         var list = await node.CreateSetAsync();
-        node.SeekNear(list.Id, [node.KeyId], isToBegin: true);
+        node.SearchLan(list.Id, [node.KeyId], startDiscovery: true);
         await node.PeersAsync();   // the node has read what was said to it before
         await Assert.ThrowsAsync<ActorNotFoundException>(() => node.System.ActorSelection("/user/hhs/neighbours").ResolveOne(Hang.Wait));
     }

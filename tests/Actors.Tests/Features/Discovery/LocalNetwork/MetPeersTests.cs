@@ -12,7 +12,7 @@ public sealed class MetPeersTests
     {
         await using var node = await HhsNode.StartAsync(new(), LogProbe.Config);
         var list = await node.CreateSetAsync();
-        var met = new MetPeers(node.Journal);
+        var met = new KnownPeerStore(node.Journal);
         KeyId[] keys = [.. Enumerable.Range(0, 100).Select(i => new KeyId(ContentHash.Of([(byte)i])))];
         foreach (var key in keys) met.Add(list.Id, [key]);
         met.Add(list.Id, [keys[^1]]);

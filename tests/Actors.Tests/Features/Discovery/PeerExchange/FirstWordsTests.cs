@@ -8,14 +8,14 @@ public sealed class FirstWordsTests
     [Fact]
     public void A_join_waits_for_each_peers_introductions_and_not_long_for_a_silent_one()
     {
-        var words = new FirstWords();
+        var words = new PendingIntroductions();
         words.Expect(new("silent"), TimeSpan.Zero);
         words.Expect(new("inviter"), TimeSpan.FromSeconds(1));
-        Assert.Null(words.Look(TimeSpan.FromSeconds(1)));
+        Assert.Null(words.Poll(TimeSpan.FromSeconds(1)));
         words.Await(ActorRefs.Nobody, TimeSpan.FromSeconds(1));
-        Assert.Equal(TimeSpan.FromSeconds(4), words.Look(TimeSpan.FromSeconds(2)));
+        Assert.Equal(TimeSpan.FromSeconds(4), words.Poll(TimeSpan.FromSeconds(2)));
         words.Done(new("inviter"));
-        Assert.Equal(TimeSpan.FromSeconds(3), words.Look(TimeSpan.FromSeconds(2)));
-        Assert.Null(words.Look(TimeSpan.FromSeconds(3)));
+        Assert.Equal(TimeSpan.FromSeconds(3), words.Poll(TimeSpan.FromSeconds(2)));
+        Assert.Null(words.Poll(TimeSpan.FromSeconds(3)));
     }
 }

@@ -33,7 +33,7 @@ public sealed class LateStartTests
             mayStart.SetResult();
 
             await Eventually.Holds(
-                () => new StoredAcquaintances(store).All().Any(member => member.ProvenAddresses(ann.KeyId).Contains(Announced)), "Ann has Bob's address");
+                () => new StoredPeers(store).All().Any(member => member.FirstHandAddresses(ann.KeyId).Contains(Announced)), "Ann has Bob's address");
         }
         finally
         {

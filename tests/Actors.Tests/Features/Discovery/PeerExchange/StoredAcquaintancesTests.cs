@@ -17,13 +17,13 @@ public sealed class StoredAcquaintancesTests
     public void Members_are_kept_and_go_with_the_last_object_that_was_shared()
     {
         using var journal = new MemoryJournal();
-        var members = new StoredAcquaintances(journal);
-        var bob = new Acquaintance(Bob);
-        bob.Take(Bob, default, new(Bob, ["ws://192.0.2.7:4000"], [Shopping, Diary]));
+        var members = new StoredPeers(journal);
+        var bob = new KnownMember(Bob);
+        bob.SetReport(Bob, default, new(Bob, ["ws://192.0.2.7:4000"], [Shopping, Diary]));
         members.Put(Bob, bob.Write());
-        members.Forget(Diary);
+        members.RemoveObject(Diary);
         Assert.Equal([Shopping], Assert.Single(members.All()).Objects);
-        members.Forget(Shopping);
+        members.RemoveObject(Shopping);
         Assert.Empty(members.All());
         members.Put(Bob, bob.Write());
         members.Clear();
@@ -35,8 +35,8 @@ public sealed class StoredAcquaintancesTests
     {
         AddressRange[] networks = [.. ((string[])["192.0.2.7", "fe80::1", "2001:db8::1"]).Select(own => new AddressRange(IPAddress.Parse(own).GetAddressBytes(), 24))];
         PeerAddress door = new(Bob.Hash, new("wss://relay.example/to/0123456789abcdefghijkl"));
-        Assert.Equal(["ws://192.0.2.7:4000"], OwnPlaces.Addresses([], [new("ws://0.0.0.0:4000"), new("ws://127.0.0.1:4001")], [], networks));
-        Assert.Equal([door.Endpoint.OriginalString, "ws://192.0.2.7:4000", "ws://[2001:db8::1]:4000"], OwnPlaces.Addresses([], [new("ws://[::]:4000")], [door], networks));
-        Assert.Equal(["wss://node.example"], OwnPlaces.Addresses([new("wss://node.example")], [new("ws://0.0.0.0:4000")], [], networks));
+        Assert.Equal(["ws://192.0.2.7:4000"], ExchangeAddresses.Addresses([], [new("ws://0.0.0.0:4000"), new("ws://127.0.0.1:4001")], [], networks));
+        Assert.Equal([door.Endpoint.OriginalString, "ws://192.0.2.7:4000", "ws://[2001:db8::1]:4000"], ExchangeAddresses.Addresses([], [new("ws://[::]:4000")], [door], networks));
+        Assert.Equal(["wss://node.example"], ExchangeAddresses.Addresses([new("wss://node.example")], [new("ws://0.0.0.0:4000")], [], networks));
     }
 }

@@ -17,9 +17,9 @@ public sealed class NamedAddressesTests
     [InlineData("tcp://169.254.169.254:80")]
     public void This_machines_own_services_are_dialled_only_where_the_tracker_is_there_itself(string address)
     {
-        Assert.False(NamedAddresses.MayName(new("wss://tracker.example:443"), address));
-        Assert.False(NamedAddresses.MayName(new("ws://192.168.1.5:4010"), address));
-        Assert.True(NamedAddresses.MayName(new("ws://127.0.0.1:4010"), address));
+        Assert.False(TrackerAddressFilter.MayDial(new("wss://tracker.example:443"), address));
+        Assert.False(TrackerAddressFilter.MayDial(new("ws://192.168.1.5:4010"), address));
+        Assert.True(TrackerAddressFilter.MayDial(new("ws://127.0.0.1:4010"), address));
     }
 
     [Theory]
@@ -30,7 +30,7 @@ public sealed class NamedAddressesTests
     [InlineData("wss://node.example/hhs")]
     public void Devices_of_one_home_find_each_other_by_a_tracker_there_or_elsewhere(string address)
     {
-        Assert.True(NamedAddresses.MayName(new("ws://192.168.1.5:4010"), address));
-        Assert.True(NamedAddresses.MayName(new("wss://tracker.example"), address));
+        Assert.True(TrackerAddressFilter.MayDial(new("ws://192.168.1.5:4010"), address));
+        Assert.True(TrackerAddressFilter.MayDial(new("wss://tracker.example"), address));
     }
 }

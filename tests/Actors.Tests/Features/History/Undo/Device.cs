@@ -26,12 +26,12 @@ internal sealed class Device
     {
         (_create, _random) = (create, random);
         Restart();
-        _local.Take([create]);
+        _local.Import([create]);
         Store();
     }
 
     public static Device Of(Literal.Map create, bool isPrivate = false, int seed = 0) =>
-        new(Entry.Make(isPrivate ? new OwnPerson(new MemoryJournal(), Identity).Seal(create) : create, Position.Empty), new Seeded(new(seed)));
+        new(Entry.Make(isPrivate ? new DeviceUser(new MemoryJournal(), Identity).Seal(create) : create, Position.Empty), new Seeded(new(seed)));
 
     public Position Version => _local.Replica.Log.Frontier;
 
@@ -50,15 +50,15 @@ internal sealed class Device
     public void Restart()
     {
         var payloads = new PayloadStore(_create.Hash, _journal, 1 << 20);
-        var replica = StoredReplica.Read(_create.Hash, _journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, _random);
-        _local = new(replica, payloads, TipsMax) { Reader = Identity };
+        var replica = ReplicaStorage.Load(_create.Hash, _journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, _random);
+        _local = new(replica, payloads, TipsMax) { DecryptionKey = Identity };
         _local.Durable.AdvanceTo(replica.Log.Count);
     }
 
     /// <summary>Takes what another has; answers whether there was anything.</summary>
     public bool Pull(Device other)
     {
-        other._entries.AddRange(other._local.Log(new(other._entries.Count, int.MaxValue)).Entries);
+        other._entries.AddRange(other._local.ReadLog(new(other._entries.Count, int.MaxValue)).Entries);
         return Pull(other._entries);
     }
 
@@ -83,7 +83,7 @@ internal sealed class Device
         return written.Admitted;
     }
 
-    public LocalObject.Written TryWrite(params IReadOnlyList<IObjectCommand> commands)
+    public LocalObject.WriteResult TryWrite(params IReadOnlyList<IObjectCommand> commands)
     {
         var written = _local.Write(commands, Identity);
         Store();
@@ -98,7 +98,7 @@ internal sealed class Device
     {
         if (_local.TakeUnstored() is not [_, ..] batch) return;
         _journal.Append([new(_create.Hash, batch)]);
-        _local.Stored(batch);
+        _local.MarkStored(batch);
     }
 
     private sealed class Seeded(Random random) : IRandomSource

@@ -52,7 +52,7 @@ public sealed class RepeatedDeleteTests
         {
             var state = ((ReplicatedText)target).State;
             int looks = 0, lastInsert = state.EntryOf(state.Tree.Count - 1);
-            var sight = new Sight(target.Scope.Log, at, at, entry => ++looks > 0 && entry <= lastInsert);
+            var sight = new PatchVersion(target.Scope.Log, at, at, entry => ++looks > 0 && entry <= lastInsert);
             for (int element = 0; element < Characters; element++) Assert.Equal(element, state.SpotIn(sight, element));
             return looks;
         }

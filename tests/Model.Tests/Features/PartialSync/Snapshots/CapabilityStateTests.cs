@@ -70,7 +70,7 @@ public sealed class CapabilityStateTests
             var random = new Random(seed);
             var rules = hasSlots ? RuleSet.Newest : RuleSet.D3c0937;
             var history = new RandomCapabilities(random, TypeOf(isOurs), 40, rules);
-            var (here, there) = (history.Twin.Replica, MemoryReplica.Of(history.Twin.Replica.PayloadOf(history.Twin.Replica.Replica.Id), TypeRegistry.BuiltIn.Assuming(rules)));
+            var (here, there) = (history.Twin.Replica, MemoryReplica.Of(history.Twin.Replica.PayloadOf(history.Twin.Replica.Replica.Id), TypeRegistry.BuiltIn.WithAssumedRules(rules)));
             ObjectState? before = null;
             foreach (int entry in OtherOrder(here.Log, random))
             {

@@ -246,7 +246,7 @@ public sealed class ProofLieTests
             var values = items?.Where(item => item.Value.Length > TreeItem.ShortMax).DistinctBy(item => ContentHash.Of(item.Value.Span)).ToDictionary(item => ContentHash.Of(item.Value.Span), item => item.Value) ?? [];
             var bytes = new JsonBuffer();
             int count = 0;
-            RangeProof.Write(tree, first, last, item => ++count % 4 > 0 && values.TryGetValue(ContentHash.FromDigest(item.Held.Span), out var value) ? value : default(ReadOnlyMemory<byte>?), bytes);
+            RangeProof.Write(tree, first, last, item => ++count % 4 > 0 && values.TryGetValue(ContentHash.FromDigest(item.ValueOrDigest.Span), out var value) ? value : default(ReadOnlyMemory<byte>?), bytes);
             return bytes.Written.ToArray();
         }
 

@@ -32,16 +32,16 @@ public sealed class RandomStatesTests
             var obj = replica.Replica.Object!;
             var at = replica.Log.FrontierVersion;
             var before = seed % 2 == 0 ? null : ObjectState.Of(obj, StateHistories.RandomVersion(replica.Log, new Random(seed)));
-            var maker = new StateMaker(obj, at, before);
+            var maker = new SnapshotBuilder(obj, at, before);
             int steps = 0;
             foreach (var entry in history.Entries.Skip(replica.Log.Count))
             {
-                if (!maker.GoOn(1)) steps++;
+                if (!maker.Advance(1)) steps++;
                 Assert.IsType<Judgement.Admitted>(replica.Admit(entry));
-                if (!maker.GoOn(1)) steps++;
+                if (!maker.Advance(1)) steps++;
             }
-            while (!maker.GoOn(1)) steps++;
-            Assert.True(steps > 0 || !obj.TellsState);
+            while (!maker.Advance(1)) steps++;
+            Assert.True(steps > 0 || !obj.SupportsSnapshots);
             if (ObjectState.Of(obj, at).Head.Root != maker.State!.Head.Root) Assert.Fail(history.Story());
         }
     }

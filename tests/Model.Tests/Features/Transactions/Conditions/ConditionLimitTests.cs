@@ -82,15 +82,15 @@ public sealed class ConditionLimitTests
     {
         var replica = MemoryReplica.Of(RegisterPayloads.Create("r"));
         var start = replica.Log.Frontier;
-        var at = replica.Append(RegisterPayloads.Set(new string('x', SeenValue.ValueBytesMax - 2)), start);
-        Assert.Equal(Literal.Map.Of(("value", new string('x', SeenValue.ValueBytesMax - 2))), Seen(replica)[0]);
-        string longer = new('x', SeenValue.ValueBytesMax - 1);
+        var at = replica.Append(RegisterPayloads.Set(new string('x', ObservedValue.ValueBytesMax - 2)), start);
+        Assert.Equal(Literal.Map.Of(("value", new string('x', ObservedValue.ValueBytesMax - 2))), Seen(replica)[0]);
+        string longer = new('x', ObservedValue.ValueBytesMax - 1);
         replica.Append(RegisterPayloads.Set(longer), Position.Of(at));
         Assert.Equal(
-            Literal.Map.Of(("value", Literal.Map.Of(("hash", CanonicalJson.Hash(longer).ToString()), ("bytes", SeenValue.ValueBytesMax + 1)))), Seen(replica)[0]);
+            Literal.Map.Of(("value", Literal.Map.Of(("hash", CanonicalJson.Hash(longer).ToString()), ("bytes", ObservedValue.ValueBytesMax + 1)))), Seen(replica)[0]);
         for (int i = 0; i < 20; i++) replica.Append(RegisterPayloads.Set(i), start);
-        Assert.Equal(CandidateList.SeenMax + 1, Seen(replica).Length);
-        Assert.Equal(21 - CandidateList.SeenMax, Seen(replica)[^1]);
+        Assert.Equal(CandidateList.ObservedMax + 1, Seen(replica).Length);
+        Assert.Equal(21 - CandidateList.ObservedMax, Seen(replica)[^1]);
 
         static Literal[] Seen(MemoryReplica replica) => ((Literal.Array)Assert.IsType<ConditionOutcome.Fails>(
             ConditionLaws.Evaluate(replica, Literal.Map.Of(("equals", 99)), replica.Log.Frontier, replica.Log.Frontier)).Seen).Items.ToArray();

@@ -145,7 +145,7 @@ public sealed class HoldsConditionTests
     private static MemoryReplica Elsewhere(RandomCapabilities history, Random random)
     {
         var (from, naive) = (history.Twin.Replica, history.Twin.Naive);
-        var replica = MemoryReplica.Of(naive.Payloads[0], TypeRegistry.BuiltIn.Assuming(RuleSet.D3c0937));   // as RandomCapabilities
+        var replica = MemoryReplica.Of(naive.Payloads[0], TypeRegistry.BuiltIn.WithAssumedRules(RuleSet.D3c0937));   // as RandomCapabilities
         var open = Enumerable.Range(1, naive.Count - 1).ToList();
         while (open.Count > 0)
         {

@@ -38,7 +38,7 @@ internal sealed class Chain(ObjectScope scope, Literal.Map create) : GuardedObje
 
     protected override IEnumerable<Tag> DescribeOperation(Literal.Map operation, ContentHash entry) => [new("op", "link")];
 
-    protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) => kind != "longest" || !PayloadValue.TryReadWhole(argument, 0, 1000, out int most) ? base.ConditionOf(kind, argument, at)
+    protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) => kind != "longest" || !PayloadValue.TryReadInteger(argument, 0, 1000, out int most) ? base.ConditionOf(kind, argument, at)
         : new((at, from) => (Links(at).Count <= most, Links(at).Count), _ => true);
 }
 

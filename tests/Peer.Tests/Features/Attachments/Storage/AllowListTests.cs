@@ -30,19 +30,19 @@ public sealed class AllowListTests
         var board = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("board"))) : await node!.CreateRecordAsync();
         await OfferAsync(eve.KeyId);
         await eve.FollowAsync(board.Id, Cancel);
-        await Eventually.Holds(async () => await eve.AttachmentPeers.TakingPartAsync(board.Id, Cancel) is [_], "Eve has the board");
+        await Eventually.Holds(async () => await eve.AttachmentPeers.SyncingPeersAsync(board.Id, Cancel) is [_], "Eve has the board");
         await OfferAsync(key);
-        await Eventually.Holds(async () => await eve.AttachmentPeers.TakingPartAsync(board.Id, Cancel) is [], "Eve is removed");
+        await Eventually.Holds(async () => await eve.AttachmentPeers.SyncingPeersAsync(board.Id, Cancel) is [], "Eve is removed");
 
         var plan = await files.AddAsync(new MemoryStream(new byte[100]), "plan.pdf");
         Assert.Equal(TransferOutcome.No, await FetchAsync());
         await board.SetAsync("plan", plan.ToLiteral());
-        await Eventually.Holds(() => new KeptRecords(journal).Find(plan.Id) is { By: [_] }, "the board names the plan");
+        await Eventually.Holds(() => new AttachmentRecords(journal).Find(plan.Id) is { Referrers: [_] }, "the board names the plan");
         Assert.Equal(TransferOutcome.No, await FetchAsync());
         await OfferAsync(eve.KeyId);
         await Eventually.Holds(async () => await FetchAsync() == TransferOutcome.Whole, "Eve has the plan");
 
-        Task OfferAsync(KeyId to) => isPage ? page!.OfferAsync(board.Id, [to]) : node!.OfferToAsync(board.Id, new Audience.Keys([to]));
+        Task OfferAsync(KeyId to) => isPage ? page!.SetAllowListAsync(board.Id, [to]) : node!.OfferToAsync(board.Id, new Audience.Keys([to]));
 
         async Task<TransferOutcome> FetchAsync() => (await eve.AttachmentPeers.FetchAsync(plan.Id, 1, key, Cancel)).Outcome;
     }
@@ -55,10 +55,10 @@ public sealed class AllowListTests
         var (album, papers) = (await ann.CreateRecordAsync(), await ann.CreateRecordAsync());
         await ann.OfferToAsync(papers.Id, new Audience.Keys([ann.KeyId]));
         ann.AddPeer(relay.Address());
-        await Eventually.Holds(async () => await ann.AttachmentPeers.TakingPartAsync(album.Id, Cancel) is [_], "the relay has the album");
+        await Eventually.Holds(async () => await ann.AttachmentPeers.SyncingPeersAsync(album.Id, Cancel) is [_], "the relay has the album");
         ContentHash scan = await AddAsync(papers), photo = await AddAsync(album);
         await Eventually.Holds(() => relay.Journal.ReadIndex(photo).Count() == 2, "the relay has the photo");
-        await Eventually.Holds(async () => (await ann.Kept.OwedAsync(null)).IsDone, "nothing more is offered");
+        await Eventually.Holds(async () => (await ann.Kept.PendingAsync(null)).IsDone, "nothing more is offered");
         Assert.False(relay.Journal.Contains(scan, scan));
 
         await ann.OfferToAsync(papers.Id, new Audience.Keys([relay.KeyId]));

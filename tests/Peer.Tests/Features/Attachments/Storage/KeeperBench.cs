@@ -38,7 +38,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
 
     public LoopPeer Peer { get; private set; } = null!;
 
-    public AttachmentKeeper Keeper { get; private set; } = null!;
+    public AttachmentManager Keeper { get; private set; } = null!;
 
     /// <summary>The connected peers, the nearest first.</summary>
     public List<ScriptedPeer> Peers { get; } = [];
@@ -53,7 +53,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     /// <summary>The rank from the next start on.</summary>
     public CopyRank Rank { get; set; }
 
-    IAttachmentKeeper IAttachmentHost.Kept => Keeper;
+    IAttachmentManager IAttachmentHost.Manager => Keeper;
 
     TimeProvider IAttachmentHost.Time => Clock;
 
@@ -64,7 +64,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     /// <param name="isKept">Whether the keeper works; false for a short command.</param>
     public void Start(SecretKey? identity = null, bool isKept = true)
     {
-        Keeper?.End();
+        Keeper?.Stop();
         PeerJoined = null;
         var peer = Peer = NewPeer(Journal, identity);
         Task Drop(ContentHash id) => peer.DropAsync(id);
@@ -72,8 +72,8 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
         {
             Settings = Settings, IsStepped = true, FreeBytes = () => FreeBytes(), Rank = Rank,
         });
-        peer.Replicas.MayName += Keeper.Notice;
-        if (isKept) Keeper.Begin();
+        peer.Replicas.MayReferenceAttachments += Keeper.OnObjectChanged;
+        if (isKept) Keeper.Start();
     }
 
     public void Run(Task task)
@@ -113,12 +113,12 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     }
 
     public void TakeFrom(KeeperBench other, ContentHash id) =>
-        Run(((IPersonHost)Peer).TakeAsync(id, other.Run(other.Peer.AskAsync<ObjectProtocol.Log>(id, new ObjectProtocol.GetLog(0, int.MaxValue))).Entries));
+        Run(((IPersonHost)Peer).ImportAsync(id, other.Run(other.Peer.AskAsync<ObjectProtocol.Log>(id, new ObjectProtocol.GetLog(0, int.MaxValue))).Entries));
 
     public IReadOnlyList<Entry> LogOf(Attachment attachment) => _logs[attachment.Id];
 
     public static Attachment OfNothing(int number, long size = 100) =>
-        Attachment.Of(ContentHash.Of(BitConverter.GetBytes(number)), new byte[32], "x", size, null, null);
+        Attachment.Create(ContentHash.Of(BitConverter.GetBytes(number)), new byte[32], "x", size, null, null);
 
     public ObjectHandle NewMap(bool isPrivate = false) => Run(Peer.CreateAsync(RecordPayloads.Create(HhsNode.NewSeed()), isPrivate: isPrivate));
 
@@ -137,10 +137,10 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
 
     Task<T> IAttachmentHost.AskAsync<T>(ContentHash id, object message, CancellationToken cancel) => Peer.AskAsync<T>(id, message, cancel);
 
-    Task<IReadOnlyList<KeyId>> IAttachmentPeers.TakingPartAsync(ContentHash id, CancellationToken cancel) =>
+    Task<IReadOnlyList<KeyId>> IAttachmentPeers.SyncingPeersAsync(ContentHash id, CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Where(peer => peer.Syncs(id)).Select(peer => peer.Key)]);
 
-    Task<IReadOnlyList<KeyId>> IAttachmentPeers.KeptAsync(CancellationToken cancel) =>
+    Task<IReadOnlyList<KeyId>> IAttachmentPeers.PersistentPeersAsync(CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Where(peer => peer.IsRelay).Select(peer => peer.Key)]);
 
     Task<IReadOnlyList<NearPeer>> IAttachmentPeers.PeersAsync(ContentHash? takingPartIn, CancellationToken cancel) => Task.FromResult<IReadOnlyList<NearPeer>>(
@@ -154,8 +154,8 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
         var peer = await CallAsync("fetch", attachment, from, cancel).ConfigureAwait(false);
         if (peer.IsSilent) return new(TransferOutcome.Silent);
         if (peer.Line is { } line) await line.CarryAsync(peer.Has.Contains(attachment) ? _logs[attachment] : null, cancel).ConfigureAwait(false);
-        if (!peer.Has.Contains(attachment) || AttachmentPayloads.PiecesOf(_logs[attachment][0].Payload) > piecesMax) return new(TransferOutcome.No);
-        await ((IPersonHost)Peer).TakeAsync(attachment, _logs[attachment]).ConfigureAwait(false);
+        if (!peer.Has.Contains(attachment) || AttachmentPayloads.PieceCountOf(_logs[attachment][0].Payload) > piecesMax) return new(TransferOutcome.No);
+        await ((IPersonHost)Peer).ImportAsync(attachment, _logs[attachment]).ConfigureAwait(false);
         return new(TransferOutcome.Whole, PeerHasAll: true);
     }
 
@@ -187,7 +187,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
         Run(new AttachmentWriter(host, SystemRandom.Instance).AddAsync(new MemoryStream(new byte[size]), "fern.jpg", null, null, null, default));
 
     private LoopPeer NewPeer(IJournal journal, SecretKey? identity) => new(journal, _ => throw new NotSupportedException(), environment:
-        new(Clock, SystemRandom.Instance, IsStepped: true) { IsAlone = true, IsSerial = true, Identity = identity });
+        new(Clock, SystemRandom.Instance, IsStepped: true) { IsOffline = true, IsSerial = true, Identity = identity });
 }
 
 /// <summary>A peer: one that is a relay is stayed connected to, and takes offers.</summary>

@@ -57,7 +57,7 @@ public sealed class KeeperDeletingTests : IDisposable
         var (map, named, read) = (_bench.NewMap(), _bench.Add(), _bench.Add());
         _bench.Pass(days: 29.5);
         _bench.Put(map, "fern", named);
-        _bench.Keeper.Want(read).Dispose();
+        _bench.Keeper.RequestDownload(read).Dispose();
         _bench.Pass(seconds: 1);
         _bench.Write(map, new MapMessages.Remove("fern"));
         _bench.Pass(days: 28);
@@ -143,7 +143,7 @@ public sealed class KeeperDeletingTests : IDisposable
         var (map, photo) = (_bench.NewMap(isPrivate), _bench.Add());
         _bench.Start(isKept: false);
         _bench.Put(map, "fern", photo);
-        NamingMarks.Forget(_bench.Journal, map.Id);
+        ReferenceMarkers.Remove(_bench.Journal, map.Id);
         _bench.Start();
         _bench.Pass(days: 35);
         Assert.True(_bench.Has(photo));
@@ -155,8 +155,8 @@ public sealed class KeeperDeletingTests : IDisposable
         var (broken, whole) = (_bench.AddElsewhere(70_000), _bench.AddElsewhere());
         foreach (var photo in (Attachment[])[broken, whole])
         {
-            _bench.Run(_bench.Keeper.AddingAsync(photo.Id));
-            _bench.Run(((IPersonHost)_bench.Peer).TakeAsync(photo.Id, [.. _bench.LogOf(photo).Take(2)]));
+            _bench.Run(_bench.Keeper.BeginAddAsync(photo.Id));
+            _bench.Run(((IPersonHost)_bench.Peer).ImportAsync(photo.Id, [.. _bench.LogOf(photo).Take(2)]));
         }
         _bench.Add();
         _bench.Pass(days: 2);
@@ -180,7 +180,7 @@ public sealed class KeeperDeletingTests : IDisposable
         _bench.Run(_bench.Peer.DropAsync(map.Id));
         Assert.Equal(1, _bench.Run(_bench.Keeper.FreeAsync()).Count);
         Assert.Empty(_bench.Journal.Objects);
-        Assert.Empty(_bench.Journal.Settings(StoreKeys.AboutAttachments));
+        Assert.Empty(_bench.Journal.Settings(StoreKeys.AttachmentsPrefix));
     }
 
     [Fact]
@@ -188,7 +188,7 @@ public sealed class KeeperDeletingTests : IDisposable
     {
         var (map, list) = (_bench.NewMap(), _bench.NewMap());
         _bench.Connect(isRelay: true);
-        _bench.Put(map, "trap", Attachment.Of(list.Id, new byte[32], "x", 100, null, null));
+        _bench.Put(map, "trap", Attachment.Create(list.Id, new byte[32], "x", 100, null, null));
         _bench.Pass(seconds: 1);
         _bench.Write(map, new MapMessages.Remove("trap"));
         _bench.Pass(days: 35);
@@ -205,18 +205,18 @@ public sealed class KeeperDeletingTests : IDisposable
         {
             _bench.Put(map, photo.Id.Short, photo);
             _bench.Pass(seconds: 1000);
-            _bench.Keeper.Want(photo).Dispose();
+            _bench.Keeper.RequestDownload(photo).Dispose();
         }
         relay.IsFull = true;
         relay.Has.Remove(photos[0].Id);
-        using var reading = _bench.Keeper.Want(photos[1]);
+        using var reading = _bench.Keeper.RequestDownload(photos[1]);
         _bench.FreeBytes = () => _bench.Settings.FreeMin / 2 + 3 - photos.Count(_bench.Has);
         _bench.Pass(days: 3);
         Assert.Equal([true, true, false, true], photos.Select(_bench.Has));
-        Assert.False(_bench.Run(_bench.Keeper.IsElsewhereAsync(photos[0], default)));
+        Assert.False(_bench.Run(_bench.Keeper.HasRemoteCopyAsync(photos[0], default)));
         _bench.FreeBytes = () => 0;
         _bench.Peers.Clear();
-        _bench.Keeper.Refused();
+        _bench.Keeper.OnWriteRefused();
         _bench.Pass(days: 3);
         Assert.Equal([true, true, false, true], photos.Select(_bench.Has));
     }

@@ -63,7 +63,7 @@ public sealed class KeeperHubTests
     [Fact]
     public void One_question_brings_the_rest_of_a_film_whose_beginning_is_here()
     {
-        _hub.Run(((IPersonHost)_hub.Peer).TakeAsync(_film.Id, [.. _hub.LogOf(_film).Take(2)]));
+        _hub.Run(((IPersonHost)_hub.Peer).ImportAsync(_film.Id, [.. _hub.LogOf(_film).Take(2)]));
         _hub.Start();
         _hub.Pass(seconds: 1);
         Ask(_bob, _film, times: 1);
@@ -110,7 +110,7 @@ public sealed class KeeperHubTests
     [Fact]
     public void The_keeper_of_a_cluster_hears_who_has_asked_at_another_node()
     {
-        for (int i = 0; i < 2; i++) _hub.Keeper.Hear(KeeperNews.Sought, _film.Id, Wants.TagOf(_bob.Key));
+        for (int i = 0; i < 2; i++) _hub.Keeper.OnRemoteEvent(AttachmentEvent.Sought, _film.Id, DownloadQueue.TagOf(_bob.Key));
         _hub.Pass(seconds: 1);
         Assert.True(_hub.Has(_film));
     }
@@ -119,7 +119,7 @@ public sealed class KeeperHubTests
     {
         for (int i = 0; i < times; i++)
         {
-            _hub.Keeper.Sought(peer.Key, file.Id);
+            _hub.Keeper.OnPeerRequested(peer.Key, file.Id);
             _hub.Pass(seconds: 1);
         }
     }

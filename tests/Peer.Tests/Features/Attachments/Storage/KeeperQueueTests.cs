@@ -18,7 +18,7 @@ public sealed class KeeperQueueTests : IDisposable
     [InlineData(true)]
     public void All_photos_of_a_gallery_come_and_only_the_one_that_nobody_has_times_out(bool isReadAtOnce)
     {
-        Attachment[] photos = Elsewhere(7, isReadAtOnce ? 2000 : 6 * Pieces.Bytes);
+        Attachment[] photos = Elsewhere(7, isReadAtOnce ? 2000 : 6 * PieceCodec.Bytes);
         var line = Connect(secondsPerPiece: isReadAtOnce ? 8 : 3, photos);
         var (opened, missing) = (photos.Select(OpenAsync).ToList(), OpenAsync(KeeperBench.OfNothing(1, photos[0].Size + 1)));
         foreach (var opening in opened)
@@ -35,9 +35,9 @@ public sealed class KeeperQueueTests : IDisposable
     [InlineData(4, 100)]
     public void Files_that_nobody_has_time_out_beside_a_film_that_keeps_coming(int count, int seconds)
     {
-        var film = _bench.AddElsewhere(12 * Pieces.Bytes);
+        var film = _bench.AddElsewhere(12 * PieceCodec.Bytes);
         _bench.Connect(isRelay: true, film).Line = new(_bench, secondsPerPiece: 10) { SecondsToSayNo = 0 };
-        using var watching = _bench.Keeper.Want(film);
+        using var watching = _bench.Keeper.RequestDownload(film);
         var missing = Enumerable.Range(0, count).Select(i => OpenAsync(KeeperBench.OfNothing(i))).ToList();
         _bench.Pass(seconds: seconds);
         Assert.All(missing, opening => Assert.IsType<HhsException>(opening.Exception?.InnerException));
@@ -47,9 +47,9 @@ public sealed class KeeperQueueTests : IDisposable
     [Fact]
     public void An_opened_photo_does_not_wait_for_opened_films()
     {
-        var (films, photo) = (Elsewhere(3, 6 * Pieces.Bytes), _bench.AddElsewhere(2000));
+        var (films, photo) = (Elsewhere(3, 6 * PieceCodec.Bytes), _bench.AddElsewhere(2000));
         Connect(secondsPerPiece: 3, [.. films, photo]);
-        foreach (var film in films) _bench.Keeper.Want(film);
+        foreach (var film in films) _bench.Keeper.RequestDownload(film);
         _bench.Pass(seconds: 5);
         _bench.Run(OpenAsync(photo)).Dispose();
         Assert.DoesNotContain(films, _bench.Has);
@@ -80,7 +80,7 @@ public sealed class KeeperQueueTests : IDisposable
     {
         var photo = _bench.AddElsewhere(200);
         Connect(secondsPerPiece: 0.1, photo);
-        for (int i = 0; i < 20; i++) _bench.Keeper.Want(KeeperBench.OfNothing(i));
+        for (int i = 0; i < 20; i++) _bench.Keeper.RequestDownload(KeeperBench.OfNothing(i));
         _bench.Run(OpenAsync(photo)).Dispose();
     }
 

@@ -20,7 +20,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Start();
         Assert.Equal(0, _bench.Clock.Timers);
         Assert.Empty(_bench.Peer.Replicas.Open);
-        Assert.Empty(_bench.Journal.Settings(StoreKeys.AboutAttachments));
+        Assert.Empty(_bench.Journal.Settings(StoreKeys.AttachmentsPrefix));
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class KeeperTransferTests : IDisposable
         var map = _bench.NewMap();
         _bench.Put(map, "fern", Literal.Map.Of(("Name", "Fern")));
         _bench.Start();
-        Assert.True(_bench.Run(_bench.Keeper.OwedAsync(map.Id)).IsDone);
+        Assert.True(_bench.Run(_bench.Keeper.PendingAsync(map.Id)).IsDone);
         Assert.Empty(_bench.Peer.Replicas.Open);
     }
 
@@ -49,8 +49,8 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Connect(having: photos);
         _bench.Pass(seconds: 1);
         Assert.Equal(photos[..5].Reverse().Select(photo => photo.Id), _bench.Ids("fetch"));
-        using (_bench.Keeper.Want(photos[5])) _bench.Pass(seconds: 1);
-        Assert.All(photos, photo => Assert.True(_bench.Has(photo) && _bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default))));
+        using (_bench.Keeper.RequestDownload(photos[5])) _bench.Pass(seconds: 1);
+        Assert.All(photos, photo => Assert.True(_bench.Has(photo) && _bench.Run(_bench.Keeper.HasRemoteCopyAsync(photo, default))));
         _bench.Start();
         _bench.Pass(days: 0.5);
         Assert.Equal((6, 12), (_bench.Ids("fetch").Count(), _bench.Calls.Count));   // and one question for each status
@@ -93,7 +93,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Put(map, "fern", KeeperBench.OfNothing(1));
         _bench.Pass(seconds: 3600);
         Assert.InRange(_bench.Calls.Count, 9, 12);
-        Assert.Equal(new(1, 100, Missing: 1, 0, 0, 0), _bench.Run(_bench.Keeper.OwedAsync(map.Id)));
+        Assert.Equal(new(1, 100, Missing: 1, 0, 0, 0), _bench.Run(_bench.Keeper.PendingAsync(map.Id)));
         _bench.Write(map, new MapMessages.Remove("fern"));
         _bench.Pass(days: 1);
         _bench.Calls.Clear();
@@ -116,7 +116,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Calls.Clear();
         _bench.Pass(seconds: 600);
         Assert.InRange(_bench.Calls.Count, 300, 900);
-        Assert.Equal(2, _bench.Journal.Settings(StoreKeys.AboutAttachments).Count);
+        Assert.Equal(2, _bench.Journal.Settings(StoreKeys.AttachmentsPrefix).Count);
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Pass(seconds: 1);
         Assert.Equal(3, _bench.Calls.Count);
         peer.IsSilent = false;
-        using (_bench.Keeper.Want(photo)) _bench.Pass(seconds: 1);
+        using (_bench.Keeper.RequestDownload(photo)) _bench.Pass(seconds: 1);
         Assert.True(_bench.Has(photo));
     }
 
@@ -157,7 +157,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.FreeBytes = () => _bench.Settings.FreeMin + 99_999;
         foreach (var photo in photos) _bench.Put(map, photo.Id.Short, photo);
         _bench.Pass(seconds: 100);
-        Assert.Equal(new(3, 300_000, 0, 0, 0, WithoutRoom: 3), _bench.Run(_bench.Keeper.OwedAsync(null)));
+        Assert.Equal(new(3, 300_000, 0, 0, 0, WithoutSpace: 3), _bench.Run(_bench.Keeper.PendingAsync(null)));
         _bench.FreeBytes = () => _bench.Settings.FreeMin + 100_000;
         _bench.Pass(seconds: 100);
         Assert.Equal(2, photos.Count(_bench.Has));
@@ -206,7 +206,7 @@ public sealed class KeeperTransferTests : IDisposable
         bool IsElsewhereAfter(double days)
         {
             _bench.Pass(days);
-            return _bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default));
+            return _bench.Run(_bench.Keeper.HasRemoteCopyAsync(photo, default));
         }
     }
 
@@ -217,7 +217,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Put(map, "fern", photo);
         _bench.Put(map, "film", film);
         _bench.Pass(seconds: 1);
-        Assert.True(relay.Has.Contains(photo.Id) && _bench.Run(_bench.Keeper.OwedAsync(map.Id)).IsDone);
+        Assert.True(relay.Has.Contains(photo.Id) && _bench.Run(_bench.Keeper.PendingAsync(map.Id)).IsDone);
         _bench.Start();
         _bench.Join(relay);
         _bench.Pass(seconds: 600);
@@ -234,7 +234,7 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Connect(isRelay: true).IsFull = true;
         _bench.Put(map, "fern", _bench.Add());
         _bench.Pass(days: 0.5);
-        Assert.Equal(new(0, 0, 0, 0, Declined: 1, 0), _bench.Run(_bench.Keeper.OwedAsync(map.Id)));
+        Assert.Equal(new(0, 0, 0, 0, Declined: 1, 0), _bench.Run(_bench.Keeper.PendingAsync(map.Id)));
         for (int day = 0; day < 100; day++, _bench.Calls.Clear(), _bench.Pass(days: 1)) days.AddRange(_bench.Calls.Select(_ => day));
         Assert.Equal([0, 1, 3, 7, 15, 31, 61, 91], days);
     }
@@ -244,11 +244,11 @@ public sealed class KeeperTransferTests : IDisposable
     {
         var (map, peer, photo) = (_bench.NewMap(), _bench.Connect(), _bench.Add());
         _bench.Put(map, "fern", photo);
-        Assert.Equal(1, _bench.Run(_bench.Keeper.OwedAsync(map.Id, new())).ToOffer);
-        Assert.False(_bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default)));
+        Assert.Equal(1, _bench.Run(_bench.Keeper.PendingAsync(map.Id, new())).ToOffer);
+        Assert.False(_bench.Run(_bench.Keeper.HasRemoteCopyAsync(photo, default)));
         peer.Has.Add(photo.Id);
         _bench.Pass(seconds: 1);
-        Assert.Equal([new KeptAttachment(photo, 100, IsElsewhere: true)], _bench.Run(_bench.Keeper.ListAsync(null)));
-        Assert.True(_bench.Run(_bench.Keeper.OwedAsync(map.Id)).IsDone);
+        Assert.Equal([new ListedAttachment(photo, 100, IsElsewhere: true)], _bench.Run(_bench.Keeper.ListAsync(null)));
+        Assert.True(_bench.Run(_bench.Keeper.PendingAsync(map.Id)).IsDone);
     }
 }

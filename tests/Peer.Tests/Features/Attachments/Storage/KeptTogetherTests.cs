@@ -75,11 +75,11 @@ public sealed class KeptTogetherTests
         }
         await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync), kiosk = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         await laptop.FollowAsync(log.Id);
-        await kiosk.TakePartAsync(log.Id, new([Actors.Parts.PartSelection.All], [relay.KeyId]));
+        await kiosk.FollowPartialCopyAsync(log.Id, new([Actors.Parts.PartSelection.All], [relay.KeyId]));
         foreach (var page in (LoopPeer[])[laptop, kiosk])
         {
             page.AddPeer(relay.Address());
-            await Eventually.Holds(async () => await page.AttachmentReader.HereAsync(photo, Cancel) == Bytes.Length, "the photo has come unasked");
+            await Eventually.Holds(async () => await page.AttachmentReader.StoredBytesAsync(photo, Cancel) == Bytes.Length, "the photo has come unasked");
             Assert.Equal(Bytes, await ReadAsync(new(page), photo));
         }
         Assert.Equal(0, (await relay.Kept.FreeAsync(Cancel)).Count);
@@ -96,8 +96,8 @@ public sealed class KeptTogetherTests
         var (plants, photo) = (await ann.CreateRecordAsync(), await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg"));
         await plants.SetAsync("fern", photo.ToLiteral());
         await Eventually.Holds(async () => await ann.Kept.ListAsync(plants.Id) is [{ IsElsewhere: true }], "the relay has the photo");
-        await Eventually.Holds(async () => await ann.AttachmentPeers.TakingPartAsync(plants.Id, Cancel) is [_], "the relay takes part");
-        ann.Kept.Refused();
+        await Eventually.Holds(async () => await ann.AttachmentPeers.SyncingPeersAsync(plants.Id, Cancel) is [_], "the relay takes part");
+        ann.Kept.OnWriteRefused();
         await Eventually.Holds(() => !ann.Journal.Contains(photo.Id, photo.Id), "it has given way");
         Assert.Equal(Bytes[..100], await ReadAsync(ann.Attachments, photo));
     }
@@ -137,7 +137,7 @@ public sealed class KeptTogetherTests
             await using var relay = await HhsNode.StartAsync(hosting);
             ann.AddPeer(relay.Address());
             await Eventually.Holds(() => relay.Journal.ReadIndex(photo.Id).Count() == 2, "the relay has the photo");
-            await Eventually.Holds(() => new KeptRecords(ann.Journal).Find(photo.Id)!.Peers is [{ HasAll: true }], "Ann has noted that");
+            await Eventually.Holds(() => new AttachmentRecords(ann.Journal).Find(photo.Id)!.Peers is [{ HasAll: true }], "Ann has noted that");
         }
     }
 
@@ -165,15 +165,15 @@ public sealed class KeptTogetherTests
     {
         await using var ann = await HhsNode.StartAsync(Listening);
         var (store, photo) = (new MemoryJournal(), await ann.Attachments.AddAsync(new MemoryStream(Bytes), "fern.jpg"));
-        var old = new LoopPeer(store, WebSocketFrames.ConnectAsync, environment: PeerEnvironment.OfSystem with { IsAlone = true });
+        var old = new LoopPeer(store, WebSocketFrames.ConnectAsync, environment: PeerEnvironment.Default with { IsOffline = true });
         var create = RecordPayloads.Create("plants", Model.Json.Literal.Map.Of(("fern", photo.ToLiteral())));
-        NamingMarks.Forget(store, (await old.CreateAsync(create)).Id);
+        ReferenceMarkers.Remove(store, (await old.CreateAsync(create)).Id);
         await old.DisposeAsync();
         await using var bob = new LoopPeer(store, WebSocketFrames.ConnectAsync);
-        using var reading = bob.Kept.Want(photo);
-        await Eventually.Holds(() => NamingMarks.In(store).Count == 1, "the object is found");
+        using var reading = bob.Attachments.RequestDownload(photo);
+        await Eventually.Holds(() => ReferenceMarkers.MarkedObjects(store).Count == 1, "the object is found");
         bob.AddPeer(ann.Address());
-        await Eventually.Holds(async () => await bob.AttachmentReader.HereAsync(photo, Cancel) == Bytes.Length, "the photo has come");
+        await Eventually.Holds(async () => await bob.AttachmentReader.StoredBytesAsync(photo, Cancel) == Bytes.Length, "the photo has come");
     }
 
     private static async Task<byte[]> ReadAsync(AttachmentStore from, Attachment attachment)

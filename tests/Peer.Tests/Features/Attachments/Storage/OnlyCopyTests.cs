@@ -37,7 +37,7 @@ public sealed class OnlyCopyTests : IDisposable
         _bench.Put(album, "scan", scan);
         _bench.Pass(seconds: 1);
         peer.AnswersIn = TimeSpan.FromSeconds(10);
-        _bench.Keeper.Refused();
+        _bench.Keeper.OnWriteRefused();
         _bench.Pass(seconds: 1);
         _bench.Put(papers, "scan", scan);
         _bench.Pass(seconds: 20);
@@ -72,7 +72,7 @@ public sealed class OnlyCopyTests : IDisposable
         _bench.Put(album, "fern", photo);
         _bench.Pass(seconds: 1);
         peer.Has.Clear();
-        Assert.False(_bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default)));
+        Assert.False(_bench.Run(_bench.Keeper.HasRemoteCopyAsync(photo, default)));
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class OnlyCopyTests : IDisposable
         _bench.Put(album, "left", left);
         Assert.Equal(Nothing with { ToOffer = 2 }, Wait(album, wait, seconds: 3));
         peer.Has.Add(taken.Id);
-        Assert.Equal(Nothing with { OnlyHere = 1 }, Wait(album, wait));
+        Assert.Equal(Nothing with { LocalOnly = 1 }, Wait(album, wait));
     }
 
     [Fact]
@@ -145,17 +145,17 @@ public sealed class OnlyCopyTests : IDisposable
         _bench.Put(papers, "copy", copied);
         Assert.True(_bench.Run(_bench.Keeper.ListAsync(album.Id)).Single(kept => kept.Attachment == lost).IsElsewhere);
         peer.Has.Remove(lost.Id);
-        Assert.Equal([.. new[] { lost.Id, atStranger.Id }.Order()], _bench.Run(_bench.Keeper.OnlyHereAsync(album.Id)).Select(file => file.Id));
+        Assert.Equal([.. new[] { lost.Id, atStranger.Id }.Order()], _bench.Run(_bench.Keeper.LocalOnlyAsync(album.Id)).Select(file => file.Id));
     }
 
-    private AttachmentsOwed Wait(ObjectHandle album, PeerWait wait, int seconds = 100)
+    private PendingAttachments Wait(ObjectHandle album, PeerWait wait, int seconds = 100)
     {
         for (int second = 0; ; second++, _bench.Pass(seconds: 1))
         {
-            var owed = _bench.Run(_bench.Keeper.OwedAsync(album.Id, wait));
+            var owed = _bench.Run(_bench.Keeper.PendingAsync(album.Id, wait));
             if (owed.IsDone || second == seconds) return owed;
         }
     }
 
-    private static readonly AttachmentsOwed Nothing = new(0, 0, 0, 0, 0, 0);
+    private static readonly PendingAttachments Nothing = new(0, 0, 0, 0, 0, 0);
 }

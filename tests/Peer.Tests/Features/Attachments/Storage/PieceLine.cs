@@ -27,7 +27,7 @@ internal sealed class PieceLine(KeeperBench bench, double secondsPerPiece)
                 var now = bench.Clock.GetUtcNow();
                 _freeAt = (_freeAt > now ? _freeAt : now).AddSeconds(next == 0 ? 0 : secondsPerPiece);
                 await PassAsync(_freeAt - now, cancel).ConfigureAwait(false);
-                await ((IPersonHost)bench.Peer).TakeAsync(log![0].Hash, [log[next]]).ConfigureAwait(false);
+                await ((IPersonHost)bench.Peer).ImportAsync(log![0].Hash, [log[next]]).ConfigureAwait(false);
             }
         }
         finally

@@ -86,14 +86,14 @@ public sealed class ReferencePlaceTests : IDisposable
     {
         var (inSpace, inRecord, replaced) = (Add(), Add(), Add());
         var app = new LoopPeer(_bench.Journal, _ => throw new NotSupportedException(), types: TypeRegistry.BuiltIn.With(new NotesType()),
-            environment: new(_bench.Clock, SystemRandom.Instance, IsStepped: true) { IsAlone = true, IsSerial = true });
+            environment: new(_bench.Clock, SystemRandom.Instance, IsStepped: true) { IsOffline = true, IsSerial = true });
         var (space, record) = (NewSpace(app), new RecordHandle(_bench.Run(app.CreateAsync(RecordPayloads.Create("record")))));
         var member = _bench.Run(space.AddMemberAsync("notes", NotesType.Create));
         _bench.Run(space.TransactAsync(tx => tx.Do(member, NotesType.Note(inSpace))));
         _bench.Run(_bench.Run(record.AddNestedAsync("notes", NotesType.Create)).ApplyAsync(new PatchMessages.Planned(NotesType.Note(inRecord))));
         _bench.Run(record.SetAsync("photo", replaced.ToLiteral()));
         _bench.Run(record.SetAsync("photo", "none"));
-        _bench.Run(app.Kept.FreeAsync());
+        _bench.Run(app.Attachments.FreeAsync());
         Assert.Equal([true, true, false], new[] { inSpace, inRecord, replaced }.Select(_bench.Has));
     }
 

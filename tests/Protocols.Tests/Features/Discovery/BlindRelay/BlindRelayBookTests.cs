@@ -16,7 +16,7 @@ public class BlindRelayBookTests
     {
         var book = Book(new());
         var ann = new Node("ann");
-        Assert.Null(book.Stand(ann, Ann, "home", "door", out _));
+        Assert.Null(book.Register(ann, Ann, "home", "door", out _));
         Assert.Null(book.Call("another door", "street", default, out var why));
         Assert.Equal(CallRefusal.Nobody, why);
 
@@ -26,9 +26,9 @@ public class BlindRelayBookTests
         var answered = book.Answer(ticket);
         Assert.NotNull(answered);
         Assert.Null(book.Answer(ticket));
-        Assert.Equal(1, book.Passed);
-        book.Hung(answered);
-        Assert.Equal(0, book.Passed);
+        Assert.Equal(1, book.RelayedCount);
+        book.EndConnection(answered);
+        Assert.Equal(0, book.RelayedCount);
     }
 
     [Fact]
@@ -46,13 +46,13 @@ public class BlindRelayBookTests
     {
         var book = Book(new() { NodesPerKeyMax = 1 });
         Node phone = new("phone"), laptop = new("laptop");
-        Assert.Null(book.Stand(phone, Ann, "home", "door", out _));
-        Assert.Null(book.Stand(laptop, Ann, "home", "door", out var gone));
+        Assert.Null(book.Register(phone, Ann, "home", "door", out _));
+        Assert.Null(book.Register(laptop, Ann, "home", "door", out var gone));
         Assert.Equal([phone], gone);
         Assert.Same(laptop, book.Call("door", "street", default, out _)!.Value.Node);
-        book.Leave(phone);   // its connection ends later
+        book.Unregister(phone);   // its connection ends later
         Assert.Same(laptop, book.Call("door", "street", default, out _)!.Value.Node);
-        Assert.NotNull(book.Stand(new("tablet"), Ann, "home", "another door", out _));
+        Assert.NotNull(book.Register(new("tablet"), Ann, "home", "another door", out _));
     }
 
     [Fact]
@@ -60,8 +60,8 @@ public class BlindRelayBookTests
     {
         var book = Book(new() { NodesMax = 3, NodesPerNetworkMax = 3 });
         var crowd = Enumerable.Range(0, 3).Select(i => new Node($"{i}")).ToArray();
-        foreach (var one in crowd) Assert.Null(book.Stand(one, new(ContentHash.Of([3, (byte)one.Name[0]])), "crowd", one.Name, out _));
-        Assert.Null(book.Stand(new("ann"), Ann, "home", "door", out var gone));
+        foreach (var one in crowd) Assert.Null(book.Register(one, new(ContentHash.Of([3, (byte)one.Name[0]])), "crowd", one.Name, out _));
+        Assert.Null(book.Register(new("ann"), Ann, "home", "door", out var gone));
         Assert.Equal([crowd[0]], gone);
         Assert.Equal(3, book.Nodes);
     }
@@ -70,7 +70,7 @@ public class BlindRelayBookTests
     public void Calls_at_empty_doors_do_not_keep_a_network_from_a_node_that_is_there()
     {
         var book = Book(new() { CallsPerMinuteMax = 2 });
-        Assert.Null(book.Stand(new("ann"), Ann, "home", "door", out _));
+        Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));
         foreach (var expected in (CallRefusal[])[CallRefusal.Nobody, CallRefusal.Nobody, CallRefusal.TooManyCalls])
         {
             Assert.Null(book.Call("empty", "street", default, out var why));
@@ -83,10 +83,10 @@ public class BlindRelayBookTests
     public void Callers_are_bounded_for_a_node_for_a_network_and_in_all()
     {
         var book = Book(new() { WaitingMax = 2, CallsPerMinuteMax = 4, PassedPerNodeMax = 1 });
-        Assert.Null(book.Stand(new("ann"), Ann, "home", "door", out _));
+        Assert.Null(book.Register(new("ann"), Ann, "home", "door", out _));
         string[] tickets = [.. Enumerable.Range(0, 2).Select(i => book.Call("door", "street", default, out _)!.Value.Ticket)];
         Assert.Equal(CallRefusal.TooManyCalls, Refusal("another street"));
-        book.GiveUp(tickets[0]);
+        book.CancelCall(tickets[0]);
         Assert.NotNull(book.Answer(tickets[1]));
         Assert.Equal(CallRefusal.TooManyPassed, Refusal("street"));
         Assert.Equal(CallRefusal.TooManyPassed, Refusal("street"));
@@ -99,5 +99,5 @@ public class BlindRelayBookTests
         }
     }
 
-    private static BlindRelayBook<Node> Book(DoorSettings settings) => new(settings, new SeededRandom(1));
+    private static BlindRelayRegistry<Node> Book(DoorSettings settings) => new(settings, new SeededRandom(1));
 }

@@ -9,10 +9,10 @@ public class RelayedBandwidthTests
     public void Who_says_little_does_not_wait_for_who_says_all_he_can_and_all_together_keep_the_pace()
     {
         var pace = new RelayedBandwidth(1_000_000);
-        Pace busy = pace.Enter(), alsoBusy = pace.Enter();
-        var quiet = Enumerable.Range(0, 50).Select(_ => pace.Enter()).ToList();
-        var due = new Dictionary<Pace, TimeSpan> { [busy] = default, [alsoBusy] = default };
-        var passed = new Dictionary<Pace, long> { [busy] = 0, [alsoBusy] = 0 };
+        TokenBucket busy = pace.AddConnection(), alsoBusy = pace.AddConnection();
+        var quiet = Enumerable.Range(0, 50).Select(_ => pace.AddConnection()).ToList();
+        var due = new Dictionary<TokenBucket, TimeSpan> { [busy] = default, [alsoBusy] = default };
+        var passed = new Dictionary<TokenBucket, long> { [busy] = 0, [alsoBusy] = 0 };
         for (var now = TimeSpan.Zero; now < TimeSpan.FromSeconds(10); now += TimeSpan.FromMilliseconds(1))
         {
             foreach (var (share, at) in due.ToArray())
@@ -31,10 +31,10 @@ public class RelayedBandwidthTests
     public void Who_is_alone_has_all_of_it()
     {
         var pace = new RelayedBandwidth(1_000_000);
-        var gone = pace.Enter();
-        var share = pace.Enter();
+        var gone = pace.AddConnection();
+        var share = pace.AddConnection();
         pace.Take(gone, 1_000, default);
-        pace.Leave();
+        pace.RemoveConnection();
         var now = TimeSpan.Zero;
         for (int i = 0; i < 100; i++) now += pace.Take(share, 100_000, now);
         Assert.InRange(now.TotalSeconds, 9.8, 10.1);

@@ -16,20 +16,20 @@ public class NeighbourTests
     [Fact]
     public void An_announcement_is_as_the_protocol_says()
     {
-        var said = Announcement.Make(Ann, Nonce, 0x610B, asks: true);
+        var said = Announcement.Create(Ann, Nonce, 0x610B, isQuery: true);
         string[] bytes = [Convert.ToHexString(said.Bytes.Span[..16]), Convert.ToHexString(said.Bytes.Span[16..])];
         Assert.Equal("68687331" + "0102030405060708" + "610B" + "01" + "00", bytes[0]);
         byte[] proven = [.. Encoding.ASCII.GetBytes("hhs-actors/lan/1"), 0, .. said.Bytes.Span[..16]];
         byte[] proof = HMACSHA256.HashData(Ann.Hash.ToBytes(), proven);
         Assert.Equal(Convert.ToHexString(proof.AsSpan(0, 16)), bytes[1]);
         Assert.True(Announcement.TryRead(said.Bytes.Span, out var read, out _));
-        Assert.Equal((0x610B, true, true, false), (read.Port, read.Asks, read.IsOf(Ann), read.IsOf(Bob)));
+        Assert.Equal((0x610B, true, true, false), (read.Port, read.IsQuery, read.Matches(Ann), read.Matches(Bob)));
     }
 
     [Fact]
     public void What_is_no_announcement_is_refused()
     {
-        byte[] said = Announcement.Make(Ann, Nonce, 1, asks: false).Bytes.ToArray();
+        byte[] said = Announcement.Create(Ann, Nonce, 1, isQuery: false).Bytes.ToArray();
         foreach (byte[] bytes in (byte[][])[[], said[..^1], [.. said, 0], [(byte)'H', .. said[1..]], [.. said[..12], 0, 0, .. said[14..]]])
         {
             Assert.False(Announcement.TryRead(bytes, out _, out var why));
@@ -42,24 +42,24 @@ public class NeighbourTests
     {
         var here = new LocalPeers(Ann);
         here.Learn(Bob, Shopping);
-        Assert.Null(here.Hear("192.0.2.1", Announcement.Make(Ann, Nonce, 7, asks: false), default));   // ourselves
-        Assert.Null(here.Hear("192.0.2.3", Announcement.Make(Eve, Nonce, 7, asks: false), default));
-        Assert.Equal(Bob, here.Hear("192.0.2.7", Announcement.Make(Bob, Nonce, 7, asks: false), default));
-        Assert.Null(here.Hear("192.0.2.7", Announcement.Make(Bob, Nonce, 7, asks: true), default));   // no news
-        Assert.Equal([new(Bob, $"ws://192.0.2.7:7/near/{Announcement.KnockOf(Bob, Nonce)}")], here.Near(Shopping, default));
-        Assert.Empty(here.Near(Diary, default));
-        Assert.Empty(here.Near(Shopping, LocalPeers.HeardLasts + TimeSpan.FromSeconds(1)));
+        Assert.Null(here.Receive("192.0.2.1", Announcement.Create(Ann, Nonce, 7, isQuery: false), default));   // ourselves
+        Assert.Null(here.Receive("192.0.2.3", Announcement.Create(Eve, Nonce, 7, isQuery: false), default));
+        Assert.Equal(Bob, here.Receive("192.0.2.7", Announcement.Create(Bob, Nonce, 7, isQuery: false), default));
+        Assert.Null(here.Receive("192.0.2.7", Announcement.Create(Bob, Nonce, 7, isQuery: true), default));   // no news
+        Assert.Equal([new(Bob, $"ws://192.0.2.7:7/near/{Announcement.KnockOf(Bob, Nonce)}")], here.CandidatesFor(Shopping, default));
+        Assert.Empty(here.CandidatesFor(Diary, default));
+        Assert.Empty(here.CandidatesFor(Shopping, LocalPeers.SeenTimeout + TimeSpan.FromSeconds(1)));
         here.Forget(Shopping);
-        Assert.Empty(here.Near(Shopping, default));
+        Assert.Empty(here.CandidatesFor(Shopping, default));
     }
 
     [Fact]
     public void Who_was_heard_before_he_was_known_is_recognized_at_once()
     {
         var here = new LocalPeers(Ann);
-        Assert.Null(here.Hear("192.0.2.7", Announcement.Make(Bob, Nonce, 7, asks: false), default));
+        Assert.Null(here.Receive("192.0.2.7", Announcement.Create(Bob, Nonce, 7, isQuery: false), default));
         here.LearnForAll(Bob);
-        Assert.Equal(Bob, Assert.Single(here.Near(Diary, default)).KeyId);
+        Assert.Equal(Bob, Assert.Single(here.CandidatesFor(Diary, default)).KeyId);
     }
 
     [Fact]
@@ -67,12 +67,12 @@ public class NeighbourTests
     {
         var here = new LocalPeers(Ann);
         here.Learn(Bob, Shopping);
-        here.Hear("192.0.2.7", Announcement.Make(Bob, Nonce, 7, asks: false), default);
-        here.Hear("192.0.2.7", Announcement.Make(Eve, new byte[8], 7, asks: false), default);   // from his address
-        var stranger = Announcement.Make(Eve, Nonce, 7, asks: false);
-        for (int i = 1; i <= 2 * LocalPeers.HeardMax; i++) here.Hear($"stranger-{i}", stranger, TimeSpan.FromMilliseconds(i));
-        Assert.Equal(LocalPeers.HeardMax, here.Count);
-        Assert.Equal(Bob, Assert.Single(here.Near(Shopping, default)).KeyId);
+        here.Receive("192.0.2.7", Announcement.Create(Bob, Nonce, 7, isQuery: false), default);
+        here.Receive("192.0.2.7", Announcement.Create(Eve, new byte[8], 7, isQuery: false), default);   // from his address
+        var stranger = Announcement.Create(Eve, Nonce, 7, isQuery: false);
+        for (int i = 1; i <= 2 * LocalPeers.SeenMax; i++) here.Receive($"stranger-{i}", stranger, TimeSpan.FromMilliseconds(i));
+        Assert.Equal(LocalPeers.SeenMax, here.Count);
+        Assert.Equal(Bob, Assert.Single(here.CandidatesFor(Shopping, default)).KeyId);
     }
 
     [Fact]
@@ -90,11 +90,11 @@ public class NeighbourTests
     public void A_node_announces_itself_every_half_a_minute_and_when_asked_but_not_more_often_than_every_two_seconds()
     {
         var announcer = new Announcer(Ann, 7, new TestRandom(1));
-        announcer.Ask(default);
+        announcer.StartQuery(default);
         Assert.Equal([(0, true), (2, true), (4, true), (34, false), (64, false)], Said(announcer, 0, 90));
-        announcer.Answer(TimeSpan.FromSeconds(91));
+        announcer.ScheduleReply(TimeSpan.FromSeconds(91));
         Assert.Equal([(91, false)], Said(announcer, 91, 92));
-        for (int i = 0; i < 100; i++) announcer.Answer(TimeSpan.FromSeconds(92));
+        for (int i = 0; i < 100; i++) announcer.ScheduleReply(TimeSpan.FromSeconds(92));
         Assert.Equal([(93, false)], Said(announcer, 92, 100));
     }
 
@@ -105,12 +105,12 @@ public class NeighbourTests
         var first = announcer.Next(default)!;
         string knock = Announcement.KnockOf(Ann, first.Nonce);
         Assert.Equal([knock], announcer.Knocks);
-        var second = announcer.Next(Announcer.NonceLasts)!;
+        var second = announcer.Next(Announcer.NonceLifetime)!;
         Assert.False(first.Nonce.SequenceEqual(second.Nonce));
         Assert.Equal([Announcement.KnockOf(Ann, second.Nonce), knock], announcer.Knocks);
-        announcer.Next(2 * Announcer.NonceLasts);
+        announcer.Next(2 * Announcer.NonceLifetime);
         Assert.DoesNotContain(knock, announcer.Knocks);
-        for (int i = 0; i < 100; i++) announcer.Renew(2 * Announcer.NonceLasts);   // a network that comes and goes
+        for (int i = 0; i < 100; i++) announcer.RenewNonce(2 * Announcer.NonceLifetime);   // a network that comes and goes
         Assert.InRange(announcer.Knocks.Count, 2, 10);
     }
 
@@ -120,14 +120,14 @@ public class NeighbourTests
     public void An_introduced_key_is_recognized_for_its_objects_alone_until_it_is_forgotten(bool isHeardFirst)
     {
         var here = new LocalPeers(Ann);
-        var said = Announcement.Make(Bob, Nonce, 7, asks: false);
-        if (isHeardFirst) Assert.Null(here.Hear("10.0.0.2", said, default));
+        var said = Announcement.Create(Bob, Nonce, 7, isQuery: false);
+        if (isHeardFirst) Assert.Null(here.Receive("10.0.0.2", said, default));
         Assert.Equal(isHeardFirst, here.Introduce(Bob, [Shopping]));
-        if (!isHeardFirst) Assert.Equal(Bob, here.Hear("10.0.0.2", said, default));
-        Assert.Equal(Bob, Assert.Single(here.Near(Shopping, default)).KeyId);
-        Assert.Empty(here.Near(Diary, default));
+        if (!isHeardFirst) Assert.Equal(Bob, here.Receive("10.0.0.2", said, default));
+        Assert.Equal(Bob, Assert.Single(here.CandidatesFor(Shopping, default)).KeyId);
+        Assert.Empty(here.CandidatesFor(Diary, default));
         here.Introduce(Bob, []);
-        Assert.Empty(here.Near(Shopping, default));
+        Assert.Empty(here.CandidatesFor(Shopping, default));
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public class NeighbourTests
         var here = new LocalPeers(Ann);
         here.Learn(Bob, Shopping);
         for (int i = 0; i <= LocalPeers.KeysMax; i++) here.Introduce(KeyOf($"{i}"), [Shopping]);
-        Assert.Equal(Bob, here.Hear("10.0.0.2", Announcement.Make(Bob, Nonce, 7, asks: false), default));
+        Assert.Equal(Bob, here.Receive("10.0.0.2", Announcement.Create(Bob, Nonce, 7, isQuery: false), default));
     }
 
     private static List<(int Second, bool Asks)> Said(Announcer announcer, int from, int until)
@@ -144,7 +144,7 @@ public class NeighbourTests
         var said = new List<(int, bool)>();
         for (int second = from; second <= until; second++)
         {
-            if (announcer.Next(TimeSpan.FromSeconds(second)) is { } announcement) said.Add((second, announcement.Asks));
+            if (announcer.Next(TimeSpan.FromSeconds(second)) is { } announcement) said.Add((second, announcement.IsQuery));
         }
         return said;
     }

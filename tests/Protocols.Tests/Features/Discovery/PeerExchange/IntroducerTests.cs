@@ -18,9 +18,9 @@ public class IntroducerTests
     {
         var ann = New(Ann, Shopping);
         ann.Joined(ToBob, Bob, Shopping, null, false, default, 1);
-        ann.Heard(ToBob, new(Bob, [AtBob], []), default, 1);
+        ann.Receive(ToBob, new(Bob, [AtBob], []), default, 1);
         ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
-        ann.Move(["ws://10.0.0.1:4000"], default);
+        ann.SetOwnAddresses(["ws://10.0.0.1:4000"], default);
 
         var toCid = Told(ann, ToCid, At(1));
         Assert.Equal([Ann, Bob], toCid.Select(said => said.Key));
@@ -29,7 +29,7 @@ public class IntroducerTests
 
         var cid = New(Cid, Shopping);
         cid.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
-        foreach (var said in toCid) cid.Heard(ToAnn, said, default, 1);
+        foreach (var said in toCid) cid.Receive(ToAnn, said, default, 1);
         Assert.Equal([new(Shopping, new(Bob, AtBob), false)], cid.Dial(Home, default));
     }
 
@@ -37,17 +37,17 @@ public class IntroducerTests
     public void A_peer_is_told_news_alone_and_after_a_few_times_at_most_once_a_minute()
     {
         var ann = New(Ann, Shopping);
-        ann.Move([AtBob], default);
+        ann.SetOwnAddresses([AtBob], default);
         ann.Joined(ToBob, Bob, Shopping, null, false, default, 1);
         Assert.Equal(At(1), ann.NextAt);
-        Assert.Empty(ann.ToTell(default));
+        Assert.Empty(ann.PeersDueForSend(default));
         Assert.Single(Told(ann, ToBob, At(1)));
-        Assert.Empty(ann.ToTell(At(3600)));
+        Assert.Empty(ann.PeersDueForSend(At(3600)));
         var told = new List<int>();
         for (int second = 3600; second < 3900; second++)
         {
-            ann.Move([$"ws://10.0.0.1:{second}"], At(second));
-            if (ann.ToTell(At(second)).Count == 0) continue;
+            ann.SetOwnAddresses([$"ws://10.0.0.1:{second}"], At(second));
+            if (ann.PeersDueForSend(At(second)).Count == 0) continue;
             told.Add(second - 3600);
             Assert.Equal($"ws://10.0.0.1:{second}", Assert.Single(Assert.Single(Told(ann, ToBob, At(second))).Addresses));
         }
@@ -81,11 +81,11 @@ public class IntroducerTests
     public void Members_of_a_private_object_learn_of_members_alone()
     {
         var ann = New(Ann, Diary);
-        ann.Move(["ws://10.0.0.1:4000"], default);
+        ann.SetOwnAddresses(["ws://10.0.0.1:4000"], default);
         foreach (var (peer, key, at) in new[] { (ToBob, Bob, AtBob), (ToCid, Cid, AtCid), (ToEve, Eve, "ws://10.0.0.9:1") })
         {
             ann.Joined(peer, key, Diary, null, false, default, 1);
-            ann.Heard(peer, new(key, [at], []), default, 1);
+            ann.Receive(peer, new(key, [at], []), default, 1);
         }
         Assert.Equal([Ann, Cid], Told(ann, ToBob, At(1), isMember: key => key != Eve).Select(said => said.Key));
         Assert.Empty(Told(ann, ToEve, At(1), isMember: key => key != Eve));
@@ -96,14 +96,14 @@ public class IntroducerTests
     {
         var cid = New(Cid, Shopping);
         cid.Joined(ToBob, Bob, Shopping, AtDoor, true, default, 1);
-        cid.Heard(ToBob, new(Bob, [AtBob], []), default, 1);
+        cid.Receive(ToBob, new(Bob, [AtBob], []), default, 1);
         var dialled = new List<double>();
         for (var now = TimeSpan.Zero; now < TimeSpan.FromHours(4); now += TimeSpan.FromSeconds(10)) if (cid.Dial(Home, now).Count > 0) dialled.Add(now.TotalMinutes);
         Assert.Equal(0, dialled[0]);
         Assert.InRange(dialled[1], 1, 1.5);
         Assert.InRange(dialled[2] - dialled[1], 10, 13);
         Assert.All(dialled.Skip(3).Zip(dialled.Skip(2)), pair => Assert.InRange(pair.First - pair.Second, 60, 76));
-        cid.Move([], TimeSpan.FromHours(4));
+        cid.SetOwnAddresses([], TimeSpan.FromHours(4));
         Assert.Single(cid.Dial(Home, TimeSpan.FromHours(4)));
     }
 
@@ -111,7 +111,7 @@ public class IntroducerTests
     public void On_a_local_network_members_are_introduced_by_their_keys_alone_unless_they_take_no_introductions()
     {
         var ann = New(Ann, Shopping);
-        ann.IsNear = true;
+        ann.UsesLocalDiscovery = true;
         ann.Joined(ToBob, Bob, Shopping, null, false, default, 1, takesIntroductions: true);
         ann.Left(ToBob, Shopping, default);
         ann.Joined(ToEve, Eve, Shopping, null, false, default, 1, takesIntroductions: false);
@@ -122,9 +122,9 @@ public class IntroducerTests
 
         var cid = New(Cid, Shopping);
         cid.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
-        foreach (var said in told) cid.Heard(ToAnn, said, default, 1);
+        foreach (var said in told) cid.Receive(ToAnn, said, default, 1);
         Assert.True(cid.Find(Bob)!.CanBeFound(Cid));
-        Assert.True(Acquaintance.TryRead(cid.Find(Bob)!.Write(), out var stored, out _));
+        Assert.True(KnownMember.TryRead(cid.Find(Bob)!.Write(), out var stored, out _));
         Assert.Equal([Shopping], stored.Objects);
     }
 
@@ -133,9 +133,9 @@ public class IntroducerTests
     {
         var ann = New(Ann, Shopping);
         Join(ann, "Bob", 2);
-        ann.Heard(new("Bob"), new(Bob, [], []), default, 1);
+        ann.Receive(new("Bob"), new(Bob, [], []), default, 1);
         ann.Joined(ToEve, Eve, Shopping, null, false, default, 1);
-        ann.Heard(ToEve, new(Eve, [], []), default, 1);
+        ann.Receive(ToEve, new(Eve, [], []), default, 1);
         ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
         Assert.Equal([(Bob, 1), (Eve, 0)], Told(ann, ToCid, At(1)).Select(said => (said.Key, said.Addresses.Count)));
     }
@@ -150,7 +150,7 @@ public class IntroducerTests
         Assert.Empty(Told(ann, ToCid, At(1), isMember: key => key != Cid));
         Assert.Equal(Bob, Assert.Single(Told(ann, ToCid, At(2))).Key);
         for (int second = 1; second <= 6; second++) Assert.Empty(Told(ann, ToEve, At(second), isMember: key => key != Eve));
-        Assert.DoesNotContain(ToEve, ann.ToTell(At(3600)));
+        Assert.DoesNotContain(ToEve, ann.PeersDueForSend(At(3600)));
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public class IntroducerTests
     {
         var before = New(Cid, Shopping);
         Join(before, "friend", 7);
-        before.DayIs(100);
+        before.SetDay(100);
         var after = New(Cid);
         after.Restore(before.Find(KeyOf("friend"))!, 101);
         Assert.Equal(1, after.Count);
@@ -169,7 +169,7 @@ public class IntroducerTests
     {
         var cid = New(Cid, Shopping);
         cid.Joined(ToBob, Bob, Shopping, AtDoor, true, default, 1);
-        cid.Heard(ToBob, new(Bob, [AtDoor, AtBob], []), default, 1);
+        cid.Receive(ToBob, new(Bob, [AtDoor, AtBob], []), default, 1);
         Assert.Equal([new(Shopping, new(Bob, AtBob), true)], cid.Dial(Home, default));
         cid.Joined(new("direct"), Bob, Shopping, AtBob, false, default, 1);
         cid.Left(ToBob, Shopping, default);
@@ -194,12 +194,12 @@ public class IntroducerTests
     {
         var cid = New(Cid, Shopping);
         cid.Joined(ToBob, Bob, Shopping, null, false, default, 1);
-        cid.Heard(ToBob, new(Bob, ["ws://10.0.0.8:1"], []), default, 1);
-        cid.Heard(ToBob, new(Bob, [AtBob], []), default, 1);
+        cid.Receive(ToBob, new(Bob, ["ws://10.0.0.8:1"], []), default, 1);
+        cid.Receive(ToBob, new(Bob, [AtBob], []), default, 1);
         cid.Left(ToBob, Shopping, default);
         Tell(cid, Bob, "ws://10.0.0.66:1");   // he may have moved, or somebody lies
         Assert.Equal([AtBob, "ws://10.0.0.66:1"], cid.Dial(Home, At(5)).Select(dial => dial.Candidate.Address).Order(StringComparer.Ordinal));
-        Assert.Equal([AtBob], cid.Find(Bob)!.ProvenAddresses(Cid));
+        Assert.Equal([AtBob], cid.Find(Bob)!.FirstHandAddresses(Cid));
     }
 
     [Fact]
@@ -217,14 +217,14 @@ public class IntroducerTests
             {
                 now += TimeSpan.FromMilliseconds(300);
                 var who = KeyOf($"{minute} {i}");
-                cid.Heard(ToEve, new(who, ["ws://10.0.0.77:25", "ws://127.0.0.1:80", "ws://0.0.0.0:80", "ws://192.168.0.1"], [Shopping, Diary]), now, 1);
+                cid.Receive(ToEve, new(who, ["ws://10.0.0.77:25", "ws://127.0.0.1:80", "ws://0.0.0.0:80", "ws://192.168.0.1"], [Shopping, Diary]), now, 1);
                 dials.AddRange(cid.Dial(Home, now).Select(dial => dial.Candidate));
             }
         }
         Assert.InRange(dials.Count(dial => dial.KeyId != KeyOf("friend")), 8, 11 * Introducer.DialsPerMinuteMax);
         Assert.All(dials, dial => Assert.StartsWith("ws://10.0.0.", dial.Address, StringComparison.Ordinal));
         Assert.InRange(cid.Count, 1, Introducer.KnownMax);
-        Assert.Single(cid.Find(KeyOf("friend"))!.ProvenAddresses(Cid));
+        Assert.Single(cid.Find(KeyOf("friend"))!.FirstHandAddresses(Cid));
         Tell(cid, Bob, AtBob);   // an honest one is heard all the same
         Assert.Contains(cid.Dial(Home, now), dial => dial.Candidate == new SwarmCandidate(Bob, AtBob));
     }
@@ -234,11 +234,11 @@ public class IntroducerTests
     {
         var before = New(Cid, Shopping);
         Join(before, "friend", 7);
-        Assert.True(Acquaintance.TryRead(before.Find(KeyOf("friend"))!.Write(), out var stored, out _));
+        Assert.True(KnownMember.TryRead(before.Find(KeyOf("friend"))!.Write(), out var stored, out _));
         var after = New(Cid);
         after.Restore(stored, 2);
         Assert.Empty(after.Dial(Home, default));
-        after.Carry([Shopping], default);
+        after.SetObjects([Shopping], default);
         Assert.Equal("ws://10.0.0.7:4000", Assert.Single(after.Dial(Home, default)).Candidate.Address);
         after.Forget(Shopping);
         Assert.Equal((0, KeyOf("friend")), (after.Count, Assert.Single(after.Changed)));
@@ -247,7 +247,7 @@ public class IntroducerTests
     private static Introducer New(KeyId self, params ContentHash[] objects)
     {
         var made = new Introducer(self, peersWanted: 6);
-        made.Carry(objects, default);
+        made.SetObjects(objects, default);
         return made;
     }
 
@@ -255,20 +255,20 @@ public class IntroducerTests
     private static void Join(Introducer here, string name, int number)
     {
         here.Joined(new(name), KeyOf(name), Shopping, null, false, default, 1);
-        here.Heard(new(name), new(KeyOf(name), [$"ws://10.0.0.{number}:4000"], []), default, 1);
+        here.Receive(new(name), new(KeyOf(name), [$"ws://10.0.0.{number}:4000"], []), default, 1);
     }
 
     // Ann, who is connected, tells of somebody.
     private static void Tell(Introducer here, KeyId whom, string address)
     {
         here.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
-        here.Heard(ToAnn, new(whom, [address], [Shopping]), default, 1);
+        here.Receive(ToAnn, new(whom, [address], [Shopping]), default, 1);
     }
 
     private static IReadOnlyList<Introduction> Told(Introducer by, PeerId peer, TimeSpan now, int today = 1, Func<KeyId, bool>? isMember = null)
     {
-        Assert.Contains(peer, by.ToTell(now));
-        return by.Tell(peer, by.NewsFor(peer, now, today).Select(news => news.Object), (_, key) => isMember?.Invoke(key) ?? true, today);
+        Assert.Contains(peer, by.PeersDueForSend(now));
+        return by.BuildIntroductions(peer, by.ChangesFor(peer, now, today).Select(news => news.Object), (_, key) => isMember?.Invoke(key) ?? true, today);
     }
 
     private static readonly AddressRange[] Home = [new(new byte[] { 10, 0, 0, 200 }, 24)];

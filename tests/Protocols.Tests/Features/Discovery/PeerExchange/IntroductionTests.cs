@@ -77,7 +77,7 @@ public class IntroductionTests
     [InlineData("ws", "192.0.2.7/?delete=all", false)]
     [InlineData("ws", "192.0.2.7:4000/near/0123456789abcdefghijkl", false)]
     public void Only_what_can_be_a_member_is_dialled(string scheme, string rest, bool isDialled) =>
-        Assert.Equal(isDialled, ToldAddress.MayBeDialled($"{scheme}://{rest}", Own));
+        Assert.Equal(isDialled, ReportedAddress.MayBeDialled($"{scheme}://{rest}", Own));
 
     [Fact]
     public void No_spelling_of_an_ip_address_leads_to_this_machine_or_its_link()
@@ -89,7 +89,7 @@ public class IntroductionTests
             var ip = new IPAddress([.. all.Select(b => (byte)b)]);
             string host = all.Length == 4 ? $"{ip}" : $"[{ip}]";
             bool isClose = IPAddress.IsLoopback(ip) || ip.IsIPv6LinkLocal || ip.IsIPv6Multicast || all is [0 or 127 or >= 224, _, _, _] or [169, 254, _, _];
-            return ToldAddress.MayBeTold($"ws://{host}:1") == !isClose && (!isClose || !ToldAddress.MayBeDialled($"ws://{host}:1", Own));
+            return ReportedAddress.MayBeShared($"ws://{host}:1") == !isClose && (!isClose || !ReportedAddress.MayBeDialled($"ws://{host}:1", Own));
         }));
     }
 

@@ -98,10 +98,10 @@ public class RedialTests
     public void A_teller_cannot_choose_what_is_asked_of_this_nodes_relay()
     {
         var bob = new Introducer(Bob, peersWanted: 6);
-        bob.Carry([Shopping], default);
-        bob.Move([DoorOf(Bob, "ws://10.0.0.1:4000")], default);
+        bob.SetObjects([Shopping], default);
+        bob.SetOwnAddresses([DoorOf(Bob, "ws://10.0.0.1:4000")], default);
         bob.Joined(new("ann"), Ann, Shopping, null, false, default, 1);
-        bob.Heard(new("ann"), new(Cid, ["ws://127.0.0.1/to/..%2F..%2Fadmin%2Fpage", DoorOf(Cid, "ws://127.0.0.1")], [Shopping]), default, 1);
+        bob.Receive(new("ann"), new(Cid, ["ws://127.0.0.1/to/..%2F..%2Fadmin%2Fpage", DoorOf(Cid, "ws://127.0.0.1")], [Shopping]), default, 1);
         Assert.Equal(DoorOf(Cid, "ws://10.0.0.1:4000"), Assert.Single(bob.Dial([], default)).Candidate.Address);
     }
 
@@ -109,19 +109,19 @@ public class RedialTests
     public void A_crowd_that_is_away_causes_few_dials_and_the_friend_who_left_last_comes_first()
     {
         var bob = new Introducer(Bob, peersWanted: 6);
-        bob.Carry([Shopping], default);
+        bob.SetObjects([Shopping], default);
         for (int i = 0; i < 200; i++)
         {
             bob.Joined(new($"{i}"), KeyOf($"{i}"), Shopping, $"ws://192.0.2.7:{4000 + i}", false, default, 1);
             bob.Left(new($"{i}"), Shopping, TimeSpan.FromMilliseconds(i));
         }
-        var dials = new List<AcquaintanceDial>();
+        var dials = new List<MemberDial>();
         for (int second = 0; second < 1200; second += 2)
         {
             if (second == 600) dials.Clear();
             dials.AddRange(bob.Dial([], TimeSpan.FromSeconds(second)));
         }
-        Assert.InRange(dials.Count, 100, 10 * Introducer.ProvenDialsPerMinuteMax);
+        Assert.InRange(dials.Count, 100, 10 * Introducer.FirstHandDialsPerMinuteMax);
         Assert.Equal(dials.CountBy(dial => dial.Candidate).Max(one => one.Value), dials.Count(dial => dial.Candidate.KeyId == KeyOf("199")), tolerance: 5.0);
     }
 
@@ -129,11 +129,11 @@ public class RedialTests
     public void Members_who_are_away_do_not_use_up_the_dials_for_their_tellers_news()
     {
         var bob = new Introducer(Bob, peersWanted: 6);
-        bob.Carry([Shopping], default);
+        bob.SetObjects([Shopping], default);
         bob.Joined(new("ann"), Ann, Shopping, null, false, default, 1);
-        for (int i = 0; i < 7; i++) bob.Heard(new("ann"), new(KeyOf($"{i}"), [DoorOf(KeyOf($"{i}"), Relay)], [Shopping]), default, 1);
+        for (int i = 0; i < 7; i++) bob.Receive(new("ann"), new(KeyOf($"{i}"), [DoorOf(KeyOf($"{i}"), Relay)], [Shopping]), default, 1);
         for (int second = 0; second < 179; second++) bob.Dial([], TimeSpan.FromSeconds(second));
-        bob.Heard(new("ann"), new(Cid, [DoorOf(Cid, Relay)], [Shopping]), TimeSpan.FromSeconds(179), 1);
+        bob.Receive(new("ann"), new(Cid, [DoorOf(Cid, Relay)], [Shopping]), TimeSpan.FromSeconds(179), 1);
         Assert.Contains(bob.Dial([], TimeSpan.FromSeconds(179)), dial => dial.Candidate.KeyId == Cid);
     }
 

@@ -32,11 +32,11 @@ internal sealed class VirtualFamily
         var device = _on[key] = new(new(key, peersWanted: 6), relay is null ? null : DoorOf(key, relay));
         foreach (byte[] stored in _stores.GetValueOrDefault(key) ?? [])
         {
-            Assert.True(Acquaintance.TryRead(stored, out var member, out _));
+            Assert.True(KnownMember.TryRead(stored, out var member, out _));
             device.Introducer.Restore(member, 1);
         }
-        device.Introducer.Carry([Shopping], Now);
-        device.Introducer.Move(device.Door is null ? [] : [device.Door], Now);
+        device.Introducer.SetObjects([Shopping], Now);
+        device.Introducer.SetOwnAddresses(device.Door is null ? [] : [device.Door], Now);
     }
 
     public void Stop(KeyId key)
@@ -53,8 +53,8 @@ internal sealed class VirtualFamily
     {
         if (!_links.Add((caller, called))) return;
         _links.Add((called, caller));
-        _on[caller].Introducer.Joined(PeerOf(called), called, Shopping, _on[called].Door, isThroughDoor: true, Now, 1);
-        _on[called].Introducer.Joined(PeerOf(caller), caller, Shopping, null, isThroughDoor: true, Now, 1);
+        _on[caller].Introducer.Joined(PeerOf(called), called, Shopping, _on[called].Door, isRelayed: true, Now, 1);
+        _on[called].Introducer.Joined(PeerOf(caller), caller, Shopping, null, isRelayed: true, Now, 1);
     }
 
     public bool AreConnected(KeyId one, KeyId other) => _links.Contains((one, other));
@@ -78,10 +78,10 @@ internal sealed class VirtualFamily
             Dials.Add((key, address, Now));
             if (_on.GetValueOrDefault(whom)?.Door == address) Connect(key, whom);
         }
-        foreach (var peer in introducer.ToTell(Now))
+        foreach (var peer in introducer.PeersDueForSend(Now))
         {
-            var told = introducer.Tell(peer, introducer.NewsFor(peer, Now, 1).Select(news => news.Object), (_, _) => true, 1);
-            foreach (var said in told) _on.Single(other => PeerOf(other.Key) == peer).Value.Introducer.Heard(PeerOf(key), said, Now, 1);
+            var told = introducer.BuildIntroductions(peer, introducer.ChangesFor(peer, Now, 1).Select(news => news.Object), (_, _) => true, 1);
+            foreach (var said in told) _on.Single(other => PeerOf(other.Key) == peer).Value.Introducer.Receive(PeerOf(key), said, Now, 1);
         }
     }
 

@@ -85,7 +85,7 @@ public sealed class TrackerCodecTests
             else
             {
                 Assert.False(TrackerRequest.TryDecode(Encoding.UTF8.GetBytes(request), out _, out var why));
-                Assert.Equal("{\"type\":\"error\",\"message\":\"instance must be a string of 1 to 64 characters\"}", Write(TrackerResponse.ToUnreadable(why)));
+                Assert.Equal("{\"type\":\"error\",\"message\":\"instance must be a string of 1 to 64 characters\"}", Write(TrackerResponse.ForInvalidRequest(why)));
             }
         }
     }

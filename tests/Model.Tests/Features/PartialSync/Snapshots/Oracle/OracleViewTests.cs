@@ -85,8 +85,8 @@ public sealed class OracleViewTests
                 break;
             case ReplicatedRecord record:
                 var fields = record.View(at);
-                into[prefix + "fields"] = Fields(record.FieldsEver.Select(f => (f, fields.Candidates(f))));
-                foreach (var id in record.FieldsEver.SelectMany(fields.Candidates).Where(c => c.Child is not null).Select(c => c.Child!.Value).Distinct())
+                into[prefix + "fields"] = Fields(record.AllFieldNames.Select(f => (f, fields.Candidates(f))));
+                foreach (var id in record.AllFieldNames.SelectMany(fields.Candidates).Where(c => c.Child is not null).Select(c => c.Child!.Value).Distinct())
                     if (record.TryGetChild(id, out var child)) Show(child, at, $"{prefix}{id}/", into);
                 break;
             case ReplicatedCapabilities caps:

@@ -1,0 +1,258 @@
+using Hhs.Protocols;
+using System.Diagnostics;
+using System.Globalization;
+using Npgsql;
+
+namespace Hhs.Actors.Journal.Postgres;
+
+/// <summary>The connections of one journal: one for writing, and a pool for everything else. It retries with back-off during an outage.</summary>
+/// <remarks>
+/// The work given to <see cref="Write{T}"/> and <see cref="Read{T}"/> must be safe to repeat, because an attempt can succeed and lose its response.
+/// Errors are <see cref="JournalException"/>. Only <see cref="Write{T}"/> lets a <see cref="PostgresException"/> about the work itself through.
+/// </remarks>
+internal sealed class PostgresConnections : IDisposable
+{
+    private readonly PostgresSettings _settings;
+    private readonly NpgsqlDataSource _pool, _writers;
+    private readonly SemaphoreSlim _poolSlots;
+    private readonly ManualResetEventSlim _closing = new();
+    private TimeSpan _retryTimeout;
+    private NpgsqlConnection? _writer;
+    private bool _connectedBefore;
+
+    internal PostgresConnections(PostgresSettings settings)
+    {
+        if (settings.Validate() is { } why) throw new ArgumentException($"hhs.journal.postgresql.{why}", nameof(settings));
+        _settings = settings;
+        StoreName = settings.ToString();
+        Outage = new(StoreName);
+        _retryTimeout = settings.GiveUpAfter < OpeningTimeout ? settings.GiveUpAfter : OpeningTimeout;
+        var builder = new NpgsqlConnectionStringBuilder(settings.BoundedConnectionString) { SearchPath = null, TargetSessionAttributes = null };
+        builder.MaxAutoPrepare = Math.Max(builder.MaxAutoPrepare, StatementsPrepared);
+        builder.AutoPrepareMinUsages = 2;
+        // With several servers, Npgsql skips one that was unreachable or a standby for this many seconds.
+        builder.HostRecheckSeconds = Math.Min(builder.HostRecheckSeconds, 1);
+        _poolSlots = new(builder.MaxPoolSize);
+        builder.NoResetOnClose = true;   // No reset is needed, because no caller leaves state in a session.
+        builder.ApplicationName = "hhs-journal";
+        _pool = CreateDataSource(builder);
+        builder.ApplicationName = WriterName;
+        builder.Pooling = false;
+        _writers = CreateDataSource(builder);
+    }
+
+    /// <summary>The store's name in messages. It contains no password.</summary>
+    internal string StoreName { get; }
+
+    /// <summary>Tracks whether the server is unreachable.</summary>
+    internal Outage Outage { get; }
+
+    /// <summary>
+    /// Switches to the full retry timeout. The timeout is shorter during opening, because a server that never responded may be a wrong address.
+    /// </summary>
+    internal void MarkOpened() => _retryTimeout = _settings.GiveUpAfter;
+
+    /// <summary>
+    /// The application name of the writing connection, unique to this journal. A node that takes over an object uses it to end that connection.
+    /// </summary>
+    internal string WriterName { get; } =
+        $"hhs-writer {Environment.ProcessId} {Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(8))}";
+
+    /// <summary>Runs the work on the writing connection, with retries. The caller ensures that only one call runs at a time.</summary>
+    internal T Write<T>(Func<NpgsqlConnection, T> work) => WithRetries(() =>
+    {
+        try
+        {
+            return RunReplicated(GetWriter(), work);
+        }
+        catch (PostgresException) when (_writer is { FullState: System.Data.ConnectionState.Open })
+        {
+            RollBack();
+            throw;
+        }
+        catch (Exception)
+        {
+            DropWriter();
+            throw;
+        }
+    });
+
+    /// <summary>Runs the work on a pooled connection, with retries.</summary>
+    internal T Read<T>(Func<NpgsqlConnection, T> work)
+    {
+        try
+        {
+            return WithRetries(() =>
+            {
+                using var rented = Take();
+                return RunReplicated(rented.Connection, work);
+            });
+        }
+        catch (PostgresException e)
+        {
+            throw PostgresFaults.From(e, StoreName);
+        }
+    }
+
+    /// <summary>Writes an empty message to the write-ahead log, so that its commit waits until the synchronous standbys have all earlier commits.</summary>
+    internal static int WaitForStandbys(NpgsqlConnection connection) => connection.Execute("SELECT pg_logical_emit_message(true, 'hhs', '')");
+
+    // Runs the work, and ensures that its commit is replicated.
+    // If a commit's wait for the standbys is cancelled, it succeeds with only a warning, although it is on this server alone.
+    private T RunReplicated<T>(NpgsqlConnection connection, Func<NpgsqlConnection, T> work)
+    {
+        bool isUnreplicated = false;
+        void OnNotice(object sender, NpgsqlNoticeEventArgs notice) => isUnreplicated |= notice.Notice.Routine == "SyncRepWaitForLSN";
+        connection.Notice += OnNotice;
+        try
+        {
+            var result = work(connection);
+            Outage.End();
+            if (!isUnreplicated) return result;
+            isUnreplicated = false;
+            WaitForStandbys(connection);
+            // A timeout counts as transient, so the work is retried.
+            return isUnreplicated ? throw new TimeoutException("no standby has confirmed the commit") : result;
+        }
+        finally
+        {
+            connection.Notice -= OnNotice;
+        }
+    }
+
+    /// <summary>Rents a pooled connection for reading row by row. The caller disposes it.</summary>
+    internal RentedConnection Rent() => WithRetries(Take);
+
+    // A semaphore keeps callers from finding Npgsql's pool empty.
+    // Npgsql would make them wait for a task that needs a thread pool thread, and all of those threads may be waiting too.
+    private RentedConnection Take()
+    {
+        if (!_poolSlots.Wait(_retryTimeout)) throw new NpgsqlException("no connection became free", new TimeoutException());
+        try
+        {
+            return new(_pool.OpenConnection(), _poolSlots);
+        }
+        catch
+        {
+            _poolSlots.Release();
+            throw;
+        }
+    }
+
+    /// <summary>A pooled connection. Dispose it to return it to the pool.</summary>
+    internal readonly struct RentedConnection(NpgsqlConnection connection, SemaphoreSlim poolSlots) : IDisposable
+    {
+        internal NpgsqlConnection Connection => connection;
+
+        public void Dispose()
+        {
+            connection.Dispose();
+            poolSlots.Release();
+        }
+    }
+
+    private T WithRetries<T>(Func<T> work)
+    {
+        long started = Stopwatch.GetTimestamp();
+        for (var pause = RetryDelayMin; ; pause = Backoff.Next(pause, RetryDelayMax))
+        {
+            ObjectDisposedException.ThrowIf(_closing.IsSet, this);
+            try
+            {
+                return work();
+            }
+            catch (Exception e) when (PostgresFaults.IsTransient(e))
+            {
+                bool isTimedOut = Stopwatch.GetElapsedTime(started) + pause > _retryTimeout;
+                // The first failure is not reported as an outage, because it may come from a stale connection after a server restart.
+                if ((isTimedOut || pause > RetryDelayMin) && !PostgresFaults.IsBusy(e)) Outage.Begin(e);
+                if (isTimedOut || Outage is { IsStopping: true, Reason: not null }) throw PostgresFaults.From(e, StoreName);
+            }
+            catch (Exception e) when (e is NpgsqlException and not PostgresException)
+            {
+                throw PostgresFaults.From(e, StoreName);
+            }
+            _closing.Wait(pause);
+        }
+    }
+
+    private NpgsqlConnection GetWriter()
+    {
+        if (_writer is { FullState: System.Data.ConnectionState.Open } open) return open;
+        DropWriter();
+        var connection = _writers.OpenConnection();
+        try
+        {
+            // End this journal's previous connection now, so that its unfinished transaction does not last until the server notices the disconnect.
+            if (_connectedBefore)
+            {
+                const string Sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()";
+                connection.Execute(Sql, WriterName);
+            }
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+        _connectedBefore = true;
+        return _writer = connection;
+    }
+
+    private void RollBack()
+    {
+        try
+        {
+            _writer!.Execute("ROLLBACK");
+        }
+        catch (Exception e) when (e is NpgsqlException or IOException or InvalidOperationException)
+        {
+            DropWriter();
+        }
+    }
+
+    private void DropWriter()
+    {
+        _writer?.Dispose();
+        _writer = null;
+    }
+
+    // Type loading is disabled because only built-in types are used. Otherwise each data source would first query all types of the database.
+    private NpgsqlDataSource CreateDataSource(NpgsqlConnectionStringBuilder builder)
+    {
+        var source = new NpgsqlDataSourceBuilder(builder.ConnectionString).ConfigureTypeLoading(types => types.EnableTypeLoading(false))
+            .UsePhysicalConnectionInitializer(Initialize, connection => { Initialize(connection); return Task.CompletedTask; }).Build();
+        return source is NpgsqlMultiHostDataSource several ? several.WithTargetSession(TargetSessionAttributes.Primary) : source;
+    }
+
+    // Configures a new connection by a command, because PgBouncer refuses most startup parameters.
+    // Asynchronous commit is turned off, because it acknowledges writes that a crash can lose. Other values of synchronous_commit stay.
+    // Scans, hash joins and merge joins are disabled: all queries are by key, but without statistics the planner would scan the growing tables.
+    // Warnings are enabled, because they report commits that no standby has confirmed.
+    private void Initialize(NpgsqlConnection connection) => connection.Execute(
+        """
+        SELECT set_config('search_path', $1, false), set_config('lock_timeout', $2, false), set_config('client_min_messages', 'warning', false),
+            set_config('enable_seqscan', 'off', false), set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false),
+            set_config('synchronous_commit',
+                CASE current_setting('synchronous_commit') WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, false)
+        """, _settings.Schema, ((long)_settings.LockPatience.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>Makes all calls that are waiting for the server fail.</summary>
+    internal void CancelWaits() => _closing.Set();
+
+    public void Dispose()
+    {
+        CancelWaits();
+        Outage.Clear();
+        DropWriter();
+        _writers.Dispose();
+        _pool.Dispose();
+    }
+
+    private const int StatementsPrepared = 64;
+    // The command line waits one minute for a node to start, and must get the reason for a failure before then.
+    private static readonly TimeSpan OpeningTimeout = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMilliseconds(50);
+    // With this limit, a recovered server is detected within a second.
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMilliseconds(500);
+}

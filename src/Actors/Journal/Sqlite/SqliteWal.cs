@@ -1,0 +1,73 @@
+using Microsoft.Data.Sqlite;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>Checks that the write-ahead log which a crash left beside a store belongs to that store.</summary>
+/// <remarks>
+/// If a user copies a backup over a crashed node's store, the old log remains, and SQLite applies its pages to the backup.
+/// Neither file records that they do not belong together. So after a crash both get an integrity check, which reads the file once.
+/// The log is set aside if the database is intact only without it.
+/// </remarks>
+internal static class SqliteWal
+{
+    /// <summary>Renames a log that belongs to another database. Returns its new path, or null if nothing was renamed.</summary>
+    internal static string? SetAsideIfForeign(string path)
+    {
+        string log = path + "-wal";
+        if (!File.Exists(path) || !File.Exists(log) || new FileInfo(log).Length <= HeaderBytes) return null;
+        if (IsInWalMode(path) && IsIntact(path)) return null;
+        string aside = UnusedPath(path + "-wal.foreign");
+        File.Move(log, aside);
+        bool isIntact = false;
+        try
+        {
+            File.Delete(path + "-shm");
+            isIntact = IsIntact(path);
+            return isIntact ? aside : null;
+        }
+        finally
+        {
+            // The database is also damaged without the log, so put the log back. It replaces the empty log that the check created.
+            if (!isIntact) File.Move(aside, log, overwrite: true);
+        }
+    }
+
+    /// <summary>Returns whether the database passes SQLite's <c>quick_check</c>.</summary>
+    internal static bool IsIntact(string path)
+    {
+        try
+        {
+            using var session = new SqliteSession(path, SqliteOpenMode.ReadWrite, CacheKibibytes);
+            var result = session["PRAGMA quick_check(1)"];
+            return result.Step() && result.Text(0) == "ok";
+        }
+        catch (JournalException e) when (e.Fault is JournalFault.Corrupt or JournalFault.NotADatabase)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Returns the path with the lowest numeric suffix for which no file exists.</summary>
+    internal static string UnusedPath(string path)
+    {
+        int number = 1;
+        while (File.Exists($"{path}-{number}")) number++;
+        return $"{path}-{number}";
+    }
+
+    // Returns whether the header says WAL mode. A store sets that before it writes its first log, but a fresh backup does not have it.
+    private static bool IsInWalMode(string path)
+    {
+        Span<byte> header = stackalloc byte[WriteVersionAt + 1];
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        return file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length && header[WriteVersionAt] == WalWriteVersion;
+    }
+
+    internal const string SetAsideMessage =
+        "The write-ahead log belonged to another store, as after a restore by hand: it was renamed to {0}, and can be deleted";
+
+    private const int HeaderBytes = 32;
+    private const int WriteVersionAt = 18;
+    private const byte WalWriteVersion = 2;
+    private const int CacheKibibytes = 32 << 10;
+}

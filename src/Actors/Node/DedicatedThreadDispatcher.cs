@@ -1,0 +1,12 @@
+using Akka.Configuration;
+using Akka.Dispatch;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Configures a dispatcher that gives each actor a dedicated thread.</summary>
+internal sealed class DedicatedThreadDispatcher(Config config, IDispatcherPrerequisites prerequisites) : MessageDispatcherConfigurator(config, prerequisites)
+{
+    public override MessageDispatcher Dispatcher() =>
+        new Dispatcher(this, Config.GetString("id"), Config.GetInt("throughput"), null, new DedicatedThreads.Factory(1),
+            Config.GetTimeSpan("shutdown-timeout"));
+}

@@ -1,0 +1,57 @@
+using Akka.Dispatch;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Dedicated threads of a dispatcher, which block as soon as there is no work.</summary>
+/// <remarks>
+/// Akka's own threads spin while they wait for more work, hundreds of times per second in an idle node.
+/// The spinning takes processor time from the caller that has just got its reply.
+/// </remarks>
+internal sealed class DedicatedThreads : ExecutorService
+{
+    private readonly Queue<IRunnable> _queue = [];
+    private bool _isShutDown;
+
+    public DedicatedThreads(string id, int count) : base(id)
+    {
+        for (int i = 0; i < count; i++) new Thread(Run) { IsBackground = true, Name = id }.Start();
+    }
+
+    public override void Execute(IRunnable run)
+    {
+        lock (_queue)
+        {
+            _queue.Enqueue(run);
+            Monitor.Pulse(_queue);
+        }
+    }
+
+    public override void Shutdown()
+    {
+        lock (_queue)
+        {
+            _isShutDown = true;
+            Monitor.PulseAll(_queue);
+        }
+    }
+
+    private void Run()
+    {
+        while (Dequeue() is { } run) run.Run();
+    }
+
+    private IRunnable? Dequeue()
+    {
+        lock (_queue)
+        {
+            while (_queue.Count == 0 && !_isShutDown) Monitor.Wait(_queue);
+            return _queue.TryDequeue(out var run) ? run : null;
+        }
+    }
+
+    /// <summary>Creates the threads when the dispatcher's first actor has work.</summary>
+    internal sealed class Factory(int count) : ExecutorServiceFactory
+    {
+        public override ExecutorService Produce(string id) => new DedicatedThreads(id, count);
+    }
+}

@@ -1,0 +1,50 @@
+using System.Diagnostics;
+using Akka.Event;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Finds peers that hold an object, such as relays. An invitation names these peers if this node cannot be dialled.</summary>
+/// <param name="client">The client of this node.</param>
+/// <param name="peers">The peers from the node's settings.</param>
+internal sealed class InvitationPeers(NodeClient client, IReadOnlyList<PeerAddress> peers)
+{
+    /// <summary>Returns the known peers that sync an object, after waiting for one of them to have all of its entries.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="isNeeded">True if invited users have no other way to reach the object. If false, the wait is short.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<PeerAddress[]> FindAsync(ContentHash id, bool isNeeded, CancellationToken cancel)
+    {
+        var known = peers.Concat(client.AddedPeers.Keys).Where(peer => ObjectInvitations.TryEndpoint($"{peer.Endpoint}", out _, out _));
+        return WaitForFullCopyAsync(id, [.. known.DistinctBy(peer => peer.KeyId)], isNeeded ? client.FetchTimeout : ShortTimeout, cancel);
+    }
+
+    /// <summary>
+    /// Waits until another peer named in an invitation has all entries of the object.
+    /// An invited user can only join through a log that contains the entry which created the invitation.
+    /// </summary>
+    public Task DeliverAsync(string invitation, CancellationToken cancel)
+    {
+        if (!ObjectInvitations.TryRead(invitation, out var read, out string why)) throw new UnreachableException(why);
+        var others = ObjectInvitations.PeersOf(read).Where(peer => peer.KeyId != client.Facade!.KeyId.Hash);
+        return WaitForFullCopyAsync(read.Object, [.. others], client.FetchTimeout, cancel);
+    }
+
+    // A peer never catches up with an object that is written continuously. So after the timeout it is enough that the peer syncs the object.
+    private async Task<PeerAddress[]> WaitForFullCopyAsync(ContentHash id, PeerAddress[] candidates, TimeSpan timeout, CancellationToken cancel)
+    {
+        if (candidates.Length == 0) return [];
+        var handle = new ObjectHandle(client, id);
+        var wait = new SyncWait(SyncGoal.PeerHasOurs) { Keys = [.. candidates.Select(peer => peer.KeyId)], Timeout = timeout };
+        if (!await wait.WaitAsync(handle, cancel).ConfigureAwait(false) && timeout == client.FetchTimeout)
+            client.System.Log.Warning("No peer has all of object {0} yet: an invitation works when this node has synced", id);
+        var progress = await Task.WhenAll(candidates.Select(peer => handle.ProgressWithAsync([peer.KeyId], cancel))).ConfigureAwait(false);
+        var holders = candidates.Zip(progress).Where(pair => pair.Second.Peers > 0).OrderBy(pair => pair.Second.Untaken).Select(pair => pair.First);
+        return [.. holders.Take(InvitationCodec.PeersMax - 1)];   // Leave one place in the invitation for this node's key.
+    }
+
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(2);
+}

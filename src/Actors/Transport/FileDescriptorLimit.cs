@@ -1,0 +1,59 @@
+namespace Hhs.Actors.Transport;
+
+/// <summary>The process's limit of open file descriptors, which counts both files and sockets.</summary>
+/// <remarks>
+/// Without a free descriptor, .NET cannot start a thread and terminates the process.
+/// So connections must leave some descriptors for the store, for commands and for the runtime.
+/// </remarks>
+internal static class FileDescriptorLimit
+{
+    /// <summary>Advice for the user when the limit is too low.</summary>
+    private const string Advice = "raise that with 'ulimit -n 4096', or LimitNOFILE= of a service";
+
+    /// <summary>The minimum limit for a command. With a lower limit, the command would fail partway through.</summary>
+    public const int MinForCommands = 128;
+
+    /// <summary>The minimum limit for a node that listens for connections.</summary>
+    public const int MinForNodes = 256;
+
+    /// <summary>The soft limit, or null if it is unlimited or unknown.</summary>
+    public static int? Max
+    {
+        get
+        {
+            // Every command reads this property first, so each API used below adds loading time to every start.
+            string limits = File.Exists(LimitsPath) ? File.ReadAllText(LimitsPath) : "";
+            int at = limits.IndexOf(LimitName, StringComparison.Ordinal);
+            if (at < 0) return null;
+            var soft = limits.AsSpan(at + LimitName.Length).TrimStart(' ');
+            return int.TryParse(soft[..Math.Max(0, soft.IndexOf(' '))], out int max) ? max : null;
+        }
+    }
+
+    /// <summary>Throws if the limit is below the given count, so that the process fails early instead of partway through.</summary>
+    /// <exception cref="IOException">The limit of open files is too low.</exception>
+    public static void Require(int count)
+    {
+        if (Max < count) throw new IOException(TooLowMessage(count));
+    }
+
+    /// <summary>Returns the error message for a limit that is below the required count.</summary>
+    public static string TooLowMessage(int count) => $"only {Max} files can be open at a time, and at least {count} are needed: {Advice}";
+
+    /// <summary>Returns the connection limits, lowered if necessary to leave enough file descriptors for the rest of the process.</summary>
+    /// <param name="limits">The configured limits.</param>
+    /// <param name="warn">Called with a warning if the limits were lowered.</param>
+    public static ConnectionLimits CapConnections(ConnectionLimits limits, Action<string> warn)
+    {
+        // Halve the count, because the same number of connections can be waiting for their WebSocket upgrade.
+        int connectionsMax = Math.Max(ConnectionsMin, ((Max ?? int.MaxValue) - Reserve) / 2);
+        if (limits.InboundMax <= connectionsMax) return limits;
+        warn($"No more than {connectionsMax} connections are accepted at a time, instead of {limits.InboundMax}: only {Max} files can be open; {Advice}");
+        return limits with { InboundMax = connectionsMax };
+    }
+
+    private const string LimitsPath = "/proc/self/limits";
+    private const string LimitName = "Max open files";
+    private const int Reserve = 300;   // A node without connections uses up to 250 descriptors.
+    private const int ConnectionsMin = 8;
+}

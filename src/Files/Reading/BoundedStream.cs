@@ -1,0 +1,43 @@
+namespace Hhs.Files.Reading;
+
+/// <summary>Stream that checks size limits before a parser sees the bytes, because the parser would buffer an oversized value completely.</summary>
+/// <param name="bytes">The source stream.</param>
+/// <param name="check">Inspects each block that is read, and throws if a limit is exceeded.</param>
+internal sealed class BoundedStream(Stream bytes, Action<ReadOnlySpan<byte>> check) : InspectingStream(bytes)
+{
+    /// <summary>Wraps an XML stream, and throws if a text or tag is too long for a cell.</summary>
+    public static BoundedStream Xml(Stream xml)
+    {
+        long sinceTag = 0;
+        return new(xml, read =>
+        {
+            int tag = read.LastIndexOf((byte)'<');
+            sinceTag = tag < 0 ? sinceTag + read.Length : read.Length - tag;
+            if (sinceTag > 8 * Cell.UnitsMax) throw Cell.TooLong();   // One character can take several bytes, as in &#128512;.
+        });
+    }
+
+    /// <summary>Wraps a JSON stream, and throws if a value is too long for a row. For a top-level array, the limit applies to each item.</summary>
+    public static BoundedStream Json(Stream json, bool isArray)
+    {
+        long length = 0;
+        int depth = isArray ? -1 : 0;
+        bool isText = false, isEscaped = false;
+        return new(json, read =>
+        {
+            foreach (byte unit in read)
+            {
+                if (length++ == SheetRow.BytesMax)
+                    throw new ImportException($"a value in it has more than {SheetRow.BytesMax >> 20} MiB: save its rows as JSON Lines or .csv");
+                if (isEscaped) isEscaped = false;
+                else if (unit == '"') isText = !isText;
+                else if (isText) isEscaped = unit == '\\';
+                else if (unit is (byte)'[' or (byte)'{') depth++;
+                else if (unit is (byte)']' or (byte)'}') depth--;
+                if (!isText && depth <= 0) length = 0;
+            }
+        });
+    }
+
+    protected override void Inspect(ReadOnlySpan<byte> read) => check(read);
+}

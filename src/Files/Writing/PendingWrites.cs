@@ -1,0 +1,43 @@
+namespace Hhs.Files.Writing;
+
+/// <summary>Queue of an import's writes in progress. It limits their number, and tracks the last line that is stored.</summary>
+internal sealed class PendingWrites
+{
+    private readonly Queue<(Task Done, int Line, Action Stored)> _pending = [];
+
+    /// <summary>The number of the last line up to which all writes are stored.</summary>
+    public int Line { get; private set; }
+
+    /// <summary>Adds a write. If the queue is then full, waits for the oldest write.</summary>
+    /// <param name="done">Completes when the write is stored.</param>
+    /// <param name="line">The last line that the write contains.</param>
+    /// <param name="onStored">Runs after the write is stored, to count its rows.</param>
+    public async Task AddAsync(Task done, int line, Action onStored)
+    {
+        _pending.Enqueue((done, line, onStored));
+        if (_pending.Count >= PendingMax) await WaitForOldestAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Waits for all writes in order. Throws at the first write that fails.</summary>
+    public async Task WaitForAllAsync()
+    {
+        while (_pending.Count > 0) await WaitForOldestAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Waits for the remaining writes after a failure or cancellation, up to a timeout, so that the report can count the stored rows.</summary>
+    public async Task DrainAsync(TimeSpan timeout)
+    {
+        await Task.WhenAll(_pending.Select(w => w.Done)).WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (_pending.TryPeek(out var next) && next.Done.IsCompletedSuccessfully) await WaitForOldestAsync().ConfigureAwait(false);
+    }
+
+    private async Task WaitForOldestAsync()
+    {
+        var (done, line, onStored) = _pending.Dequeue();
+        await done.ConfigureAwait(false);
+        Line = line;
+        onStored();
+    }
+
+    private const int PendingMax = 64;
+}

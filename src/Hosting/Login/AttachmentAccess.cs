@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+
+namespace Hhs.Hosting;
+
+/// <summary>Decides which attachments one logged-in device may download. A file belongs to the readers of the first object that referred to it.</summary>
+/// <remarks>
+/// Any writer can copy a reference into another object. That object's readers get the file only if the writer could read it when the copy arrived.
+/// The logs are read only when a device asks, so <see cref="RightsHistory"/> supplies the rights of that earlier time.
+/// </remarks>
+internal sealed class AttachmentAccess(HhsNode node)
+{
+    private readonly LoginRecords _records = new(node.Journal);
+    private readonly RightsHistory _history = new(node.Journal);
+    private readonly AttachmentRecords _attachments = new(node.Journal);
+    // For each file, the total size of its undecided objects at the last check. The check is repeated only if that size changes.
+    private readonly ConcurrentDictionary<ContentHash, long> _checkedSizes = new();
+    private readonly ConcurrentQueue<ContentHash> _pending = new();
+    private int _isScheduled;
+
+    /// <summary>
+    /// Returns true if the device may download a file now. An undecided case returns false and starts a background check, and the device retries.
+    /// </summary>
+    public bool MayDownload(ContentHash file, bool isVisited, IReadOnlySet<string> openObjects, Action<Func<Task>> schedule)
+    {
+        if (_attachments.Find(file) is not { Referrers.Count: > 0 } record) return isVisited;
+        if (SourcesOf(record).Any(id => openObjects.Contains($"{id}"))) return true;
+        if (!record.Referrers.Any(id => openObjects.Contains($"{id}"))) return false;
+        long size = UndecidedOf(record).Sum(node.Journal.BytesOf);
+        if (_checkedSizes.GetValueOrDefault(file) == size) return false;
+        _checkedSizes[file] = size;
+        _pending.Enqueue(file);
+        if (Interlocked.Exchange(ref _isScheduled, 1) == 0) schedule(DecidePendingAsync);
+        return false;
+    }
+
+    private IEnumerable<ContentHash> SourcesOf(AttachmentRecord record) =>
+        record.Referrers.Where((id, position) => position == 0 || _records.IsCopied(record.Id, id));
+
+    private IEnumerable<ContentHash> UndecidedOf(AttachmentRecord record) => record.Referrers.Except(SourcesOf(record));
+
+    // A copy may be made from another copy, in an object that this device has not opened. So all objects that refer to the file are read.
+    private async Task DecidePendingAsync()
+    {
+        Volatile.Write(ref _isScheduled, 0);
+        var objects = new HashSet<ContentHash>();
+        while (_pending.TryDequeue(out var file)) objects.UnionWith(_attachments.Find(file) is { } record ? UndecidedOf(record) : []);
+        var copies = new List<Copy>();
+        foreach (var id in objects.Where(id => node.Journal.Contains(id, id))) copies.AddRange(await CopiesInAsync(id).ConfigureAwait(false));
+        while (copies.RemoveAll(TryAllow) > 0)
+        {
+            // Each allowed copy is a new source for the others.
+        }
+    }
+
+    private async Task<List<Copy>> CopiesInAsync(ContentHash id)
+    {
+        var found = new List<(AttachmentRecord File, KeyId Author, long Index)>();
+        long index = -1;
+        await foreach (var entry in (await node.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
+        {
+            index++;
+            if (entry.Payload is not Literal.Map payload || !KeyId.TryParse(payload.Text(SignedPayload.Author), out var author)) continue;
+            foreach (var file in Attachment.FindIn(payload).SelectMany(one => new[] { one, one.Preview }).OfType<Attachment>())
+            {
+                if (_attachments.Find(file.Id) is { Referrers: [var first, ..] } record && first != id) found.Add((record, author, index));
+            }
+        }
+        var copies = new List<Copy>();
+        foreach (var written in found.GroupBy(one => one.Author))
+        {
+            // Read the current rights first, because a change of rights adds to the history before it takes effect.
+            ContentHash[] currentlyReadable = _records.OwnerOf(written.Key) is { } user ? [.. _records.RightsOf(user).Select(right => right.Object)] : [];
+            var history = _history.Of(id, written.Key);
+            copies.AddRange(written.Select(one =>
+                new Copy(one.File, id, one.Author, history.Find(past => one.Index < past.Entries)?.Readable ?? currentlyReadable)));
+        }
+        return copies;
+    }
+
+    private bool TryAllow(Copy copy)
+    {
+        bool isAllowed = copy.Author == node.KeyId || SourcesOf(copy.File).Intersect(copy.Readable).Any();
+        if (isAllowed) _records.SetCopied(copy.File.Id, copy.To);
+        return isAllowed;
+    }
+
+    /// <summary>
+    /// A copied reference to another object's file. <c>Readable</c> lists the objects that its author could read when the reference arrived.
+    /// </summary>
+    private sealed record Copy(AttachmentRecord File, ContentHash To, KeyId Author, IReadOnlyList<ContentHash> Readable);
+}

@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Hosting;
+
+/// <summary>A family of collections whose names share a prefix. Each collection is cached, because its instance keeps unawaited calls in order.</summary>
+internal class CollectionFamily<TCollection>(string family, HostedNode host, Func<string, TCollection> create) : IReplicatedFamily
+{
+    private readonly ConcurrentDictionary<string, TCollection> _collections = new(StringComparer.Ordinal);
+
+    public TCollection this[string key] => _collections.TryGetValue(key, out var cached) ? cached : _collections.GetOrAdd(key, create(NameOf(key)));
+
+    public async Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default) =>
+        [.. new LocalNames((await host.NodeAsync(cancel).ConfigureAwait(false)).Journal, $"{StoreKeys.Name}{family}/").All.Select(n => n.Name)];
+
+    // A key must be in Unicode normal form, because two spellings of one key would lead to the same collection.
+    private string NameOf(string key)
+    {
+        string name = $"{family}/{key}";
+        string? why = key is "" || NameNormalizer.Composed(name) != name
+            ? $"'{Reject.Excerpt(key)}' cannot be a key: it is empty, or not in Unicode NFC"
+            : null;
+        return (LocalNames.WhyInvalid(name) ?? why) is { } refusal ? throw new HhsException(new(RejectCode.InvalidOperation, refusal)) : name;
+    }
+}
+
+internal sealed class MapFamily<T>(string family, HostedNode host, Func<string, IReplicatedMap<T>> create)
+    : CollectionFamily<IReplicatedMap<T>>(family, host, create), IReplicatedMaps<T> where T : notnull;
+
+internal sealed class ListFamily<T>(string family, HostedNode host, Func<string, IReplicatedList<T>> create)
+    : CollectionFamily<IReplicatedList<T>>(family, host, create), IReplicatedLists<T> where T : notnull;
+
+internal sealed class LogFamily<T>(string family, HostedNode host, Func<string, IReplicatedLog<T>> create)
+    : CollectionFamily<IReplicatedLog<T>>(family, host, create), IReplicatedLogs<T> where T : notnull;
+
+internal sealed class TextFamily(string family, HostedNode host, INamedObjects objects) : CollectionFamily<string>(family, host, name => name), IReplicatedTexts
+{
+    public Task<TextHandle> OpenAsync(string key, CancellationToken cancel = default) =>
+        TypedHandles.NamedAsync<TextHandle>(objects, this[key], TextPayloads.Create, isPrivate: false, null, cancel);
+}

@@ -1,0 +1,173 @@
+using System.Buffers.Binary;
+using System.Text;
+using Hhs.Model.Packing;
+
+namespace Hhs.Model.Dag;
+
+/// <summary>The tags of a loaded log before its index is built: the encoded blocks from the store, plus the tags of entries appended since.</summary>
+/// <remarks>
+/// An object that is only synced never queries its tags, and an object that is opened for one read queries only a few. Such queries
+/// scan the encoded bytes, which costs about a hundredth of building the index. When the scans together have cost about
+/// as much as the index would, <see cref="ShouldBuildIndex"/> becomes true, and the log builds the index.
+/// </remarks>
+internal sealed class UnindexedTags
+{
+    private readonly ReadOnlyMemory<byte>[] _blocks;
+    private readonly int[] _blockStarts;   // The number of each block's first entry, followed by the total number of stored entries.
+    private readonly List<IReadOnlyList<Tag>> _appended = [];
+    private readonly HashSet<string> _keysNotStored = new(StringComparer.Ordinal);
+    private readonly TagCode.KeyPool _keys = new();
+    private readonly long _bytes;
+    private long _scanCost;   // The total cost of all scans so far, measured in bytes searched.
+
+    public UnindexedTags(IReadOnlyList<LogBlock> blocks)
+    {
+        _blocks = [.. blocks.Select(block => block.Tags)];
+        _blockStarts = new int[blocks.Count + 1];
+        for (int i = 0; i < blocks.Count; i++) _blockStarts[i + 1] = _blockStarts[i] + blocks[i].Count;
+        _bytes = _blocks.Sum(tags => (long)tags.Length);
+    }
+
+    /// <summary>True if the log should now build its index, because the scans have cost about as much, or because there are no stored blocks.</summary>
+    public bool ShouldBuildIndex => _blocks.Length == 0 || _scanCost > (_bytes + (_appended.Count * AppendedEntryCost)) * SearchesMax;
+
+    /// <summary>Adds the tags of a newly appended entry.</summary>
+    public void Add(IReadOnlyList<Tag> tags) => _appended.Add(tags);
+
+    /// <summary>Returns the tags of an entry.</summary>
+    /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
+    public IReadOnlyList<Tag> TagsOf(int entry)
+    {
+        if (entry >= _blockStarts[^1]) return _appended[entry - _blockStarts[^1]];
+        int n = Array.BinarySearch(_blockStarts, entry);
+        if (n < 0) n = ~n - 1;
+        var block = _blocks[n].Span;
+        for (int i = _blockStarts[n]; i < entry; i++) ReadNextEntry(ref block);
+        var encoded = ReadNextEntry(ref block);
+        _scanCost += (_blocks[n].Length - block.Length) * DecodeCostFactor;
+        return TagCode.TryDecode(encoded, _keys, out var tags) ? tags : throw Damaged();
+    }
+
+    /// <summary>Returns false if no tag has the key. True can be a false positive.</summary>
+    public bool MayHave(string key) => IsStored(key) || _appended.Exists(tags => tags.Any(tag => tag.Key == key));
+
+    /// <summary>Finds the posting list of each term in the filter, shortest first.</summary>
+    /// <param name="filter">The terms to find.</param>
+    /// <param name="locate">Returns an entry's chain and position.</param>
+    /// <param name="terms">The posting lists, if the result is true.</param>
+    /// <returns>False if any term is on no entry. Null if the filter has tag keys that only the index can look up.</returns>
+    /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
+    public bool? TryFind(TagFilter filter, Func<int, (int Chain, int Position)> locate, out Postings[] terms)
+    {
+        terms = [];
+        foreach (string key in filter.Keys) if (!MayHave(key)) return false;
+        if (filter.Keys.Length > 0) return null;
+        var found = new Postings[filter.Tags.Length];
+        for (int i = 0; i < found.Length; i++)
+        {
+            found[i] = Search(filter.Tags[i], locate);
+            if (found[i].Count == 0) return false;
+        }
+        Array.Sort(found, static (x, y) => x.Count.CompareTo(y.Count));
+        terms = found;
+        return true;
+    }
+
+    /// <summary>Adds the tags of all entries to the index.</summary>
+    /// <param name="to">An empty index.</param>
+    /// <param name="locate">Returns an entry's chain and position.</param>
+    /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
+    public void AddTo(TagIndex to, Func<int, (int Chain, int Position)> locate)
+    {
+        int entry = 0;
+        foreach (var tags in _blocks)
+        {
+            for (var block = tags.Span; block.Length > 0; entry++)
+            {
+                if (entry == SampleEntries) to.Reserve(entry, _blockStarts[^1]);
+                var (chain, position) = locate(entry);
+                if (!to.TryAdd(ReadNextEntry(ref block), _keys, chain, position)) throw Damaged();
+            }
+        }
+        foreach (var tags in _appended)
+        {
+            var (chain, position) = locate(entry++);
+            to.Add(tags, chain, position);
+        }
+    }
+
+    private Postings Search(Tag tag, Func<int, (int Chain, int Position)> locate)
+    {
+        var found = default(Postings);
+        // A tag that is too long to encode cannot be in the stored blocks.
+        byte[]? encoded = TagCode.CanEncode(tag) ? TagCode.Encode([tag]) : null;
+        for (int n = 0; n < _blocks.Length && encoded is not null; n++) SearchBlock(n, tag, encoded, locate, ref found);
+        for (int i = 0; i < _appended.Count; i++)
+        {
+            if (_appended[i].Contains(tag)) Add(_blockStarts[^1] + i, locate, ref found);
+        }
+        _scanCost += _bytes + (_appended.Count * AppendedEntryCost);
+        return found;
+    }
+
+    private void SearchBlock(int n, Tag tag, ReadOnlySpan<byte> encoded, Func<int, (int Chain, int Position)> locate, ref Postings found)
+    {
+        var block = _blocks[n].Span;
+        int hit = block.IndexOf(encoded);
+        if (hit < 0) return;
+        _scanCost += block.Length * DecodeCostFactor;
+        int entry = _blockStarts[n];
+        for (var rest = block; rest.Length > 0; entry++)
+        {
+            var tags = ReadNextEntry(ref rest);
+            int end = block.Length - rest.Length;
+            if (end <= hit) continue;
+            // The bytes could also match inside another tag, so decode the entry's tags to confirm.
+            if (ContainsTag(tags, tag)) Add(entry, locate, ref found);
+            int next = rest.IndexOf(encoded);
+            if (next < 0) return;
+            hit = end + next;
+        }
+    }
+
+    private bool ContainsTag(ReadOnlySpan<byte> tags, Tag wanted)
+    {
+        while (TagCode.TryReadTag(ref tags, _keys, out var tag)) if (tag == wanted) return true;
+        return tags.Length == 0 ? false : throw Damaged();
+    }
+
+    private static void Add(int entry, Func<int, (int Chain, int Position)> locate, ref Postings to)
+    {
+        var (chain, position) = locate(entry);
+        to.Add(chain, position);
+    }
+
+    private bool IsStored(string key)
+    {
+        if (_keysNotStored.Contains(key)) return false;
+        byte[] encoded = new byte[2 + Encoding.UTF8.GetByteCount(key)];
+        BinaryPrimitives.WriteUInt16BigEndian(encoded, (ushort)(encoded.Length - 2));
+        Encoding.UTF8.GetBytes(key, encoded.AsSpan(2));
+        if (Array.Exists(_blocks, tags => tags.Span.IndexOf(encoded) >= 0)) return true;
+        if (_keysNotStored.Count < CachedKeysMax) _keysNotStored.Add(key);
+        return false;
+    }
+
+    private static ReadOnlySpan<byte> ReadNextEntry(ref ReadOnlySpan<byte> block)
+    {
+        if (!Varint.TryTake(ref block, out int length) || length > block.Length) throw Damaged();
+        var tags = block[..length];
+        block = block[length..];
+        return tags;
+    }
+
+    private const int SampleEntries = 1 << 14;
+    private const int CachedKeysMax = 64;
+
+    // Measurements show that building the index costs at least a hundred scans, and that decoding a byte costs as much as scanning ten bytes.
+    private const int SearchesMax = 64;
+    private const int DecodeCostFactor = 10;
+    private const int AppendedEntryCost = 64;   // The cost of checking one appended entry, in bytes searched.
+
+    private static InvalidDataException Damaged() => new("the index keys of the object are unreadable, so the store is damaged");
+}

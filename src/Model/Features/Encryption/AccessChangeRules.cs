@@ -1,0 +1,123 @@
+namespace Hhs.Model.Types.Sealed;
+
+/// <summary>Validates a new entry of a private object against the rights at the version that the entry is based on.</summary>
+/// <remarks>Only the history counts: the changes in the entry itself have no effect yet. Source: docs/protocol/private.md#payloads.</remarks>
+internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
+{
+    private readonly RightsJudge _judge = obj.JudgeFrom(at);
+
+    /// <summary>Returns the reason why the entry is not allowed at this version, or null if it is allowed.</summary>
+    public string? Validate(SealedEntry entry)
+    {
+        var right = _judge.Of(entry.Author, at);
+        if (entry.Changes is [Change.Joins join] && entry is { Content: null, Needs.Count: 0 }) return right == Right.None ? ValidateJoin(join, entry.Author)
+            : "a device that already has access cannot join by a link";
+        if (entry.Content is not null && entry.Changes.Count > 0) return "an entry that changes rights cannot also have content";
+        if (entry.Content is not null && right < Right.Write) return "the author may not write";
+        bool revokesItself = entry.Changes.Any(change => change is Change.Strikes(var strike) && strike.Device == entry.Author);
+        // The revocation would make the other changes void.
+        if (revokesItself && entry.Changes.Count > 1) return "a device that revokes itself cannot make other changes in the same entry";
+        // A person's own key may only add and revoke devices.
+        var device = _judge.DeviceOf(entry.Author, at);
+        string person = device?.Person ?? entry.Author;
+        bool isByPersonKey = right == Right.None && entry is { Keys: null, Needs.Count: 0, Changes.Count: > 0 }
+            && entry.Changes.All(change => change is Change.AddDevice or Change.Strikes);
+        if (_judge.OfPerson(person, at) < Right.Read || (right == Right.None && !isByPersonKey)) return "the author may not read";
+        // A device that joined by a link may be stolen. So it may not add cards, which would give it all the rights of its person.
+        string? ownPerson = device is (_, < Right.Manage) ? null : person;
+        var subjects = new HashSet<string>(StringComparer.Ordinal);
+        for (int i = 0; i < entry.Changes.Count; i++)
+        {
+            if ((subjects.Add(SubjectOf(entry.Changes[i])) ? Validate(entry.Changes[i], right, ownPerson, [.. entry.Changes.Take(i)])
+                : "an earlier change in this entry has the same subject") is { } why) return $"change {i + 1}: {why}";
+        }
+        return null;
+    }
+
+    private string? Validate(Change change, Right right, string? ownPerson, Change[] earlierChanges) => change switch
+    {
+        Change.AddDevice(var card) => ValidateAddDevice(card, right, ownPerson, earlierChanges),
+        Change.Closes(var link) => right < Right.Manage ? "only a manager can close a link"
+            : obj.EntriesTagged(at, SealedTags.Link, link).Count == 0 ? "there is no such link" : null,
+        Change.GrantRight(var person, var changedRight) => ValidateRightChange(person, changedRight, right),
+        Change.OpenLink opens => ValidateOpenLink(opens, right),
+        Change.Strikes(var strike) => HasTag(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(strike.Device, strike.Person.KeyId.ToString()))
+            ? "the device is already revoked" : null,   // An unknown device can be revoked too, because its card may arrive later.
+        Change.UndoEntry(var undone) => ValidateUndo(undone, right),
+        // A right can also be taken from a person who already lacks it, because the entry that took it first may become void.
+        Change.Takes(var person, var changedRight) => ValidateRightChange(person, (Right)Math.Max((int)changedRight, (int)_judge.OfPerson(person, at)), right),
+        _ => "an entry that joins by a link cannot do anything else",
+    };
+
+    private string? ValidateOpenLink(Change.OpenLink opens, Right right)
+    {
+        if (right < Right.Manage) return "only a manager can open a link";
+        if (IsKeyUsed(opens.Id)) return "the link's key is already used in this object";
+        bool isSigned = SignedStatement.IsSigned(Change.OpeningStatement(obj.Id, opens.Right, opens.Uses), Change.OpeningProtocol, opens.ByLink, opens.Link);
+        return isSigned ? null : "the link has not signed this";
+    }
+
+    private string? ValidateUndo(ContentHash undone, Right right)
+    {
+        if (right < Right.Own) return "only an owner can undo an entry";
+        bool isBefore = obj.Scope.Log.TryIndex(undone, out int number) && number > 0 && obj.Scope.Log.Includes(at, number);
+        return isBefore ? null : "there is no such entry before this one";
+    }
+
+    // Only owners give or take the right to manage, and only they change a manager's rights. Managers decide about all other people.
+    private string? ValidateRightChange(string person, Right changedRight, Right right)
+    {
+        if (obj.Owners.ContainsKey(person)) return "an owner has every right";
+        var needed = changedRight == Right.Manage ? Right.Own : Right.Manage;
+        return right < needed ? "only a manager can give or take rights, and only an owner can appoint or demote a manager" : null;
+    }
+
+    private string? ValidateAddDevice(Card card, Right right, string? ownPerson, Change[] earlierChanges)
+    {
+        string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
+        if (right < Right.Manage && ownPerson != person) return "only its person or a manager can add a device";
+        if (IsKeyUsed(device) && !(HasTag(SealedTags.Guest, device) && !HasTag(SealedTags.Device, device)
+            && obj.CardOf(device, at)!.Person.Equals(card.Person))) return "the device's key is already used in this object";
+        if (HasTag(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(device, person))) return "the person has revoked the device";
+        int deviceCount = obj.EntriesTagged(at, SealedTags.CardPerson, person).SelectMany(obj.CardsIn)
+            .Concat(earlierChanges.OfType<Change.AddDevice>().Select(other => other.Card))
+            .Where(other => other.Person.Equals(card.Person)).Select(other => other.Device).Distinct().Count();
+        return deviceCount >= (right < Right.Manage ? DevicesMax : DevicesByManagerMax)
+            ? $"the person has added {deviceCount} devices: a manager can add more, up to {DevicesByManagerMax}" : null;
+    }
+
+    private string? ValidateJoin(Change.Joins join, string author)
+    {
+        string person = join.Card.Person.KeyId.ToString();
+        if (join.Card.Device.KeyId.ToString() != author) return "the joining device must write the join itself";
+        if (_judge.OfPerson(person, at) > Right.None) return "a member cannot join again by a link: add this device with the member's recovery phrase";
+        if (HasTag(SealedTags.TakenOf(Right.Read), person) || HasTag(SealedTags.Device, author)
+            || HasTag(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(author, person)))
+            return "a removed person or device cannot join again by a link: a manager must add them";
+        if (_judge.OpenLinkAt(join.Link, at) is not { } link || link.Right != join.Right) return "the link is not open any more";
+        if (obj.EntriesTagged(at, SealedTags.Joined, join.Link).Count >= link.Uses) return $"the link is not open any more: it was for {link.Uses}";
+        return SignedStatement.IsSigned(Change.JoinStatement(author, obj.Id, obj.Scope.Log.PositionOf(at)), Change.JoinProtocol, join.ByLink, link.Link) ? null
+            : "the link has not signed this";
+    }
+
+    // A key has only one role in an object: owner, person, device or link.
+    private bool IsKeyUsed(string key) => obj.Owners.ContainsKey(key)
+        || new[] { SealedTags.Device, SealedTags.Guest, SealedTags.Link, SealedTags.Person }.Any(tag => HasTag(tag, key));
+
+    private bool HasTag(string tag, string value) => obj.EntriesTagged(at, tag, value).Count > 0;
+
+    private static string SubjectOf(Change change) => change switch
+    {
+        Change.AddDevice(var card) => card.Device.KeyId.ToString(),
+        Change.Closes(var link) => link,
+        Change.GrantRight(var person, _) => person,
+        Change.OpenLink opens => opens.Id,
+        Change.Strikes(var strike) => strike.Device,
+        Change.Takes(var person, _) => person,
+        Change.UndoEntry(var entry) => entry.ToString(),
+        _ => "",
+    };
+
+    private const int DevicesMax = 16;
+    private const int DevicesByManagerMax = 256;
+}

@@ -1,0 +1,84 @@
+using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using System.Numerics;
+using Hhs.Model.Identity;
+
+namespace Hhs.Model.Types.Sealed;
+
+/// <summary>Pads, encrypts and decrypts the content of an entry.</summary>
+/// <remarks>Contents are padded to a few size classes, so that their lengths reveal little. Source: docs/protocol/private.md#keys.</remarks>
+internal static class ContentCipher
+{
+    /// <summary>Encrypts a content, and returns the ciphertext in Base64.</summary>
+    /// <param name="text">The content, as JSON in the format in which payloads are sent.</param>
+    /// <param name="seed">The epoch's seed.</param>
+    /// <param name="objectId">The object's id, or all zeros for the create entry.</param>
+    /// <param name="author">The key id of the entry's author.</param>
+    /// <param name="salt">The entry's salt.</param>
+    public static string Encrypt(ReadOnlySpan<byte> text, byte[] seed, ContentHash objectId, string author, ContentHash salt)
+    {
+        var plain = new byte[PaddedLength(text.Length + HeaderBytes)];
+        plain[0] = Version;
+        BinaryPrimitives.WriteInt32BigEndian(plain.AsSpan(1), text.Length);
+        text.CopyTo(plain.AsSpan(HeaderBytes));
+        var box = new byte[plain.Length + SealedBox.Overhead];
+        using var cipher = SealedBox.Create(KeyFor(seed, objectId, author, salt));
+        cipher.Seal(Nonce, plain, box);
+        return Convert.ToBase64String(box);
+    }
+
+    /// <summary>Decrypts a content. A ciphertext that is invalid under the epoch's verified key is invalid for every reader.</summary>
+    public static DecryptResult Decrypt(string ciphertext, byte[] seed, ContentHash objectId, string author,
+        ContentHash salt, [NotNullWhen(true)] out Literal.Map? content)
+    {
+        content = null;
+        var box = new byte[(ciphertext.Length / 4 * 3) + 3];
+        if (!Convert.TryFromBase64String(ciphertext, box, out int length) || length < SealedBox.Overhead + HeaderBytes) return DecryptResult.Invalid;
+        var plain = new byte[length - SealedBox.Overhead];
+        using (var cipher = SealedBox.Create(KeyFor(seed, objectId, author, salt)))
+        {
+            if (!cipher.TryOpen(Nonce, box.AsSpan(0, length), plain)) return DecryptResult.Invalid;
+        }
+        if (plain[0] > Version) return DecryptResult.NotYetReadable;
+        int text = BinaryPrimitives.ReadInt32BigEndian(plain.AsSpan(1));
+        if (plain[0] != Version || text < 0 || text > plain.Length - HeaderBytes || plain.Length != PaddedLength(text + HeaderBytes)
+            || plain.AsSpan(HeaderBytes + text).ContainsAnyExcept((byte)0)) return DecryptResult.Invalid;
+        if (!LiteralReader.TryRead(plain.AsSpan(HeaderBytes, text), out var literal, out _) || literal is not Literal.Map map) return DecryptResult.Invalid;
+        content = map;
+        return DecryptResult.Decrypted;
+    }
+
+    /// <summary>
+    /// Returns the padded length: the smallest multiple of 32 that has at most four significant binary digits and is at least the given length.
+    /// </summary>
+    internal static int PaddedLength(int bytes)
+    {
+        int digits = BitOperations.Log2((uint)Math.Max(bytes, 1));
+        int step = Math.Max(32, 1 << Math.Max(0, digits - 3));
+        return (bytes + step - 1) / step * step;
+    }
+
+    private static byte[] KeyFor(byte[] seed, ContentHash objectId, string author, ContentHash salt) =>
+        KeyDerivation.Derive(Keyring.KeyOf(seed), "entry", objectId.ToBytes(), ContentHash.Parse(author).ToBytes(), salt.ToBytes());
+
+    /// <summary>The maximum length of a content that fits into an entry, in bytes.</summary>
+    public const int TextBytesMax = 720_896 - HeaderBytes;
+
+    private const byte Version = 1;   // A later release raises the version if an inner type accepts more operations than now.
+    private const int HeaderBytes = 5;
+    // A constant nonce is safe, because each key encrypts only one message.
+    private static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
+}
+
+/// <summary>The result of decrypting a content.</summary>
+internal enum DecryptResult
+{
+    /// <summary>The ciphertext holds no valid content, so every reader ignores the entry.</summary>
+    Invalid,
+
+    /// <summary>The content cannot be read yet: a newer release wrote it, or its key is missing.</summary>
+    NotYetReadable,
+
+    /// <summary>The content was decrypted.</summary>
+    Decrypted,
+}

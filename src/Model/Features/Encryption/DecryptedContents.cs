@@ -1,0 +1,233 @@
+namespace Hhs.Model.Types.Sealed;
+
+/// <summary>
+/// The decrypted contents of a private object: an inner object of its own type, on an inner log of the entries that this device can decrypt.
+/// </summary>
+/// <remarks>
+/// An entry has the same hash in the inner log as in the outer, encrypted log. Entries without a readable operation are left out.
+/// An entry that cannot be decrypted yet waits, together with all entries based on it, so nobody sees a wrong state.
+/// Entries that take rights away are in the inner log too, each based on the earlier ones. So an inner version shows which losses of rights were known.
+/// Source: docs/protocol/private.md#reading.
+/// </remarks>
+internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
+{
+    private readonly SealedObject _sealed;
+    private readonly Keyring _keys;
+    private readonly List<int> _outerNumbers = [];   // Maps an inner entry number to its outer entry number.
+    private readonly List<int[]> _innerHeads = [];   // Maps an outer entry number to the latest inner entries in its history, including the entry itself.
+    private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<ContentHash> _missingEpochs = [];   // The epochs whose keys were missing when an entry needed them.
+    // Maps the author and outer entry number of each "moved" note to the object that the note names.
+    private readonly Dictionary<string, Dictionary<int, ContentHash>> _moveNotes = [];
+    private List<int> _waiting = [];
+    private int _lastKeyCount;   // The number of epoch keys at the previous update.
+
+    public DecryptedContents(SealedObject obj, Keyring keys)
+    {
+        (_sealed, _keys) = (obj, keys);
+        CatchUp();
+    }
+
+    /// <summary>The inner object. Null if its type is unknown, or until the key of its create entry arrives.</summary>
+    public ReplicatedObject? Object { get; private set; }
+
+    /// <summary>The inner log, which holds the decrypted entries.</summary>
+    public DagLog Log { get; } = new();
+
+    /// <summary>The number of entries that wait for a key, or that only a newer release can read.</summary>
+    public int Waiting => _waiting.Count;
+
+    /// <summary>
+    /// The number of decrypted operations that may refer to an attachment. They are counted during decryption, so that no entry is decrypted twice.
+    /// </summary>
+    public int AttachmentMentions { get; private set; }
+
+    /// <summary>The epochs whose keys are missing while entries wait for them.</summary>
+    public IReadOnlyList<ContentHash> MissingEpochs => Waiting == 0 ? [] : [.. _missingEpochs.Where(epoch => _keys.SeedOf(epoch) is null)];
+
+    /// <summary>The objects that this object has moved to, each with the device that wrote the "moved" note.</summary>
+    /// <remarks>A note counts only while its author is an owner's device. So revoking a stolen device also cancels the thief's note.</remarks>
+    public IReadOnlyList<(ContentHash To, string Author)> Moves
+    {
+        get
+        {
+            if (_moveNotes.Count == 0) return [];
+            var known = _sealed.Scope.Log.FrontierVersion;
+            var judge = _sealed.JudgeFrom(known);
+            // Check the rights once for each author, because every write reads this property and a removed member can keep writing notes.
+            var notes = _moveNotes.Where(of => judge.Of(of.Key, known) == Right.Own).SelectMany(of => of.Value).OrderBy(note => note.Key);
+            return [.. notes.DistinctBy(note => note.Value).Select(note => (note.Value, _sealed.AuthorOf(note.Key)))];
+        }
+    }
+
+    /// <summary>Decrypts the new entries, and retries the waiting entries if new keys have arrived.</summary>
+    public void CatchUp()
+    {
+        _keys.CatchUp();
+        bool hasNewKeys = _keys.Count > _lastKeyCount;   // Compare the counts, because another caller may have updated the keyring since the last call.
+        _lastKeyCount = _keys.Count;
+        int known = _innerHeads.Count, from = hasNewKeys && _waiting.Count > 0 ? _waiting[0] : known;
+        var wasWaiting = _waiting.ToHashSet();
+        if (from < known) _waiting = [];
+        for (int entry = from; entry < _sealed.Scope.Log.Count; entry++)
+        {
+            int[] before = InnerHeadsBefore(entry);
+            if (entry == _innerHeads.Count) _innerHeads.Add(before);
+            else _innerHeads[entry] = Log.TryIndex(_sealed.Scope.Log.HashOf(entry), out int inner) ? HeadsOf([.. before, inner]) : before;
+            if (IsRevocation(entry)) AppendRevocation(entry);
+            else if ((entry >= known || wasWaiting.Contains(entry)) && !TryAppend(entry)) _waiting.Add(entry);
+        }
+    }
+
+    /// <summary>Returns the inner version that corresponds to an outer version. Waiting entries are left out.</summary>
+    public DagVersion At(DagVersion version) => Log.VersionOf(HeadsOf([.. version.Tips.ToArray().SelectMany(tip => _innerHeads[tip])]));
+
+    /// <summary>
+    /// Returns true if no entry of the outer version is waiting. A writer then need not list the inner entries that its operation is based on.
+    /// </summary>
+    public bool IsFullyDecrypted(DagVersion version) => !_waiting.Exists(entry => _sealed.Scope.Log.Includes(version, entry));
+
+    /// <inheritdoc/>
+    public Literal.Map PayloadOf(ContentHash entry) =>
+        _sealed.Scope.Log.TryIndex(entry, out int number) && Decrypt(number, out var content) == DecryptResult.Decrypted
+        ? (Literal.Map)content!["do"]! : Literal.Map.Empty;
+
+    /// <inheritdoc/>
+    public Func<int, bool>? Counts(DagVersion from) => CountsFrom(OuterVersionOf(from)) is { } counts ? entry => counts(_outerNumbers[entry]) : null;
+
+    /// <inheritdoc/>
+    public DagVersion BoundOf(DagVersion start, DagVersion end)
+    {
+        var (from, to) = (_sealed.JudgeFrom(OuterVersionOf(start)), _sealed.JudgeFrom(OuterVersionOf(end)));
+        bool areRightsSame = from == to || !(from.HasRevocations || to.HasRevocations);
+        return areRightsSame ? ObjectDelta.BoundOf(Log, start, end) : ObjectDelta.StableBoundOf(Log, start, end);
+    }
+
+    // Returns a predicate that is true for the outer entry numbers whose contents are not void, or null if nothing can be void.
+    private Func<int, bool>? CountsFrom(DagVersion from)
+    {
+        var judge = _sealed.JudgeFrom(from);
+        if (!judge.HasRevocations) return null;
+        if (!_counts.TryGetValue(judge.From, out var known))
+        {
+            if (_counts.Count >= CachedVersionsMax) _counts.Clear();
+            _counts.Add(judge.From, known = []);
+        }
+        return entry => known.TryGetValue(entry, out bool counts) ? counts
+            : known[entry] = entry == 0 || judge.Of(_sealed.AuthorOf(entry), _sealed.Scope.Log.VersionOf(entry)) >= Right.Write;
+    }
+
+    private DagVersion OuterVersionOf(DagVersion version) => _sealed.Scope.Log.VersionOf([.. version.Tips.ToArray().Select(tip => _outerNumbers[tip])]);
+
+    private int[] InnerHeadsBefore(int entry) => _sealed.Scope.Log.PrevOf(entry) is [var only] ? _innerHeads[only]
+        : HeadsOf([.. _sealed.Scope.Log.PrevOf(entry).ToArray().SelectMany(prev => _innerHeads[prev])]);
+
+    private int[] HeadsOf(int[] entries) => entries.Length < 2 ? entries : Log.MinimalVersionOf(entries).Tips.ToArray();
+
+    private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
+
+    // Base the entry only on earlier entries that take rights away. A writer that could not decrypt every content has still received this entry.
+    private void AppendRevocation(int entry)
+    {
+        var hash = _sealed.Scope.Log.HashOf(entry);
+        if (Log.Count == 0 || Log.Contains(hash)) return;
+        var before = Log.PositionOf(Log.VersionOf(RevocationsIn(InnerHeadsBefore(entry))));
+        int inner = Log.Append(new(hash, before.Count > 0 ? before : [_sealed.Id], hash), [new(ObjectScope.ExternalPermissionsKey, "t")]);
+        _outerNumbers.Add(entry);
+        _innerHeads[entry] = HeadsOf([.. InnerHeadsBefore(entry), inner]);
+    }
+
+    private int[] RevocationsIn(int[] heads) => [.. Log.Cover(Log.VersionOf(heads), TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey))];
+
+    // Returns false if the entry has to wait. Returns true if it was appended to the inner log, or is skipped permanently.
+    private bool TryAppend(int entry)
+    {
+        var result = Decrypt(entry, out var content);
+        if (result == DecryptResult.Invalid) return true;
+        var log = _sealed.Scope.Log;
+        var before = log.VersionOf(log.PrevOf(entry));
+        if (result == DecryptResult.NotYetReadable) return false;
+        if (content!.Count == 1 && ContentHash.TryParse(content.Text("moved"), out var to)) NotesBy(_sealed.AuthorOf(entry))[entry] = to;
+        if (content["do"] is not Literal.Map operation || content.Count != (content.Has("on") ? 2 : 1)) return true;
+        int[] predecessors;
+        if (content["on"] is { } named)
+        {
+            if (!Position.TryRead(named, Limits.PrevEntryHashesMax, out var on, out _) || on.Count == 0
+                || !on.All(each => log.TryIndex(each, out int number) && log.Includes(before, number))) return true;
+            if (!Log.TryVersion(on, out var baseVersion)) return !on.Any(each => log.TryIndex(each, out int number) && _waiting.Contains(number));
+            if (Log.MinimalCover(baseVersion).Tips.Length != on.Count) return true;
+            predecessors = HeadsOf([.. baseVersion.Tips, .. RevocationsIn(InnerHeadsBefore(entry))]);
+        }
+        else
+        {
+            if (!IsFullyDecrypted(before)) return false;
+            predecessors = InnerHeadsBefore(entry);
+        }
+        var hash = log.HashOf(entry);
+        if (TagsOf(operation, hash, Log.VersionOf(predecessors), entry) is not { } tags) return true;
+        if (MentionsAttachment(operation)) AttachmentMentions++;
+        int inner = Log.Append(new(hash, Log.PositionOf(predecessors), hash), tags);
+        _outerNumbers.Add(entry);
+        _innerHeads[entry] = HeadsOf([.. InnerHeadsBefore(entry), inner]);
+        return true;
+    }
+
+    private static bool MentionsAttachment(Literal value)
+    {
+        if (value is Literal.Array array)
+        {
+            foreach (var item in array.Items) if (MentionsAttachment(item)) return true;
+        }
+        if (value is not Literal.Map map) return false;
+        foreach (var (name, inner) in map.Entries) if (name == "attachment" || MentionsAttachment(inner)) return true;
+        return false;
+    }
+
+    private Dictionary<int, ContentHash> NotesBy(string author) => _moveNotes.TryGetValue(author, out var notes) ? notes : _moveNotes[author] = [];
+
+    // Returns null if the inner type refuses the operation. Every reader then ignores the operation.
+    private Tag[]? TagsOf(Literal.Map operation, ContentHash entry, DagVersion at, int outer)
+    {
+        if (outer == 0) return OpenInnerObject(operation);
+        if (Object is null || at.Tips.Length == 0 || PayloadBounds.Check(operation, Limits.JsonDepthMax, false) is not null) return null;
+        return Object.Check(operation, at) == Verdict.Valid ? [.. Object.Describe(operation, entry)] : null;
+    }
+
+    private Tag[]? OpenInnerObject(Literal.Map create)
+    {
+        var types = _sealed.Scope.Types;
+        if (create.Text("type") is not { } typeId || RuleSet.IsTypeScriptType(typeId) || !types.TryGet(typeId, out var type) || !type.CanBeNested
+            || type.CheckCreate(create, types, null) is not null
+            || Authority.AuthorityRules.Read(create) is not null) return null;
+        var scope = new ObjectScope(_sealed.Id, Log, this, types, NoForeignObjects.Instance)
+        {
+            ExternalPermissions = this, Authors = AuthorOf, Nonces = _sealed.Scope.Nonces,
+        };
+        Object = type.Open(scope, create);
+        return [.. Object.TagsOfCreate()];
+    }
+
+    // Returns the person instead of the device, because users think of authors as people.
+    private string? AuthorOf(int entry)
+    {
+        string author = _sealed.AuthorOf(_outerNumbers[entry]);
+        return _sealed.CardOf(author, _sealed.Scope.Log.VersionOf(_outerNumbers[entry]))?.Person.KeyId.ToString() ?? author;
+    }
+
+    private DecryptResult Decrypt(int entry, out Literal.Map? said)
+    {
+        said = null;
+        var payload = _sealed.Scope.PayloadOf(entry);
+        if (payload["content"] is not Literal.Map content) return DecryptResult.Invalid;
+        var epoch = ContentHash.Parse(content.Text("epoch"));
+        if (_keys.SeedOf(epoch) is not { } seed)
+        {
+            _missingEpochs.Add(epoch);
+            return DecryptResult.NotYetReadable;
+        }
+        return ContentCipher.Decrypt(content.Text("text")!, seed, entry == 0 ? default
+            : _sealed.Id, payload.Text(Identity.SignedPayload.Author)!, ContentHash.Parse(payload.Text("salt")), out said);
+    }
+
+    private const int CachedVersionsMax = 4;
+}

@@ -1,0 +1,111 @@
+namespace Hhs.Model.Types.Sealed;
+
+/// <summary>Lists the people, devices and invitation links of a private object at one version, and the guests that need a manager's decision.</summary>
+/// <remarks>A guest is a person who joined by a link. Entry validation does not depend on this class. Source: docs/sharing.md#invitations.</remarks>
+/// <param name="obj">The private object.</param>
+/// <param name="at">The version.</param>
+internal sealed class MemberRoster(SealedObject obj, DagVersion at)
+{
+    private readonly RightsJudge _judge = obj.JudgeFrom(at);
+
+    /// <summary>All links that were ever opened, in the order of their key ids.</summary>
+    public IEnumerable<Link> Links => TagValues(SealedTags.Link).Select(LinkOf).OfType<Link>();
+
+    /// <summary>Returns the link with the given key id, or null if there is no such link.</summary>
+    public Link? LinkOf(string key)
+    {
+        if (obj.EntriesTagged(at, SealedTags.Link, key) is not [var first, ..]) return null;
+        int? open = _judge.OpeningOf(key, at);
+        int opening = open ?? first;
+        return new(obj.OpeningIn(opening, key)!, obj.AuthorOf(opening), open is not null, obj.EntriesTagged(at, SealedTags.Joined, key));
+    }
+
+    /// <summary>The open links that a manager's device closes automatically.</summary>
+    public IEnumerable<Link> SpentLinks => Links.Where(link => link.IsOpen && IsSpent(link));
+
+    /// <summary>Returns the people who joined by a link, without void joins.</summary>
+    public IReadOnlyList<string> GuestsOf(Link link) => [.. link.Joins.Where(_judge.Counts).Select(PersonIn).Distinct()];
+
+    /// <summary>
+    /// The members who joined by a link that admitted more people than it allows. Each is listed until a manager adds or removes that member.
+    /// </summary>
+    /// <remarks>The log cannot show which guest joined first, because anybody can base an entry on an earlier version.</remarks>
+    public IReadOnlySet<string> ExcessGuests => Links.Where(link => link.Joins.Count > link.Terms.Uses).SelectMany(GuestsIfOverused)
+        .Where(person => Reads(person) && !IsAdded(person)).ToHashSet();
+
+    /// <summary>The joins that are void because their link was closed concurrently. Each is listed until a manager adds or removes the guest.</summary>
+    public IEnumerable<Change.Joins> LateJoins => Links.Where(link => !link.IsOpen && WasOpen(link)).SelectMany(link => link.Joins)
+        .Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!).Where(join => IsUndecided(join.Card));
+
+    /// <summary>Returns true if a manager has given the person a right directly, not through a link.</summary>
+    public bool IsAdded(string person) => GrantsTo(person).Any(entry => obj.JoinIn(entry) is null && _judge.Counts(entry));
+
+    /// <summary>Returns true if the person on the card has revoked the card's device.</summary>
+    public bool IsDeviceRevoked(Card card) =>
+        HasTag(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(card.Device.KeyId.ToString(), card.Person.KeyId.ToString()));
+
+    /// <summary>Returns the joins of a person or of one device, without the joins of revoked devices.</summary>
+    public IEnumerable<Change.Joins> JoinsOf(string key) => obj.EntriesTagged(at, SealedTags.Person, key).Concat(obj.EntriesTagged(at, SealedTags.Guest, key))
+        .Select(obj.JoinIn).OfType<Change.Joins>().Where(join => !IsDeviceRevoked(join.Card));
+
+    /// <summary>Returns the person for the key id of a member, former member or guest, or of one of their devices. Returns null for any other key.</summary>
+    public string? PersonOf(string key)
+    {
+        if (Reads(key)) return key;
+        if (_judge.DeviceOf(key, at) is var (person, _)) return person;
+        // A change that takes a right does not prove that the key is a person, because it can name any key.
+        if (HasTag(SealedTags.Person, key) || GrantsTo(key).Any()) return key;
+        if (HasTag(SealedTags.Device, key)) return null;
+        return JoinsOf(key).Select(join => join.Card.Person.KeyId.ToString()).Distinct().ToArray() is [var guest] ? guest : null;
+    }
+
+    /// <summary>Returns a sentence for users that says which person, device or invitation a key id belongs to.</summary>
+    public string Describe(string key)
+    {
+        if (PersonOf(key) is { } person) return person == key ? $"{key} is a person" : $"{key} is a device of {person}";
+        if (HasTag(SealedTags.Link, key)) return $"{key} is an invitation";
+        if (obj.CardOf(key, at) is not { } card) return $"{key} is no person, device or invitation of this object, as far as this device knows";
+        return IsDeviceRevoked(card)
+            ? $"{key} is a device that {card.Person.KeyId} has removed"
+            : $"{key} is a device that two people claim, so it reads nothing";
+    }
+
+    // An open link gives access to anybody who has seen it: a thief, a removed guest, or somebody who backdates a join.
+    // So a link is closed once it is used up, its creator no longer manages, or one of its guests has lost access.
+    private bool IsSpent(Link link) => link.Joins.Count >= link.Terms.Uses
+        || _judge.Of(link.Maker, at) < Right.Manage
+        || link.Joins.Any(entry => _judge.Of(obj.AuthorOf(entry), at) < Right.Read);
+
+    private IReadOnlyList<string> GuestsIfOverused(Link link) => GuestsOf(link) is var guests && guests.Count > link.Terms.Uses ? guests : [];
+
+    // A link that a removed manager opened, or that an owner has undone, was never meant to admit anybody.
+    private bool WasOpen(Link link) => obj.EntriesTagged(at, SealedTags.Link, link.Id).Any(_judge.Counts);
+
+    private bool IsUndecided(Card card)
+    {
+        string person = card.Person.KeyId.ToString();
+        return !Reads(person) && !IsDeviceRevoked(card) && !obj.EntriesTagged(at, SealedTags.TakenOf(Right.Read), person).Any(_judge.Counts);
+    }
+
+    private IEnumerable<int> GrantsTo(string person) =>
+        obj.EntriesTagged(at, SealedTags.RightOf(Right.Read), person).Except(obj.EntriesTagged(at, SealedTags.TakenOf(Right.Read), person));
+
+    private string PersonIn(int join) => obj.JoinIn(join)!.Card.Person.KeyId.ToString();
+
+    private bool Reads(string person) => _judge.OfPerson(person, at) >= Right.Read;
+
+    private bool HasTag(string tag, string value) => obj.EntriesTagged(at, tag, value).Count > 0;
+
+    private IEnumerable<string> TagValues(string key) => obj.Scope.TagsWithKey(key).Select(tag => tag.Value).Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>An invitation link that was opened at some time.</summary>
+    /// <param name="Terms">The change that opened the link.</param>
+    /// <param name="Maker">The key id of the device that opened the link.</param>
+    /// <param name="IsOpen">False if the link is closed, or its opening is void.</param>
+    /// <param name="Joins">The entries in which guests joined by the link, including void entries.</param>
+    public sealed record Link(Change.OpenLink Terms, string Maker, bool IsOpen, IReadOnlyList<int> Joins)
+    {
+        /// <summary>The link's key id.</summary>
+        public string Id => Terms.Id;
+    }
+}

@@ -1,0 +1,114 @@
+namespace Hhs.Model.Types.Capabilities;
+
+/// <summary>An incremental query of whether an identity holds a capability at a version, while some grants and revokes are still undecided.</summary>
+/// <remarks>
+/// Verdicts never change, so each evaluation resumes where the previous one stopped. Otherwise managers could write a few hundred operations
+/// that are decided one by one, where each verdict makes hundreds of operations scan hundreds of others again.
+/// </remarks>
+/// <param name="scope">The scope of the capability object.</param>
+/// <param name="pair">The identity and the capability.</param>
+/// <param name="at">The version.</param>
+/// <param name="judged">The operation whose verdict depends on the answer, or null. The query ignores that operation.</param>
+internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at, SlotOperation? judged)
+{
+    private readonly DagLog _log = scope.Log;
+    private bool? _answer, _isGranted;
+    // Cursors into the live revokes and all revokes. Earlier revokes are not concurrent with the version, or are already decided.
+    private int _liveRevokeCursor, _concurrentRevokeCursor;
+    private int _liveGrantCursor, _possibleGrantCursor;     // Cursors into the live grants and all grants. Earlier grants are outside the version, or void.
+    // Cursors: earlier live grants are merged into the clock, and earlier revokes precede such a grant, are void, or are outside the version.
+    private int _mergedGrantCursor, _coveredRevokeCursor;
+    private HistoryClock _grantHistory = HistoryClock.Empty;   // The live grants in the version that are merged so far, with their histories.
+    private (int VoidGrants, int LiveRevokes) _lastCheckedCounts = (-1, -1);
+
+    public SlotPair Pair { get; } = pair;
+
+    /// <summary>Returns the answer if no undecided operation can change it, and null otherwise.</summary>
+    public bool? Answer() => _answer ??= Evaluate();
+
+    /// <summary>Returns the undecided operations that the answer still depends on.</summary>
+    public IEnumerable<SlotOperation> Dependencies()
+    {
+        if (Answer() is not null) yield break;
+        for (int i = _concurrentRevokeCursor; i < Pair.Revokes.Count; i++)
+        {
+            if (IsUndecidedAndConcurrent(Pair.Revokes[i])) yield return Pair.Revokes[i];
+        }
+        if (IsGranted() is not null) yield break;
+        // An operation in the history of a live operation is superseded, so it does not matter.
+        var superseded = HistoryClock.Empty;
+        foreach (var live in Pair.LiveGrants.Concat(Pair.LiveRevokes).Where(IsInVersion)) superseded = _log.UnionClock(superseded, live.Entry);
+        foreach (var undecided in Pair.Grants.Concat(Pair.Revokes))
+        {
+            if (undecided.IsLive is null && IsInVersion(undecided) && !_log.Includes(superseded, undecided.Entry)) yield return undecided;
+        }
+    }
+
+    private bool? Evaluate()
+    {
+        bool? isRevoked = IsRevokedConcurrently();
+        if (isRevoked == true) return false;
+        bool? isGranted = IsGranted();
+        if (isGranted == false) return false;
+        return isRevoked is null ? null : isGranted;
+    }
+
+    private bool? IsRevokedConcurrently()
+    {
+        for (; _liveRevokeCursor < Pair.LiveRevokes.Count; _liveRevokeCursor++)
+        {
+            if (IsConcurrent(Pair.LiveRevokes[_liveRevokeCursor])) return true;
+        }
+        while (_concurrentRevokeCursor < Pair.Revokes.Count && !IsUndecidedAndConcurrent(Pair.Revokes[_concurrentRevokeCursor])) _concurrentRevokeCursor++;
+        return _concurrentRevokeCursor < Pair.Revokes.Count ? null : false;
+    }
+
+    // Returns true if there is a live grant and a live grant follows each revoke. Returns null while that is undecided.
+    private bool? IsGranted()
+    {
+        if (_isGranted is not null) return _isGranted;
+        while (_liveGrantCursor < Pair.LiveGrants.Count && !IsInVersion(Pair.LiveGrants[_liveGrantCursor])) _liveGrantCursor++;
+        while (_possibleGrantCursor < Pair.Grants.Count && !IsPossible(Pair.Grants[_possibleGrantCursor])) _possibleGrantCursor++;
+        if (_possibleGrantCursor == Pair.Grants.Count) return _isGranted = false;
+        while (_coveredRevokeCursor < Pair.Revokes.Count && !(IsPossible(Pair.Revokes[_coveredRevokeCursor]) && !IsCovered(Pair.Revokes[_coveredRevokeCursor])))
+            _coveredRevokeCursor++;
+        if (_liveGrantCursor < Pair.LiveGrants.Count && _coveredRevokeCursor == Pair.Revokes.Count) return _isGranted = true;
+        if (IsRevokedPermanently()) return _isGranted = false;
+        return null;
+    }
+
+    // Returns true if a live revoke has no later grant that may still be live. The answer changes only when one of the two counts below changes.
+    private bool IsRevokedPermanently()
+    {
+        if (_lastCheckedCounts == (Pair.VoidGrants, Pair.LiveRevokes.Count)) return false;
+        _lastCheckedCounts = (Pair.VoidGrants, Pair.LiveRevokes.Count);
+        var revokes = Pair.LiveRevokes.FindAll(revoke => IsInVersion(revoke) && !IsCovered(revoke));
+        if (revokes.Count == 0) return false;
+        var history = _grantHistory;
+        foreach (var grant in Pair.Grants)
+        {
+            if (grant.IsLive is null && IsInVersion(grant)) history = _log.UnionClock(history, grant.Entry);
+        }
+        return revokes.Exists(revoke => !_log.Includes(history, revoke.Entry));
+    }
+
+    private bool IsCovered(SlotOperation revoke)
+    {
+        while (!_log.Includes(_grantHistory, revoke.Entry))
+        {
+            if (_mergedGrantCursor == Pair.LiveGrants.Count) return false;
+            var grant = Pair.LiveGrants[_mergedGrantCursor++];
+            if (IsInVersion(grant)) _grantHistory = _log.UnionClock(_grantHistory, grant.Entry);
+        }
+        return true;
+    }
+
+    private bool IsPossible(SlotOperation operation) => operation.IsLive != false && IsInVersion(operation);
+
+    private bool IsInVersion(SlotOperation operation) => operation != judged && _log.Includes(at, operation.Entry);
+
+    private bool IsUndecidedAndConcurrent(SlotOperation revoke) => revoke.IsLive is null && revoke != judged && IsConcurrent(revoke);
+
+    private bool IsConcurrent(SlotOperation revoke) => judged is null
+        ? scope.IsConcurrent(at, revoke.Entry) : !_log.Precedes(judged.Entry, revoke.Entry) && !_log.Precedes(revoke.Entry, judged.Entry);
+}

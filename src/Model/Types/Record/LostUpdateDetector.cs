@@ -1,0 +1,61 @@
+namespace Hhs.Model.Types.Record;
+
+/// <summary>
+/// Detects lost updates of a number in a map item. Example: two shops each change a stock from 10 to 9, and the equal values hide that only 8 are left.
+/// </summary>
+/// <remarks>The result is only shown to readers, so different releases need not agree on it. Source: docs/conflicts.md.</remarks>
+internal static class LostUpdateDetector
+{
+    /// <summary>
+    /// Returns true if concurrent writes each replaced a number with the same new number, and at least one of the writes did more than resolve a conflict.
+    /// </summary>
+    /// <param name="record">The record.</param>
+    /// <param name="view">The view of the record in which the conflict is checked.</param>
+    /// <param name="field">The name of the field.</param>
+    /// <param name="candidates">The field's concurrent writes in that view, whose values are equal. If there are several, none is an addition.</param>
+    public static bool IsLostUpdate(ReplicatedRecord record, RecordView view, string field, IReadOnlyList<ConflictCandidate> candidates)
+    {
+        // A partial copy lacks the history that shows which value a write replaced.
+        if (candidates.Count < 2 || record.Scope.PartialData is not null || !IsNumber(candidates[0].Value)) return false;
+        if (ItemLayout.ParseField(field) is not ({ } key, var property) || ValuesOf(view, key, property) is []) return false;
+        var log = record.Scope.Log;
+        int changes = 0, resolutions = 0;
+        foreach (var candidate in candidates.TakeLast(WritesMax))
+        {
+            log.TryIndex(candidate.Entry, out int entry);
+            var writerView = view.AtEarlierVersion(log.VersionOf(log.PrevOf(entry)));
+            // If the property is used as a counter, its changes are additions. Equal absolute writes then simply agree.
+            if (record.HasAmounts(field) && writerView.LatestWrites(ItemAddition.AmountFieldOf(field)).Count > 0) continue;
+            var replaced = ValuesOf(writerView, key, property);
+            if (replaced.Length == 0 || !replaced.All(IsNumber)) continue;
+            if (!Enumerable.Contains(replaced, record.CandidateOf(entry, field).Value)) changes++;
+            else if (replaced.Length > 1) resolutions++;
+            if (changes > 0 && changes + resolutions > 1) return true;
+        }
+        return false;
+    }
+
+    // Returns the concurrent values of a property, or none if the item does not exist. An empty property name means the item itself.
+    private static Literal?[] ValuesOf(RecordView view, string key, string property)
+    {
+        if (ItemLayout.AddedValueOf(view.Candidates(ItemLayout.Field(key, ""))) is not { } added) return [];
+        var writes = view.SummedCandidates(ItemLayout.Field(key, property));
+        return writes.Count > 0 ? [.. writes.Select(write => write.Value)] : [ItemLayout.ValueOf(added, property, writes)];
+    }
+
+    // An app's number is stored as a string only if a double would print other digits, as for 9.50. So the string "9" is real text and not a number.
+    private static bool IsNumber(Literal? value) => value switch
+    {
+        Literal.Number => true,
+        Literal.String { Value: var text } => text.Contains('.', StringComparison.Ordinal)
+            && ItemNumber.TryParse(text, out decimal number)
+            && new Literal.Number((double)number).ToString() != text,
+        _ => false,
+    };
+
+    /// <summary>The <see cref="Conflict.Hint"/> that explains a possible lost update to the user.</summary>
+    public const string Hint = "Concurrent writes changed this number to the same value. If each added or subtracted, only one of them counts: "
+        + "write the right number. With a counter, all additions count (docs/counters.md).";
+
+    private const int WritesMax = 64;   // Limits the work, because each checked write needs a query of the history.
+}

@@ -1,0 +1,78 @@
+using Hhs.Model.Identity;
+
+namespace Hhs.Model.Types.Authority;
+
+/// <summary>Signs and verifies operations of the types shared with the TypeScript version, in the format of the object's rule set.</summary>
+/// <remarks>
+/// The oldest rule set signs only the payload (see <see cref="SignedPayload"/>). Later rule sets also sign the entry's predecessors
+/// and the path of nested objects. Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
+/// </remarks>
+internal static class TypeScriptSignature
+{
+    /// <summary>Returns a copy of the payload with an author and a signature, for an entry with the given predecessors.</summary>
+    /// <param name="payload">The operation. For a nested object, this is the inner operation.</param>
+    /// <param name="author">The signing key.</param>
+    /// <param name="scope">The scope of the object that the operation changes.</param>
+    /// <param name="prevEntryHashes">The entry's predecessors.</param>
+    /// <exception cref="ArgumentException">The rule set signs the predecessors, but there are none. The TypeScript version refuses such an entry.</exception>
+    public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope scope, Position prevEntryHashes)
+    {
+        if (scope.Rules.BindsSignatures && prevEntryHashes.Count == 0)
+            throw new ArgumentException("a signed entry needs predecessors", nameof(prevEntryHashes));
+        var authored = payload.With(SignedPayload.Author, author.KeyId.ToString());
+        return authored.With(SignedPayload.Signature, Convert.ToBase64String(author.Sign(MessageOf(authored, scope.Rules, scope, prevEntryHashes))));
+    }
+
+    /// <summary>Returns true if the payload was signed with the key, in the format of the object's rule set.</summary>
+    /// <remarks>
+    /// Errors: those of <see cref="SignedPayload.TryVerify"/>, and <see cref="RejectCode.OtherVersion"/> if the signature is valid under another rule set.
+    /// </remarks>
+    public static bool TryVerify(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes, out Reject why)
+    {
+        if (TryVerify(payload, key, scope.Rules, scope, prevEntryHashes, out why)) return true;
+        if (why.Code != RejectCode.BadSignature) return false;
+        foreach (var other in RuleSet.TypeScriptVersions)
+        {
+            if (other.BindsSignatures == scope.Rules.BindsSignatures) continue;
+            // Refuse weak keys, because their signatures fit every message and so do not reveal the rule set.
+            if (!TryVerify(payload, key, other with { RefusesWeakSignatures = true }, scope, prevEntryHashes, out _)) continue;
+            why = new(
+                RejectCode.OtherVersion,
+                $"it was signed by the rules of TypeScript version {other.Name}, but the object follows the rules of {scope.Rules.Name}");
+            return false;
+        }
+        return false;
+    }
+
+    /// <summary>Verifies the signature in the format of the given rule set, which may differ from the object's rule set.</summary>
+    public static bool TryVerify(Literal.Map payload, PublicKey key, RuleSet rules, ObjectScope scope, Position prevEntryHashes, out Reject why)
+    {
+        why = default;
+        if (scope.VerifiedSignatures.Contains(payload, key, BindingOf(rules, scope, prevEntryHashes))) return true;
+        if (!SignedPayload.TryReadSignature(payload, key, out byte[]? signature, out why)) return false;
+        if (rules.BindsSignatures && prevEntryHashes.Count == 0) return Reject.Refuse(RejectCode.BadSignature, "a signed entry needs predecessors", out why);
+        return key.TryVerify(MessageOf(payload, rules, scope, prevEntryHashes), signature, rules.RefusesWeakSignatures, out why);
+    }
+
+    /// <summary>Returns the rule set under which the signature is valid, trying the object's own rule set first. Null if it is valid under none.</summary>
+    public static RuleSet? RulesOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>
+        RuleSet.TypeScriptVersions.Reverse().Prepend(scope.Rules).FirstOrDefault(rules => TryVerify(payload, key, rules, scope, prevEntryHashes, out _));
+
+    /// <summary>Describes an operation's signature, so that it can be verified in a batch before the entry is validated.</summary>
+    public static SignatureClaim ClaimOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>
+        new(payload, key, BindingOf(scope.Rules, scope, prevEntryHashes));
+
+    /// <summary>Returns the bytes to sign.</summary>
+    public static byte[] MessageOf(Literal.Map payload, RuleSet rules, ObjectScope scope, Position prevEntryHashes)
+    {
+        var signed = SignedPayload.SignedPartOf(payload);
+        if (!rules.BindsSignatures) return CanonicalJson.Write(signed, rules.Spelling);
+        var message = Literal.Map.Of(("at", prevEntryHashes.ToLiteral()), ("domain", "hhs3/op-sig/v1"), ("payload", signed));
+        var path = new Stack<Literal>();
+        for (var each = scope; each.Parent is { } parent; each = parent) path.Push(Literal.Map.Of(("elmt", each.Id.ToString())));
+        return CanonicalJson.Write(path.Count == 0 ? message : message.With("scope", new Literal.Array([.. path])), rules.Spelling);
+    }
+
+    private static SignatureBinding BindingOf(RuleSet rules, ObjectScope scope, Position prevEntryHashes) =>
+        new(scope, null, prevEntryHashes) { Rules = rules };
+}

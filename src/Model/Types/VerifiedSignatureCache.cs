@@ -1,0 +1,21 @@
+using Hhs.Model.Identity;
+
+namespace Hhs.Model.Types.Authority;
+
+/// <summary>A cache of signatures that were verified in a batch. Validation checks it before verifying a signature individually.</summary>
+/// <remarks>A result applies only to the same payload instance, and to the key, object, type and predecessors that it was verified for.</remarks>
+internal sealed class VerifiedSignatureCache
+{
+    private Dictionary<Literal.Map, SignatureClaim>? _claims;
+
+    /// <summary>Replaces the cache's content with claims that have been verified.</summary>
+    public void Set(IReadOnlyList<SignatureClaim> claims)
+    {
+        _claims = claims.Count == 0 ? null : new(claims.Count, ReferenceEqualityComparer.Instance);
+        foreach (var claim in claims) _claims![claim.Payload] = claim;
+    }
+
+    /// <summary>Returns true if the payload's signature was already verified for this key and binding.</summary>
+    public bool Contains(Literal.Map payload, PublicKey key, SignatureBinding binding) =>
+        _claims is not null && _claims.TryGetValue(payload, out var claim) && claim.Key.Equals(key) && claim.Binding.IsSameAs(binding);
+}

@@ -1,0 +1,56 @@
+using Hhs.Actors.Node;
+using Hhs.Node.Commands.Nodes;
+
+namespace Hhs.Node.Commands.Members;
+
+/// <summary>Syncs with peers before and after <c>hhs members OBJECT remove</c> and <c>close</c>.</summary>
+/// <remarks>
+/// After a removal, the removed user's changes that this device had not received are ignored, because they may have been written later.
+/// So the latest changes are downloaded first. The removal is then sent at once, because other members keep encrypting for the removed user
+/// until they receive it.
+/// </remarks>
+internal sealed class RemovalSync : IAsyncDisposable
+{
+    private readonly Report _report;
+    private readonly HhsNode _node;
+    private readonly bool _wasSynced;
+
+    private RemovalSync(Report report, HhsNode node, ObjectHandle handle, bool wasSynced) =>
+        (_report, _node, Object, _wasSynced) = (report, node, handle, wasSynced);
+
+    /// <summary>Gets the object, including the changes that were downloaded from its peers.</summary>
+    public ObjectHandle Object { get; }
+
+    /// <summary>Starts a node, and waits until it has the latest changes from the object's peers.</summary>
+    /// <param name="context">The command's context.</param>
+    /// <param name="target">The object's name or id, as the user typed it.</param>
+    /// <param name="peers">The addresses of peers to use in addition to those that the object was synced with.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public static async Task<RemovalSync> BeginAsync(CommandContext context, string target, string[] peers, CancellationToken cancel)
+    {
+        if (!context.HasStore) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give another --data");
+        var node = await KnownPeers.StartAsync(context, journal => [new ObjectNames(journal).Resolve(target)], peers, cancel);
+        try
+        {
+            var handle = await ObjectCommand.OpenAsync(new(node.Borrow(), node.Identity), target, null);
+            if ((await node.PeersAsync(cancel)).Count > 0) await node.PrivateIndex.Home.WaitForObjectAsync(handle, context.Settings.Objects.FetchTimeout);
+            return new(context.Report, node, handle, await handle.ProgressAsync(cancel) is { Peers: > 0, Behind: 0 });
+        }
+        catch
+        {
+            await node.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Sends the object to its peers, and warns if no peer could be reached before or after the removal.</summary>
+    /// <param name="offlineConsequence">The consequence to print if no peer could be reached before the removal.</param>
+    public async Task EndAsync(string offlineConsequence)
+    {
+        var unconfirmed = await KnownPeers.SendToPeersAsync(_node, [Object.Id]);
+        if (!_wasSynced) _report.Warn($"no peer could be asked first, so {offlineConsequence}");
+        if (unconfirmed.Count > 0) _report.Warn("no peer has this change yet: it takes effect for the others once this device has synced with them");
+    }
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+}

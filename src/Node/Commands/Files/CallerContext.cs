@@ -1,0 +1,61 @@
+namespace Hhs.Node.Commands.Files;
+
+/// <summary>
+/// Hidden options that pass the caller's working folder, standard input and terminal to a command.
+/// A running node that executes the command would otherwise use its own.
+/// </summary>
+internal static class CallerContext
+{
+    private static readonly Option<string?> Folder = new("--caller-folder") { Hidden = true };
+    private static readonly Option<string?> Input = new("--caller-input") { Hidden = true };
+    private static readonly Option<bool> Terminal = new("--caller-terminal") { Hidden = true };
+
+    /// <summary>Adds the hidden options to a command.</summary>
+    public static void AddTo(Command command)
+    {
+        foreach (var option in (Option[])[Folder, Input, Terminal]) command.Options.Add(option);
+    }
+
+    /// <summary>Adds this process's working folder, its terminal flag and the path of its buffered input to the arguments.</summary>
+    public static PreparedArguments Add(string[] arguments, SpooledInput? input = null)
+    {
+        List<string> options = [FolderArgument(Environment.CurrentDirectory)];
+        if (input is not null) options.Add($"{Input.Name}={input.Path}");
+        if (!Console.IsErrorRedirected) options.Add(Terminal.Name);
+        return new(PreparedCommand.WithOptions(arguments, [.. options]), input);
+    }
+
+    /// <summary>Returns the argument that sets the caller's working folder.</summary>
+    public static string FolderArgument(string folder) => $"{Folder.Name}={folder}";
+
+    /// <summary>Prepares the arguments of a command that needs the caller's folder and terminal, but no standard input.</summary>
+    public static Task<PreparedArguments> Prepare(ParseResult parsed, string[] arguments, CancellationToken cancel) => Task.FromResult(Add(arguments));
+
+    /// <summary>Resolves a path against the caller's working folder.</summary>
+    public static string PathOf(ParseResult parsed, string path) => Path.GetFullPath(path, parsed.GetValue(Folder) ?? Environment.CurrentDirectory);
+
+    /// <summary>Returns the path of the temporary file with the caller's standard input, or null if there is none.</summary>
+    public static string? InputOf(ParseResult parsed) => parsed.GetValue(Input);
+
+    /// <summary>Returns whether the caller's standard error is a terminal.</summary>
+    public static bool HasTerminal(ParseResult parsed) => parsed.GetValue(Terminal);
+
+    /// <summary>Returns a progress counter that writes to standard error, or null if the caller has no terminal.</summary>
+    public static IProgress<T>? Progress<T>(ParseResult parsed, string unit) where T : struct =>
+        HasTerminal(parsed) ? new TerminalProgress<T>(Console.Error, unit) : null;
+
+    // Reports synchronously, because System.Progress would report on other threads, late and out of order.
+    private sealed class TerminalProgress<T>(TextWriter to, string unit) : IProgress<T>
+    {
+        private long _last;
+
+        public void Report(T value)
+        {
+            if (Environment.TickCount64 - _last < EveryMilliseconds) return;
+            _last = Environment.TickCount64;
+            to.Write(FormattableString.Invariant($"\r{value:N0} {unit}\r"));
+        }
+
+        private const int EveryMilliseconds = 200;
+    }
+}

@@ -1,0 +1,69 @@
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Node.Commands.Nodes;
+
+/// <summary>Joins a private object with the key of an access invitation, and performs the membership upkeep that follows a sync.</summary>
+internal static class AccessInvitationJoin
+{
+    /// <summary>Makes this device a member of a private object, and prints whether it may read or write.</summary>
+    /// <param name="report">The command's output.</param>
+    /// <param name="node">The node.</param>
+    /// <param name="handle">The private object.</param>
+    /// <param name="accessKey">The secret key from the invitation.</param>
+    /// <param name="hasTimedOutAsync">Returns true when the wait has timed out, and throws if it cannot succeed.</param>
+    /// <param name="noPeerError">Creates the error for the case that no connected peer has the object.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public static async Task JoinAsync(
+        Report report, HhsNode node, ObjectHandle handle, SecretKey accessKey, Func<Task<bool>> hasTimedOutAsync,
+        Func<CommandException> noPeerError, CancellationToken cancel)
+    {
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var joining = node.Device.Entrance.JoinAsync(handle, accessKey, cancellation.Token);
+        while (await Task.WhenAny(joining, Task.Delay(PollInterval, cancel)) != joining)
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (!await hasTimedOutAsync()) continue;
+            await cancellation.CancelAsync();
+            await RequireAccessAsync(handle, accessKey, noPeerError, cancel);
+            joining = Task.CompletedTask;
+            break;
+        }
+        await joining;
+        var right = (await handle.StatusAsync(cancel)).Access;
+        if (right < MemberAccess.Read) return;   // The invitation was revoked just now, and the command reports that separately.
+        string rightText = right == MemberAccess.Read ? "read" : "read and write";
+        report.Write(
+            () => new JsonObject { ["event"] = "in", ["id"] = handle.Id.ToString(), ["right"] = right.ToString().ToLowerInvariant() },
+            () => $"you have access, and may {rightText}");
+    }
+
+    // Called after a timeout: throws unless this device already has the access. A device that joined earlier needs no peer to confirm that.
+    private static async Task RequireAccessAsync(ObjectHandle handle, SecretKey accessKey, Func<CommandException> noPeerError, CancellationToken cancel)
+    {
+        var invitation = (await handle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel)).Find(accessKey.KeyId);
+        var granted = invitation?.Right == Right.Write ? MemberAccess.Write : MemberAccess.Read;
+        if (invitation is not null && (await handle.StatusAsync(cancel)).Access >= granted) return;
+        var progress = await handle.ProgressAsync(cancel);
+        if (progress.Peers + progress.Unheard == 0) throw noPeerError();
+        if (invitation is null && progress.IsSynced) throw new CommandException(ExitCode.Failed, $"{LinkMessages.NotOpened.Detail}. Then repeat the command");
+        throw new CommandException(ExitCode.Failed,
+            "you have no access yet, since the object is not synced: repeat the command with a longer --timeout. The downloaded entries are kept");
+    }
+
+    /// <summary>Writes the keys that other members lack, and revokes invitations that have run out. Returns true if the object has gained entries.</summary>
+    /// <exception cref="HhsException">The invitation that this device used was revoked before any member had received the device's entry.</exception>
+    public static async Task<bool> RunUpkeepAsync(HhsNode node, ObjectHandle handle, SecretKey? accessKey)
+    {
+        int before = (await handle.StatusAsync()).Entries;
+        if (accessKey is not null) await node.Device.Entrance.JoinAsync(handle, accessKey, CancellationToken.None);
+        await handle.ApplyAsync(new LinkMessages.Tend());
+        await node.RunUpkeepAsync();
+        return (await handle.StatusAsync()).Entries > before;
+    }
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+}

@@ -1,0 +1,54 @@
+using System.Diagnostics;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Node.Commands.Parts;
+
+/// <summary>
+/// Downloads a partial copy for <c>hhs join</c>. While it waits for a trusted peer, it warns if an untrusted peer could supply the snapshot.
+/// </summary>
+internal sealed class PartialCopyDownload(HhsNode node, ContentHash id, PartTerms terms, bool json)
+{
+    private readonly Stopwatch _sinceCheck = Stopwatch.StartNew();
+    private bool _hasWarned;
+
+    /// <summary>Downloads and opens the partial copy. Fails when the node's own timeout for the download expires.</summary>
+    public Task<ObjectHandle> DownloadAsync(CancellationToken cancel) =>
+        terms.ThenWhole ? node.OpenByStateAsync(id, terms.Trusted, cancel) : node.TakePartAsync(id, terms.Selections, terms.Trusted, cancel);
+
+    /// <summary>Prints a warning, only once, if an untrusted peer could supply the snapshot. It checks at most once a second.</summary>
+    public async Task WarnIfUntrustedAsync()
+    {
+        if (_hasWarned || _sinceCheck.Elapsed < CheckInterval) return;
+        _sinceCheck.Restart();
+        if (await MissingReasonAsync() is not { IsDoubted: true } untrusted) return;
+        _hasWarned = true;
+        Failure.Warn(Console.Error, json, untrusted.Why);
+    }
+
+    /// <summary>Returns the error that explains why the partial copy has not arrived, or null if no peer is known to have the object.</summary>
+    public async Task<CommandException?> FailureAsync() =>
+        await MissingReasonAsync() is { IsFound: true } why ? new(ExitCode.Failed, $"the partial copy of {id} was not downloaded: {why.Why}") : null;
+
+    /// <summary>Cancels the request if no partial copy has arrived, as a failed join of a full copy does. An existing partial copy stays.</summary>
+    public async Task EndAsync()
+    {
+        if (new StoredPart(node.Journal, id) is { Terms: not null, Head: null }) await node.DropPartAsync(id, CancellationToken.None);
+    }
+
+    private async Task<PartActor.Trouble?> MissingReasonAsync()
+    {
+        try
+        {
+            return await node.PartStatusAsync(id);
+        }
+        catch (HhsException)   // The download has not begun, or has already ended.
+        {
+            return null;
+        }
+    }
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+}

@@ -1,0 +1,33 @@
+using Hhs.Actors.Node;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+
+namespace Hhs.Node.Commands;
+
+/// <summary>Maps between the ids of object types and their short names on the command line.</summary>
+internal static class TypeNames
+{
+    public const string Caps = "caps";
+
+    /// <summary>Gets or sets the types that the commands know.</summary>
+    public static TypeRegistry Types { get; set; } = TypeRegistry.BuiltIn;
+
+    /// <summary>Returns the short name of a type, or its id if it has no short name.</summary>
+    public static string Of(string typeId) => Types.Describe(typeId)?.ShortName ?? typeId;
+
+    /// <summary>Returns the type with this name if its objects can be nested in other objects, or else null.</summary>
+    public static TypeDescription? Nested(string kind) => Types.Nestable.FirstOrDefault(type => type.IsCalled(kind));
+
+    /// <summary>Returns the create payload for an object nested in a field, or null if the type is unknown or cannot be nested.</summary>
+    /// <remarks>
+    /// A nested set uses the set type of the TypeScript version. The enclosing operation already has a nonce, and earlier releases know that type.
+    /// </remarks>
+    public static Literal.Map? Nested(string kind, string seed) => Nested(kind)?.Create(new(seed) { ForOriginals = true });
+
+    /// <summary>Gets the names of the types that can be nested, as a list for error messages.</summary>
+    public static string NestableNames => string.Join(", ", Types.Nestable.Select(type => type.ShortName));
+
+    /// <summary>Returns the error for a command that does not apply to the type of an object.</summary>
+    public static CommandException WrongTypeError(ObjectHandle handle, string command, string supportedTypes) =>
+        CommandException.BadInput($"object {handle.Id} is a {Of(handle.TypeId)}: 'hhs {command}' is for a {supportedTypes}");
+}

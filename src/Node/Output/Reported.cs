@@ -1,7 +1,0 @@
-namespace Hhs.Node.Output;
-
-/// <summary>Reports progress synchronously. System.Progress would report on other threads, late and out of order.</summary>
-internal sealed class Reported(Action<long> show) : IProgress<long>
-{
-    public void Report(long value) => show(value);
-}

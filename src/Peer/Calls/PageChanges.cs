@@ -1,0 +1,99 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Space;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>Converts the changes of an object into the JSON that a page's listener receives.</summary>
+internal static class PageChanges
+{
+    /// <summary>Returns the changes of an object from now on, in the form that the argument <c>as</c> selects.</summary>
+    /// <remarks>With <c>since</c>, the first item is the change since that version. With <c>all</c>, the first item is the current contents.</remarks>
+    public static async IAsyncEnumerable<Literal> WatchAsync(LoopPeer peer, Literal.Map arguments, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var call = new CallArguments(peer, arguments);
+        var items = new PageItems(call);
+        // Parse the query first, so that an invalid query fails without waiting.
+        var find = call.TextOrNull("as") == "query" ? MapCalls.ParseFind(call, isLive: true) : null;
+        var handle = await call.GetObjectAsync().ConfigureAwait(false);
+        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
+        if (call.TextOrNull("as") == "access")
+        {
+            await foreach (var status in handle.AccessChangesAsync(cancel).ConfigureAwait(false)) yield return AccessToJson(status);
+            yield break;
+        }
+        if (call.TextOrNull("as") == "sync")
+        {
+            await foreach (var state in peer.Login.StatesAsync(handle.Root, cancel).ConfigureAwait(false)) yield return LoginCalls.ToJson(state);
+            yield break;
+        }
+        if (call.TextOrNull("as") == "presence")
+        {
+            await foreach (var update in PresenceCalls.ChangesAsync(call, handle, cancel).ConfigureAwait(false)) yield return update;
+            yield break;
+        }
+        // A private object that cannot be read yet reports its whole contents as one change, once it becomes readable.
+        var since = call.Flag("all") ? Position.Empty : call.Version("since");
+        if (handle.TypeId == SealedType.Id) since ??= Position.Empty;
+        await peer.Device.Entrance.WaitForAccessAsync(handle, cancel).ConfigureAwait(false);
+        if (find is not null)
+        {
+            await foreach (var found in LiveQuery.ResultsAsync(handle, find, cancel).ConfigureAwait(false))
+                yield return Literal.Map.Of(("found", items.ToJson(found)));
+            yield break;
+        }
+        IObjectDelta delta = (call.TextOrNull("as") ?? call.TypeNameOf(handle.TypeId)) switch
+        {
+            "map" => items.WithVersions(new ItemChanges()),
+            "set" => new SetMessages.Changes(),
+            // This form is for a page that reads everything again. It also reports an empty object, and conflicts.
+            "any" => new ObjectMessages.Something(),
+            _ => new ObjectMessages.Changes(),
+        };
+        var changes = since is null ? handle.SubscribeAsync<object>(delta, null, cancel) : handle.ChangesAsync<object>(delta, since, cancel);
+        await foreach (object change in changes.ConfigureAwait(false)) yield return ToJson(call, change);
+    }
+
+    private static Literal AccessToJson(ObjectProtocol.Status status) => Literal.Map.Of(
+        ("access", ObjectCalls.AccessOf(status)), ("by", CallResults.OrNull(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere));
+
+    /// <summary>Converts one change into JSON for the page.</summary>
+    public static Literal ToJson(CallArguments call, object change) => change switch
+    {
+        IReadOnlyList<StoredItem> items => new PageItems(call).ToJson(items),
+        SetChange set => Literal.Map.Of(("added", CallResults.List(set.Added)), ("removed", CallResults.List(set.Removed))),
+        TextDelta text => Literal.Map.Of(
+            ("version", CallResults.Version(text.Version!)),
+            ("splices", CallResults.List(text.Splices.Select(s => SpliceToJson(s.Index, s.Removed, s.Inserted))))),
+        SequenceDelta list => Literal.Map.Of(
+            ("version", CallResults.Version(list.Version!)),
+            ("splices", CallResults.List(list.Splices.Select(s => SpliceToJson(s.Index, s.Removed, CallResults.List(s.Inserted)))))),
+        LogDelta log => Literal.Map.Of(
+            ("added", CallResults.List(log.Added.Select(r => (Literal)Literal.Map.Of(("index", r.Index), ("value", r.Record.Value))))),
+            ("removed", log.Removed.Count)),
+        RecordDelta record =>
+            Literal.Map.Of(("fields", CallResults.Texts(record.Fields)), ("children", CallResults.List(record.Children.Keys.Select(CallResults.Of)))),
+        SpaceDelta space => Literal.Map.Of(("members", CallResults.List(space.Members.Select(CallResults.Of))), ("fates", space.Fates.Count)),
+        _ => Literal.Map.Empty,   // This data type has no delta, so the page reads the whole value again.
+    };
+
+    private static Literal SpliceToJson(int index, int removed, Literal inserted) =>
+        Literal.Map.Of(("index", index), ("removed", removed), ("inserted", inserted));
+
+    // Reports the initial change even for an empty map, so that a page that waits for the items does not wait forever.
+    private sealed record ItemChanges : IObjectDelta
+    {
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
+            new MapMessages.Changes().Between(target, before, after) ?? (before.Tips.Length == 0 ? Array.Empty<StoredItem>() : null);
+    }
+}

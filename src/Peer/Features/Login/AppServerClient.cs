@@ -1,0 +1,178 @@
+using System.Net;
+using System.Net.WebSockets;
+using System.Runtime.Versioning;
+using System.Text.Json;
+using Hhs.Actors.Mesh;
+using Hhs.Model.Identity;
+using Hhs.Peer.Login;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.App;
+
+/// <summary>
+/// The HTTP and WebSocket client for the <c>MapHhs</c> endpoint of an app's server. It sends a bearer token. Source: docs/protocol/login.md.
+/// </summary>
+[UnsupportedOSPlatform("browser")]
+internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task<string?>>? token) : IDisposable
+{
+    // Redirects are not followed, because they lead to the app's login page.
+    // SocketsHttpHandler is used because, on Android, HttpClientHandler is the system's handler, which lacks WebSockets.
+    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
+    private readonly CancellationTokenSource _disposed = new();
+    private int _requests, _newestAnswered;
+    private LoginGuard _guard = null!;
+    private volatile LoginClient? _login;
+    private Task _firstLoginCheck = Task.CompletedTask;
+    private Task? _firstLoginWait;   // All callers share this wait, so that an unresponsive network delays the start only once.
+
+    public Uri SocketAddress { get; } = endpoint is { IsAbsoluteUri: true, Scheme: "http" or "https" }
+        ? new UriBuilder(endpoint) { Scheme = endpoint.Scheme == "https" ? "wss" : "ws" }.Uri
+        : throw new ArgumentException($"the Server '{endpoint}' has to begin with https:// or http://, and end with the path of MapHhs");
+
+    /// <summary>Attaches this client to a peer that has just opened, and sends the first request.</summary>
+    public void Start(LoopPeer peer, LoginGuard guard)
+    {
+        _guard = guard;
+        peer.Loop.Post(() => (_login = peer.Login).UserReported = guard.OnUser);
+        _firstLoginCheck = CheckLoginAsync(peer, CancellationToken.None);
+    }
+
+    /// <summary>
+    /// Waits for the server's first answer, up to the timeout. While calls are refused, it sends a new request, because the user may have logged in.
+    /// </summary>
+    public async Task WaitForLoginAsync(LoopPeer peer, TimeSpan timeout, CancellationToken cancel)
+    {
+        bool checksAgain = _firstLoginCheck.IsCompleted && _guard.Refusal is not null;
+        var answer = checksAgain
+            ? CheckLoginAsync(peer, CancellationToken.None)
+            : _firstLoginWait ??= _firstLoginCheck.WaitAsync(timeout, CancellationToken.None);
+        await answer.WaitAsync(timeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancel.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Returns the peer's connection states including the server, even before the server's key is known.</summary>
+    /// <remarks>A login error takes precedence over a dial error, because it explains more.</remarks>
+    public IReadOnlyList<PeerState> WithServer(IReadOnlyList<PeerState> peers)
+    {
+        string? error = _login?.Error;
+        bool IsServer(PeerState peer) => PeerAddress.TryParse(peer.Address, out var address, out _) && address.Endpoint == SocketAddress;
+        if (!peers.Any(IsServer)) return [.. peers, new($"{SocketAddress}", IsConnected: false, error ?? NoAnswerYet)];
+        return [.. peers.Select(peer => IsServer(peer) && !peer.IsConnected ? peer with { Trouble = error ?? peer.Trouble ?? NoAnswerYet } : peer)];
+    }
+
+    /// <summary>Asks the server for the logged-in user and the server's key, and makes the peer stay connected to the server.</summary>
+    public async Task CheckLoginAsync(LoopPeer peer, CancellationToken cancel)
+    {
+        int requestNumber = Interlocked.Increment(ref _requests);
+        var response = await RequestLoginAsync(cancel).ConfigureAwait(false);
+        await peer.Loop.InvokeAsync(() =>
+        {
+            if (!AcceptIfNewest(requestNumber)) return;
+            peer.Login.Start(SocketAddress, response.Welcome);
+            if (response.IsRefused) OnLoginRefused(peer);
+            else if (response.Welcome is null) peer.Login.ReportFailure(SyncStatus.Offline, $"the server {endpoint} cannot be reached: {response.Why}");
+        }).ConfigureAwait(false);
+    }
+
+    public async Task<IFrameTransport> ConnectAsync(LoopPeer peer)
+    {
+        int requestNumber = Interlocked.Increment(ref _requests);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
+        deadline.CancelAfter(WebSocketFrames.ConnectTimeout);
+        var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true, KeepAliveInterval = TimeSpan.Zero } };
+        socket.Options.SetRequestHeader("User-Agent", UserAgent);
+        if (await GetBearerHeaderAsync(deadline.Token).ConfigureAwait(false) is { } bearer) socket.Options.SetRequestHeader("Authorization", bearer);
+        try
+        {
+            await socket.ConnectAsync(SocketAddress, _http, deadline.Token).ConfigureAwait(false);
+            peer.Loop.Post(() => AcceptIfNewest(requestNumber));
+            return new WebSocketFrames(socket);
+        }
+        catch (WebSocketException) when (IsRefusal(socket.HttpStatusCode))
+        {
+            peer.Loop.Post(() => { if (AcceptIfNewest(requestNumber)) OnLoginRefused(peer); });
+            throw;
+        }
+        catch (Exception failure) when (failure is WebSocketException or OperationCanceledException)
+        {
+            throw new IOException(await DiagnoseFailureAsync(peer, requestNumber, socket.HttpStatusCode).ConfigureAwait(false), failure);
+        }
+    }
+
+    public void Dispose()
+    {
+        _ = _disposed.CancelAsync();   // Cancel on another thread, because the app's token callback may have registered cancellation handlers.
+        _http.Dispose();
+    }
+
+    // Runs on the event loop. Returns false if a later request, which may carry a newer token, has already been answered.
+    private bool AcceptIfNewest(int request)
+    {
+        _newestAnswered = Math.Max(_newestAnswered, request);
+        return request == _newestAnswered;
+    }
+
+    private void OnLoginRefused(LoopPeer peer)
+    {
+        _guard.OnNotLoggedIn();
+        peer.Login.Expire(TokenRefused);
+    }
+
+    // A plain HTTP request distinguishes a server that is down from a proxy that blocks only WebSockets.
+    private async Task<string> DiagnoseFailureAsync(LoopPeer peer, int requestNumber, HttpStatusCode status)
+    {
+        if (status == HttpStatusCode.TooManyRequests) return "it answers 429: there are too many connections";
+        var response = await RequestLoginAsync(CancellationToken.None).ConfigureAwait(false);
+        if (response is { Welcome: null, IsRefused: false }) return response.Why;
+        peer.Loop.Post(() =>
+        {
+            if (!AcceptIfNewest(requestNumber)) return;
+            if (response.Welcome is null) OnLoginRefused(peer);
+            else if (peer.Login.CheckOwner(response.Welcome)) peer.Login.ReportFailure(SyncStatus.Offline, NoWebSockets);
+        });
+        return response.IsRefused ? TokenRefused : NoWebSockets;
+    }
+
+    private async Task<(LoginMessage.Welcome? Welcome, bool IsRefused, string Why)> RequestLoginAsync(CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
+        deadline.CancelAfter(WebSocketFrames.ConnectTimeout);
+        try
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, endpoint);
+            request.Headers.Add("User-Agent", UserAgent);
+            if (await GetBearerHeaderAsync(deadline.Token).ConfigureAwait(false) is { } bearer) request.Headers.Add("Authorization", bearer);
+            using var response = await _http.SendAsync(request, deadline.Token).ConfigureAwait(false);
+            if (IsRefusal(response.StatusCode)) return (null, true, TokenRefused);
+            using var json = JsonDocument.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(deadline.Token).ConfigureAwait(false));
+            return (new(json.RootElement.GetProperty("user").GetString()!, KeyId.Parse(json.RootElement.GetProperty("key").GetString()!)), false, "");
+        }
+        catch (Exception failure) when (!cancel.IsCancellationRequested)   // The app's token callback can throw any exception.
+        {
+            return (null, false, failure switch
+            {
+                JsonException or KeyNotFoundException => "the response is not that of a MapHhs endpoint",
+                OperationCanceledException when deadline.IsCancellationRequested => "there was no answer in time",
+                _ => failure.Message,
+            });
+        }
+    }
+
+    // The app's callback runs on the thread pool, because it must not run on the event loop.
+    // The token is validated first, because the exception for an invalid header would quote the token.
+    private async Task<string?> GetBearerHeaderAsync(CancellationToken cancel)
+    {
+        string? text = token is null ? null : await Task.Run(() => token(cancel), cancel).WaitAsync(cancel).ConfigureAwait(false);
+        if (string.IsNullOrWhiteSpace(text)) return null;
+        if (text.AsSpan().Trim().ContainsAnyExceptInRange('!', '~')) throw new FormatException("the token has a character that a header cannot carry");
+        return $"Bearer {text.Trim()}";
+    }
+
+    private static bool IsRefusal(HttpStatusCode status) => (int)status is 302 or 401 or 403;
+
+    private const string UserAgent = "Hhs.Peer";   // Firewalls such as AWS WAF answer 403 to a request without a user agent.
+    private const string NoAnswerYet = "the server has not answered yet";
+    private const string NoWebSockets = "the server answers requests, but the WebSocket fails: a proxy probably does not forward WebSockets";
+    private const string TokenRefused = "the server does not accept your token: log in again";
+}

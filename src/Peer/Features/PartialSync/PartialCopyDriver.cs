@@ -1,0 +1,37 @@
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer.Objects;
+
+/// <summary>Drives a partial copy of one object on the event loop, by executing the effects of its <see cref="PartMachine"/>.</summary>
+internal sealed class PartialCopyDriver : ObjectDriver
+{
+    public PartialCopyDriver(ContentHash id, PartTerms terms, OpenObjects objects) : base(id, objects)
+    {
+        var part = new LocalPart(id, terms, objects.Journal, objects.Types, objects, objects.Identity, objects.Random) { CallFailed = objects.CallFailed };
+        Machine = new(part, objects.Sync, objects.Setup, Execute, Execute);
+        part.Open(references =>
+        {
+            foreach (var reference in references) objects.GetOrOpen(reference);
+        });
+        Machine.Start();
+    }
+
+    public override PartMachine Machine { get; }
+
+    protected override SyncProgress GetProgress(ContentHash[]? keys) => Machine.AskProgress();
+
+    protected override void Step(SyncInput input) => Machine.Advance(input);
+
+    protected override void Execute(ObjectEffect effect)
+    {
+        switch (effect)
+        {
+            case ObjectEffect.Fetch: break;   // No timeout is needed, because the object is requested for as long as the peer runs.
+            case ObjectEffect.SnapshotChanged: Objects.OpenDependencies(this); break;
+            default: base.Execute(effect); break;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Protocols;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer.Objects;
+
+/// <summary>
+/// Drives a full copy of one object on the event loop, by executing the effects of its <see cref="ObjectMachine"/> and <see cref="ObjectSync"/>.
+/// </summary>
+/// <remarks>A request is answered from memory, and <see cref="CallRunner"/> holds the result back until the commit.</remarks>
+internal sealed class FullCopyDriver : ObjectDriver
+{
+    private readonly ObjectSync _sync;
+    private readonly EntryIntake _intake;
+    private readonly LoopTimers<ObjectTimer> _timers;
+    private bool _isCreatedLocally, _isInCommit;
+
+    public FullCopyDriver(ContentHash id, OpenObjects objects) : base(id, objects)
+    {
+        var payloads = new PayloadStore(id, objects.Journal, PayloadCacheBytes);
+        var replica = ReplicaStorage.Load(id, objects.Journal, payloads, objects.Types, objects, objects.Random);
+        var local = new LocalObject(replica, payloads) { ReadsUnstored = true, DecryptionKey = objects.Identity, CallFailed = objects.CallFailed };
+        local.Durable.AdvanceTo(replica.Log.Count);
+        Machine = new(local, objects.Setup, Execute);
+        _sync = new(id);
+        _intake = new(() => Object, () => Loop.Post(_intake!.ProcessNext), objects.Verify, VerifyBatchMin);
+        _timers = new(Loop, Machine.TimerFired);
+        objects.RegisterIfAttachment(this);
+        if (IsStored) StartSyncing();
+        else Seek();
+        if (Machine.MayNeedUpkeep) Loop.Post(Machine.CheckUpkeep);
+    }
+
+    public override ObjectMachine Machine { get; }
+
+    public override LocalObject Local => Machine.Local;
+
+    /// <summary>The sync state machine; null until the object's create entry is stored, or if the peer never syncs.</summary>
+    public TopicSync? Sync { get; private set; }
+
+    public override bool IsRequested => !IsStored && !_isCreatedLocally;
+
+    public override void Handle(object message, object sender)
+    {
+        // Register the call as a writer, so that it fails if the store refuses the entries.
+        if (message is ObjectProtocol.Take) Objects.OnWritten(this, [], sender);
+        if (message is ObjectProtocol.ShareWith(var original)) Respond(sender, (object?)Objects.ShareWith(this, original) ?? new ObjectProtocol.Applied(Id));
+        else base.Handle(message, sender);
+    }
+
+    public override void OnPeerLeft(PeerId peer)
+    {
+        Machine.PeerLeft(peer);
+        base.OnPeerLeft(peer);
+    }
+
+    /// <summary>Reports that the journal has stored the entries from <see cref="LocalObject.TakeUnstored"/>.</summary>
+    public void OnStored(IReadOnlyList<JournalEntry> entries)
+    {
+        _isInCommit = true;
+        Machine.Stored(entries);
+        _isInCommit = false;
+    }
+
+    public override void End(Reject why)
+    {
+        _timers.CancelAll();
+        base.End(why);
+        Sync?.Release();
+    }
+
+    protected override SyncProgress GetProgress(ContentHash[]? keys) => Sync?.ProgressAt(Loop.Now, keys) ?? default;
+
+    protected override void Step(SyncInput input) => ExecuteAll(_sync.Advance(input));
+
+    protected override void Execute(ObjectEffect effect)
+    {
+        switch (effect)
+        {
+            case ObjectEffect.ArmTimer(var timer, var after): _timers.Arm(timer, after); break;
+            // An answered call continues inline, which must not happen during a commit.
+            case ObjectEffect.RetryWaiting when _isInCommit: Loop.Post(RetryWaiting); break;
+            case ObjectEffect.Gossip(var judged, _): Gossip(judged); break;
+            case ObjectEffect.NotifyDependents: break;   // The dependent objects are notified later, after all objects have processed the commit.
+            case ObjectEffect.RetryDeferred: Advance(new SyncInput.RetryDeferred(Loop.Now)); break;
+            case ObjectEffect.Fetch: Seek(); break;
+            case ObjectEffect.Store:
+                if (!IsStored) Objects.RegisterIfAttachment(this);
+                Objects.MarkForCommit(this);
+                break;
+            case ObjectEffect.SendToPartialCopy(var peer, var message,
+                var took): Advance(new SyncInput.PartResponse(peer, message, Loop.Now) { Duration = took }); break;
+            case ObjectEffect.Wrote([var first, ..], _) when first == Id:
+                _isCreatedLocally = true;
+                base.Execute(effect);
+                break;
+            default: base.Execute(effect); break;
+        }
+    }
+
+    protected override void Execute(SyncEffect effect)
+    {
+        switch (effect)
+        {
+            case SyncEffect.Found(var create) when !Objects.IsAsExpected(create): Machine.FetchFailed(AttachmentIndex.NotTheAttachment); break;
+            case SyncEffect.Found(var create): Machine.Create(new(create), caller: null); break;
+            case SyncEffect.GaveUp(var why): Machine.FetchFailed(why); break;
+            case SyncEffect.Offer offer: ValidateOffered(offer); break;
+            case SyncEffect.PartRequested(var from, var asked): Machine.OnPartMessage(from, asked); break;
+            default: base.Execute(effect); break;
+        }
+    }
+
+    // Requests the object from peers without a timeout, for as long as this peer runs.
+    private void Seek()
+    {
+        if (!Objects.IsOffline) ExecuteAll(_sync.Seek(timeout: null, Loop.Now));
+    }
+
+    private void StartSyncing()
+    {
+        if (Objects.IsOffline) return;
+        Sync = new(Local.Durable, Objects.Random, Objects.Sync, Objects.WaitingEntriesBudget);
+        ExecuteAll(_sync.Start(Sync.Advance, Loop.Now));
+    }
+
+    private void Gossip(ObjectProtocol.Judged judged)
+    {
+        if (Sync is null) StartSyncing();
+        else foreach (var input in judged.Inputs(Loop.Now)) Advance(input);
+    }
+
+    private void ValidateOffered(SyncEffect.Offer offer) => _intake.Add(offer.Entries, () => Machine.Judge(offer.Entries, from: this));
+
+    private void ExecuteAll(IReadOnlyList<SyncEffect> effects)
+    {
+        foreach (var effect in effects) Execute(effect);
+    }
+
+    private const int PayloadCacheBytes = 4 << 20;
+    private const int VerifyBatchMin = 2;
+}

@@ -1,0 +1,21 @@
+using Hhs.Model;
+using Hhs.Protocols;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer.Objects;
+
+/// <summary>A connection to one peer, as seen by the objects that sync over it.</summary>
+internal interface ISyncConnection
+{
+    /// <summary>The id of the connection, which is unique within the local peer.</summary>
+    PeerId Peer { get; }
+
+    /// <summary>Returns the input that announces the remote peer to a sync state machine.</summary>
+    SyncInput.PeerJoined CreateJoinedInput(TimeSpan now);
+
+    /// <summary>Sends a message on an object's topic, and calls <paramref name="onSent"/> when the message has been sent.</summary>
+    void Send(string topic, ReadOnlyMemory<byte> message, Action onSent);
+
+    /// <summary>Gives the remote peer penalty points for a protocol violation or invalid data.</summary>
+    void Penalize(Reject why, int points);
+}

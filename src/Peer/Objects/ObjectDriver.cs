@@ -1,0 +1,173 @@
+using System.Diagnostics;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types;
+using Hhs.Protocols;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer.Objects;
+
+/// <summary>The base class that drives one object on the event loop. It executes the effects that full and partial copies have in common.</summary>
+/// <remarks>The sender of a request is either the <see cref="TaskCompletionSource{TResult}"/> of a call, or a <see cref="ChangeSubscription"/>.</remarks>
+internal abstract class ObjectDriver
+{
+    private readonly Dictionary<PeerId, ISyncConnection> _peers = [];
+    private readonly LoopTimers<SyncTimer> _timers;
+    private readonly ProgressWaiters _waiters;
+    private bool _isClosed;
+
+    protected ObjectDriver(ContentHash id, OpenObjects objects)
+    {
+        (Id, Topic, Objects) = (id, id.ToString(), objects);
+        _timers = new(Loop, timer => Advance(new SyncInput.TimerFired(timer, Loop.Now)));
+        _waiters = new(GetProgress, (sender, progress) => Respond(sender, progress), after => Loop.Schedule(after, () => RespondToWaiters(isTimedOut: true)));
+    }
+
+    public ContentHash Id { get; }
+
+    public string Topic { get; }
+
+    /// <summary>The state machine that makes the decisions for this object.</summary>
+    public abstract ObjectMachineBase Machine { get; }
+
+    /// <summary>The object with its log; null while a partial copy has no data yet.</summary>
+    public virtual LocalObject? Local => Machine.Local;
+
+    /// <summary>The instance of the object's data type; null until the create entry has arrived.</summary>
+    public ReplicatedObject? Object => Local?.Replica.Object;
+
+    /// <summary>The objects that this object depends on for validation, such as its permissions.</summary>
+    public IEnumerable<ContentHash> References => Local?.Replica.References ?? [];
+
+    /// <summary>The <see cref="References"/> that are held open for this object.</summary>
+    public HashSet<ContentHash> OpenedDependencies { get; } = [];
+
+    public bool IsStored => Local?.Durable.Count > 0;
+
+    public bool HasPeers => _peers.Count > 0;
+
+    /// <summary>Whether the object was used since the last scan for idle objects.</summary>
+    public bool WasUsed { get; set; } = true;
+
+    /// <summary>
+    /// Whether the object is being requested from peers. A new local object is not requested, even before it is stored, because no peer has it.
+    /// </summary>
+    public virtual bool IsRequested => !IsStored;
+
+    /// <summary>Handles a request of <see cref="ObjectProtocol"/>, and sends the response to <paramref name="sender"/>.</summary>
+    public virtual void Handle(object message, object sender)
+    {
+        if (message is ObjectProtocol.GetProgress) Respond(sender, GetProgress(null));
+        else if (message is ObjectProtocol.GetProgressWith(var keys)) Respond(sender, GetProgress(keys));
+        else if (message is ObjectProtocol.AwaitProgress request) _waiters.Add(request, sender);
+        else if (!Machine.Submit(message, sender)) throw new UnreachableException(message.GetType().Name);   // The machine must handle every new message.
+    }
+
+    public void OnPeerJoined(ISyncConnection connection)
+    {
+        _peers[connection.Peer] = connection;
+        Advance(connection.CreateJoinedInput(Loop.Now));
+    }
+
+    public virtual void OnPeerLeft(PeerId peer)
+    {
+        _peers.Remove(peer);
+        Advance(new SyncInput.PeerLeft(peer, Loop.Now));
+    }
+
+    public void OnMessage(PeerId peer, ReadOnlyMemory<byte> message) => Advance(new SyncInput.MessageArrived(peer, message, Loop.Now));
+
+    /// <summary>Closes the object, for example because it is reloaded or deleted, or because the peer has stopped.</summary>
+    public virtual void End(Reject why)
+    {
+        _isClosed = true;
+        _timers.CancelAll();
+        Machine.End(why, forSubscribers: why);
+    }
+
+    protected OpenObjects Objects { get; }
+
+    protected EventLoop Loop => Objects.Loop;
+
+    /// <summary>
+    /// Returns the sync progress with the peers that have the given key ids, or with all peers for null. A partial copy always counts all peers.
+    /// </summary>
+    protected abstract SyncProgress GetProgress(ContentHash[]? keys);
+
+    /// <summary>Passes an input to the sync state machine, and executes the resulting effects.</summary>
+    protected abstract void Step(SyncInput input);
+
+    protected void Advance(SyncInput input)
+    {
+        if (!_isClosed) Step(input);
+        if (input is not (SyncInput.TimerFired or SyncInput.Drained)) Objects.OnSyncActivity?.Invoke(Id);
+        // Answer later, because an answered call continues inline, which must not happen within a step.
+        if (!_waiters.IsEmpty) Loop.Post(() => RespondToWaiters(isTimedOut: false));
+    }
+
+    protected virtual void Execute(ObjectEffect effect)
+    {
+        switch (effect)
+        {
+            case ObjectEffect.Answer(var to, var message): Respond(to, message); break;
+            case ObjectEffect.RetryWaiting: RetryWaiting(); break;
+            case ObjectEffect.GiveUp: break;   // The object stays open.
+            // No local write can be in transit on one thread.
+            case ObjectEffect.RefuseSoon(var to, var refusal): Respond(to, refusal); break;
+            case ObjectEffect.Notify(ChangeSubscription to, var change): to.Changes.Writer.TryWrite(change); break;
+            case ObjectEffect.Warn(var text): Objects.Log($"object {Id.Short}: {text}"); break;
+            case ObjectEffect.Wrote(var entries, var by): Objects.OnWritten(this, entries, by); break;
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
+        }
+    }
+
+    protected virtual void Execute(SyncEffect effect)
+    {
+        switch (effect)
+        {
+            case SyncEffect.ArmTimer(var timer, var after): _timers.Arm(timer, after); break;
+            case SyncEffect.CancelTimer(var timer): _timers.Cancel(timer); break;
+            case SyncEffect.Issue(var text): Objects.Log($"object {Id.Short}: {text}"); break;
+            case SyncEffect.Misbehaved(var peer, var why, var charge): _peers.GetValueOrDefault(peer)?.Penalize(why, charge); break;
+            case SyncEffect.Send(var peer, var message): Send(peer, message); break;
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
+        }
+    }
+
+    protected void Respond(object to, object message)
+    {
+        switch (to, message)
+        {
+            case (TaskCompletionSource<object> call, _): call.TrySetResult(message); break;
+            case (ChangeSubscription reader, ObjectProtocol.Subscribed): RunInitialQuery(reader); break;
+            case (ChangeSubscription reader, ObjectProtocol.Answered(var value)): reader.Changes.Writer.TryWrite(value); break;
+            case (ChangeSubscription reader, ObjectProtocol.Refused refused): reader.Changes.Writer.TryComplete(Refusals.ExceptionOf(refused, Id)); break;
+            default: throw new UnreachableException($"{message.GetType().Name} for {to.GetType().Name}");
+        }
+    }
+
+    protected void RetryWaiting()
+    {
+        foreach (var (request, sender) in Machine.TakeWaiting())
+        {
+            if (sender is ChangeSubscription reader && request is ObjectProtocol.Ask) RunInitialQuery(reader);
+            else Handle(request, sender);
+        }
+    }
+
+    private void RespondToWaiters(bool isTimedOut)
+    {
+        if (!_isClosed) _waiters.Answer(isTimedOut);
+    }
+
+    // The query excludes entries that are not stored yet, because they are reported as a change later.
+    private void RunInitialQuery(ChangeSubscription reader)
+    {
+        if (reader.InitialQuery is { } first) Handle(new ObjectProtocol.Ask(first, Local!.HasUnstored ? Local.Durable.Frontier : null), reader);
+    }
+
+    private void Send(PeerId peer, ReadOnlyMemory<byte> message) =>
+        _peers.GetValueOrDefault(peer)?.Send(Topic, message, () => Advance(new SyncInput.Drained(peer, message.Length, Loop.Now)));
+}

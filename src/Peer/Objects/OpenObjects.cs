@@ -1,0 +1,440 @@
+using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
+using Hhs.Protocols.Mux;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer.Objects;
+
+/// <summary>Holds the open objects of a peer. It opens each object on first use, and stores the new entries of all objects in one commit.</summary>
+/// <remarks>Use it only on the event loop.</remarks>
+internal sealed class OpenObjects(
+    IJournal journal,
+    SecretKey identity,
+    TypeRegistry types,
+    EventLoop loop,
+    PeerEnvironment environment,
+    VerifySignatures? verify,
+    Action<ObjectDriver> notifySessions,
+    Action<string> log) : IForeignObjects
+{
+    private readonly Dictionary<ContentHash, ObjectDriver> _open = [];
+    // Maps an object to the objects that depend on it for validation.
+    private readonly Dictionary<ContentHash, HashSet<ObjectDriver>> _dependents = [];
+    private readonly HashSet<ContentHash> _dependenciesOnly = [];   // These objects are open only because other objects depend on them.
+    private readonly HashSet<FullCopyDriver> _toStore = [];
+    // Each waiter has its own task, because the waiters of a shared task would continue in the wrong order.
+    private readonly List<TaskCompletionSource<Reject?>> _commitWaiters = [];
+    private readonly HashSet<CallWrites> _writers = [];   // The calls whose entries are in the next commit.
+    private readonly HashSet<CallWrites> _pieceWriters = [];
+    // The attachments that are being fetched, each with its maximum number of pieces.
+    private readonly Dictionary<ContentHash, int> _expectedAttachments = [];
+    private bool _isIdleScanScheduled;
+
+    public IJournal Journal => journal;
+
+    public SecretKey Identity => identity;
+
+    public EventLoop Loop => loop;
+
+    public IRandomSource Random => environment.Random;
+
+    public SyncSettings Sync => environment.Sync;
+
+    public bool IsOffline => environment.IsOffline;
+
+    public CopyRank Rank => environment.Rank;
+
+    public VerifySignatures? Verify => verify;
+
+    /// <summary>The allow list of each object.</summary>
+    public ObjectAllowLists AllowLists { get; } = new(journal);
+
+    /// <summary>The memory budget for pending entries, which all objects share.</summary>
+    public WaitingEntriesBudget WaitingEntriesBudget { get; } = new(environment.Sync.WaitingBytesOfAllMax);
+
+    public TypeRegistry Types => types;
+
+    /// <summary>The services and callbacks that the state machines of all objects use.</summary>
+    public ObjectMachineSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
+    {
+        IsOffline = IsOffline,
+        OnAttachmentReferences = id => MayReferenceAttachments?.Invoke(id),
+        WriterOf = id => WriterOf is null ? identity : WriterOf(id),
+        StampFor = sender => (CallWrites.Of(sender)?.Stamps ?? environment.Stamps).Now(environment.Time),
+        HasStoppedWaiting = sender => sender is TaskCompletionSource<object> { Task.IsCompleted: true },
+        DelaysResponse = sender => CallWrites.Of(sender) is not null,
+    };
+
+    public IReadOnlyCollection<ObjectDriver> Open => _open.Values;
+
+    /// <summary>The most recent entries that this peer has written since it started.</summary>
+    public BoundedSet<ContentHash> OwnEntries { get; } = new(OwnEntriesMax);
+
+    /// <summary>
+    /// Raised when the journal has refused a commit. The sessions must then sync the lost entries again, after a pause in which space may be freed.
+    /// </summary>
+    public event Action<Reject>? Refused;
+
+    /// <inheritdoc cref="ObjectMachineSetup.OnAttachmentReferences"/>
+    public event Action<ContentHash>? MayReferenceAttachments;
+
+    /// <inheritdoc cref="ObjectMachineSetup.WriterOf"/>
+    public Func<ContentHash, SecretKey?>? WriterOf { get; set; }
+
+    /// <summary>Called with the id of an object after a sync input, such as new entries or a message from a peer.</summary>
+    public Action<ContentHash>? OnSyncActivity { get; set; }
+
+    public void Log(string message) => log(message);
+
+    /// <summary>Logs the exception of a call with its stack trace, which the caller does not receive.</summary>
+    public void CallFailed(Exception failure) => log($"a call failed: {failure}");
+
+    // Opening and deleting
+
+    /// <summary>Opens an object for its own sake, so that it stays open even when no other object depends on it.</summary>
+    public ObjectDriver Follow(ContentHash id)
+    {
+        _dependenciesOnly.Remove(id);
+        EndExpecting(id);
+        return GetOrOpen(id);
+    }
+
+    /// <summary>Returns an object, and opens it if necessary. An object that is not stored is requested from peers from now on.</summary>
+    public ObjectDriver GetOrOpen(ContentHash id)
+    {
+        if (_open.TryGetValue(id, out var known))
+        {
+            known.WasUsed = true;
+            return known;
+        }
+        ObjectDriver opened = new StoredPart(journal, id).Terms is { } terms ? new PartialCopyDriver(id, terms, this) : new FullCopyDriver(id, this);
+        _open.Add(id, opened);
+        notifySessions(opened);
+        OpenDependencies(opened);
+        if (IsQuiet(id)) ScheduleIdleScan();
+        return opened;
+    }
+
+    /// <summary>Returns an object that is stored or open, and opens it if necessary. Returns null for any other object.</summary>
+    public ObjectDriver? Find(ContentHash id) => Has(id) ? GetOrOpen(id) : null;
+
+    /// <summary>Returns whether an object is stored or open. An open object may still be waiting for its first entry.</summary>
+    public bool Has(ContentHash id) => _open.ContainsKey(id) || journal.Contains(id, id);
+
+    /// <summary>Requests a partial copy of an object, which replaces any earlier partial copy. Returns the error, or null on success.</summary>
+    public Reject? FollowPartialCopy(ContentHash id, PartTerms terms)
+    {
+        bool isPart = _open.TryGetValue(id, out var open) && open is PartialCopyDriver;
+        bool isWhole = !isPart && (open is not null || journal.Contains(id, id));
+        if (isWhole) return new(RejectCode.InvalidOperation, "a full copy is here, or is being fetched");
+        if (TryStore(() => new StoredPart(journal, id).Terms = terms) is { } storeError) return storeError;
+        if (isPart) Reload(open!, new(RejectCode.Declined, "the partial copy was replaced by another one"));
+        GetOrOpen(id);
+        return null;
+    }
+
+    /// <summary>
+    /// Sets the TypeScript version that an object is shared with, for a log that does not reveal the version. Returns the error, or null on success.
+    /// </summary>
+    public ObjectProtocol.Refused? ShareWith(FullCopyDriver driver, string original)
+    {
+        if (Commit() is { } failed) return new(failed);
+        if (driver.Local.WhyNotShared(original) is { } reason) return new(reason);
+        if (TryStore(() => ReplicaStorage.SaveOriginalVersion(journal, driver.Id, original)) is { } storeError) return new(storeError);
+        Reload(driver, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
+        return null;
+    }
+
+    /// <summary>Deletes the entries of an object, and the settings that depend on them. Returns the error, or null on success.</summary>
+    public Reject? Drop(ContentHash id)
+    {
+        Commit();
+        if (_open.Remove(id, out var open))
+        {
+            open.End(new(RejectCode.Declined, "the object was deleted"));
+            foreach (var observed in open.OpenedDependencies) RemoveDependency(observed, open);
+        }
+        return TryStore(() =>
+        {
+            ObjectSettingsCleanup.DeleteBeforeEntries(journal, id);
+            journal.Drop(id);
+            AttachmentIndex.Remove(journal, id);
+            AttachmentIds.Remove(id);
+        });
+    }
+
+    /// <summary>
+    /// Opens the partial copies, so that they stay in sync, and the joined objects that have not arrived yet. Other objects are opened on demand.
+    /// </summary>
+    public void OpenUnfinished()
+    {
+        foreach (var id in StoredPart.All(journal)) GetOrOpen(id);
+        foreach (var id in AllowLists.Joined) if (!journal.Contains(id, id)) Follow(id);
+    }
+
+    /// <inheritdoc/>
+    public bool TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj)
+    {
+        obj = _open.TryGetValue(id, out var open) && open.IsStored ? open.Object : null;
+        return obj is not null;
+    }
+
+    /// <summary>Opens the objects that an object depends on for validation, and requests the missing ones from peers.</summary>
+    // The number is limited, because any writer of a public set can name any number of objects. Entries that depend on an object over the limit wait.
+    public void OpenDependencies(ObjectDriver dependent)
+    {
+        foreach (var id in dependent.References)
+        {
+            if (dependent.OpenedDependencies.Count >= DependenciesMax) return;
+            if (dependent.OpenedDependencies.Contains(id)) continue;
+            if (!_dependents.TryGetValue(id, out var dependentsOfId))
+            {
+                if (_dependents.Count >= TotalDependenciesMax) return;
+                _dependents.Add(id, dependentsOfId = []);
+            }
+            dependentsOfId.Add(dependent);
+            dependent.OpenedDependencies.Add(id);
+            EndExpecting(id);
+            if (!_open.ContainsKey(id)) _dependenciesOnly.Add(id);
+            GetOrOpen(id);
+        }
+    }
+
+    /// <summary>Closes all objects, and fails their waiting requests with the given reason.</summary>
+    public void End(Reject reason)
+    {
+        foreach (var driver in _open.Values.ToArray()) driver.End(reason);
+        _open.Clear();
+        _toStore.Clear();
+    }
+
+    // Committing
+
+    /// <summary>Runs a change of the store. Returns the error if the journal refuses the change, or null on success.</summary>
+    public static Reject? TryStore(Action change)
+    {
+        try
+        {
+            change();
+            return null;
+        }
+        catch (JournalException failure)
+        {
+            return new(RejectCode.NotStored, $"the store refused: {failure.Message}");
+        }
+    }
+
+    /// <summary>Marks an object as having new entries for the next commit.</summary>
+    public void MarkForCommit(FullCopyDriver changedObject) => _toStore.Add(changedObject);
+
+    /// <summary>Records that entries were written locally and passed validation.</summary>
+    /// <param name="target">The object.</param>
+    /// <param name="entries">The ids of the entries.</param>
+    /// <param name="sender">The sender of the request; null for background maintenance.</param>
+    public void OnWritten(ObjectDriver target, IReadOnlyList<ContentHash> entries, object? sender)
+    {
+        bool isAttachment = IsAttachment(target);
+        if (!isAttachment) for (int i = 0; i < entries.Count; i++) OwnEntries.Add(entries[i]);
+        if (CallWrites.Of(sender) is not { } call) return;
+        call.MarkWritten();
+        if (target is FullCopyDriver) (isAttachment ? _pieceWriters : _writers).Add(call);   // A partial copy has already stored its entries.
+    }
+
+    /// <summary>Waits until all entries that have been accepted so far are stored. Returns the error of the commit, or null on success.</summary>
+    public Task<Reject?> WhenStoredAsync()
+    {
+        if (_toStore.Count == 0) return Task.FromResult<Reject?>(null);
+        if (loop.IsSerial) return Task.FromResult(Commit());
+        var waiter = new TaskCompletionSource<Reject?>();
+        _commitWaiters.Add(waiter);
+        return waiter.Task;
+    }
+
+    /// <summary>Stores all entries that were accepted since the last commit. Returns the error, or null on success.</summary>
+    public Reject? Commit()
+    {
+        while (_toStore.Count > 0 || _commitWaiters.Count > 0)
+        {
+            if (CommitAttachments()) continue;
+            var waiting = _commitWaiters.ToArray();
+            _commitWaiters.Clear();
+            CallWrites[] writers = [.. _writers];
+            _writers.Clear();
+            FullCopyDriver[] stored = [.. _toStore];
+            _toStore.Clear();
+            var reason = stored.Length > 0 ? Store(stored, writers) : null;
+            if (reason is { } refused) Refused?.Invoke(refused);
+            foreach (var waiter in waiting) waiter.SetResult(reason);
+            if (reason is not null) return reason;
+        }
+        return null;
+    }
+
+    // Attachments are committed separately from other objects, and are closed when idle, because a page can have thousands of them.
+    // Their topics are called quiet, because sessions do not announce them.
+
+    /// <summary>Raised when the journal has refused pieces of attachments. Other objects and the connections are not affected.</summary>
+    public event Action? PiecesRefused;
+
+    /// <summary>Raised by <see cref="OnAttachmentTruncated"/> with the id of an attachment that has lost pieces.</summary>
+    public event Action<ContentHash>? PiecesLost;
+
+    /// <inheritdoc cref="PeerEnvironment.PieceTimeout"/>
+    public TimeSpan PieceTimeout => IsOffline ? TimeSpan.Zero : environment.PieceTimeout;
+
+    /// <summary>Closes or reloads an attachment after the journal has discarded its last pieces because of damage.</summary>
+    public void OnAttachmentTruncated(ContentHash id)
+    {
+        PiecesLost?.Invoke(id);
+        if (!_open.TryGetValue(id, out var open)) return;
+        if (open is FullCopyDriver changedObject) _toStore.Remove(changedObject);   // Its pending pieces follow the lost pieces, so they cannot be stored.
+        Reload(open, new(RejectCode.NotStored, "a piece of the attachment is damaged"));
+    }
+
+    public bool IsQuiet(ContentHash id) => AttachmentIds.Contains(id) || _expectedAttachments.ContainsKey(id);
+
+    /// <summary>Opens the object for a create entry that was made on this device.</summary>
+    public ObjectDriver OpenNew(Entry create)
+    {
+        // Mark an attachment before opening it, so that peers are not asked for it.
+        if (AttachmentIndex.Fits(create, PieceCodec.CountMax)) AttachmentIds.Add(create.Hash);
+        return Follow(create.Hash);
+    }
+
+    /// <summary>Opens an attachment that is about to be fetched.</summary>
+    /// <remarks>If the attachment is not stored, peers can supply it until <see cref="EndExpecting"/>, but this method asks no peer for it.</remarks>
+    public ObjectDriver Expect(ContentHash id, int piecesMax)
+    {
+        if (!Has(id) || _expectedAttachments.ContainsKey(id)) _expectedAttachments[id] = piecesMax;
+        return GetOrOpen(id);
+    }
+
+    /// <summary>Stops expecting an attachment, and closes it if none of its entries has arrived.</summary>
+    public void EndExpecting(ContentHash id)
+    {
+        if (!_expectedAttachments.ContainsKey(id)) return;
+        if (_open.TryGetValue(id, out var sought) && sought.Object is null)
+        {
+            _open.Remove(id);
+            sought.End(new(RejectCode.Declined, "the attachment is no longer requested"));
+            NotifySessions(sought);   // The sessions see that the attachment is gone, and leave its topic.
+        }
+        _expectedAttachments.Remove(id);
+    }
+
+    /// <summary>Returns false if an attachment is expected under this id, and the create entry is not an attachment of the allowed size.</summary>
+    public bool IsAsExpected(Entry create) => !_expectedAttachments.TryGetValue(create.Hash, out int piecesMax) || AttachmentIndex.Fits(create, piecesMax);
+
+    /// <summary>Registers an object as an attachment if it is one. Call it when the object is loaded, or gets its create entry.</summary>
+    public void RegisterIfAttachment(FullCopyDriver driver)
+    {
+        if (driver.Object is not AttachmentObject) return;
+        AttachmentIds.Add(driver.Id);
+        AttachmentIndex.Add(Journal, driver.Object);
+        ScheduleIdleScan();
+    }
+
+    // Helpers
+
+    private HashSet<ContentHash> AttachmentIds => field ??= [.. AttachmentIndex.All(Journal).Keys];
+
+    private void NotifySessions(ObjectDriver changed) => notifySessions(changed);
+
+    private Reject? Store(FullCopyDriver[] stored, CallWrites[] writers)
+    {
+        var batches = Array.ConvertAll(stored, changedObject => new ObjectBatch(changedObject.Id, changedObject.Local.TakeUnstored()));
+        if (TryStore(() => journal.Append(batches)) is { } reason)
+        {
+            foreach (var call in writers) call.StoreError = reason;
+            foreach (var lost in stored) Reload(lost, reason);
+            return reason;
+        }
+        for (int i = 0; i < stored.Length; i++) stored[i].OnStored(batches[i].Entries);
+        foreach (var changedObject in stored) OpenDependencies(changedObject);
+        NotifyDependents(stored);
+        environment.WakeUp?.Signal();
+        return null;
+    }
+
+    private void NotifyDependents(FullCopyDriver[] changedObject)
+    {
+        if (_dependents.Count == 0) return;
+        var dependents = new HashSet<ObjectDriver>();
+        foreach (var driver in changedObject) if (_dependents.TryGetValue(driver.Id, out var dependentsOfId)) dependents.UnionWith(dependentsOfId);
+        foreach (var dependent in dependents) dependent.Machine.DependenciesChanged();
+    }
+
+    // Closes an object, for example because its state in memory is ahead of the journal.
+    // The object is reopened at once if it is still being requested from peers, or has subscribers.
+    private void Reload(ObjectDriver lost, Reject reason)
+    {
+        _open.Remove(lost.Id);
+        foreach (var id in lost.OpenedDependencies) _dependents[id].Remove(lost);
+        var subscribers = lost is FullCopyDriver ? lost.Machine.TakeSubscribers() : [];
+        lost.End(reason);
+        if (!lost.IsRequested && subscribers.Count == 0) return;
+        var reopened = GetOrOpen(lost.Id);
+        // The subscriptions can continue, because unstored entries were never reported.
+        foreach (var (subscriber, subscribe) in subscribers) reopened.Handle(subscribe, subscriber);
+    }
+
+    // Removes a dependency. An object that has not arrived, and was only open as a dependency, is closed with its last dependent.
+    private void RemoveDependency(ContentHash id, ObjectDriver dependent)
+    {
+        _dependents[id].Remove(dependent);
+        if (_dependents[id].Count > 0) return;
+        _dependents.Remove(id);
+        if (!_dependenciesOnly.Remove(id) || !_open.TryGetValue(id, out var sought) || sought.IsStored) return;
+        _open.Remove(id);
+        sought.End(new(RejectCode.Declined, "no local object depends on the object any more"));
+        notifySessions(sought);   // The sessions see that the object is gone, and leave its topic.
+    }
+
+    // Returns false if no attachment has new entries.
+    private bool CommitAttachments()
+    {
+        if (!_toStore.Any(IsAttachment)) return false;
+        FullCopyDriver[] stored = [.. _toStore.Where(IsAttachment)];
+        CallWrites[] writers = [.. _pieceWriters];
+        _toStore.ExceptWith(stored);
+        _pieceWriters.Clear();
+        if (Store(stored, writers) is not null) PiecesRefused?.Invoke();
+        return true;
+    }
+
+    private void ScheduleIdleScan()
+    {
+        if (_isIdleScanScheduled || _open.Values.Count(IsAttachment) <= OpenAttachmentsMax) return;
+        _isIdleScanScheduled = true;
+        Loop.Schedule(IdleAfter, () =>
+        {
+            foreach (var driver in _open.Values.OfType<FullCopyDriver>().Where(IsAttachment).ToArray())
+            {
+                if (IsIdle(driver)) Reload(driver, new(RejectCode.Declined, "nobody uses the attachment"));
+                driver.WasUsed = false;
+            }
+            _isIdleScanScheduled = false;
+            ScheduleIdleScan();
+        });
+    }
+
+    private bool IsIdle(FullCopyDriver driver) =>
+        driver is { IsStored: true, WasUsed: false, HasPeers: false, Machine: { HasWaiting: false, HasSubscribers: false } }
+        && !_toStore.Contains(driver) && !_dependents.ContainsKey(driver.Id);
+
+    private static bool IsAttachment(ObjectDriver driver) => driver is FullCopyDriver { Object: AttachmentObject };
+
+    private const int OwnEntriesMax = 16_384;   // A page's log does not mark older entries as its own.
+    private const int DependenciesMax = 64;
+    private const int TotalDependenciesMax = 4096;
+    private const int OpenAttachmentsMax = 16;   // Up to this many attachments stay open even when they are idle.
+    private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(2);
+}

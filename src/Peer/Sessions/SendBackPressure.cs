@@ -1,0 +1,35 @@
+namespace Hhs.Peer.Sessions;
+
+/// <summary>Back-pressure for a connection that buffers without limit and only reports its unsent bytes, such as a browser's WebSocket.</summary>
+/// <param name="unsentBytes">Returns the number of unsent bytes; 0 once the connection has closed.</param>
+/// <param name="close">Closes the connection, which happens if the buffer exceeds its limit.</param>
+internal sealed class SendBackPressure(Func<double> unsentBytes, Action<string> close)
+{
+    private Task _capacity = Task.CompletedTask;
+    private int _waitingFrames;
+
+    /// <summary>Reports that a frame was passed to the connection. The task completes when the buffer has capacity for more frames.</summary>
+    public Task WaitForCapacityAsync()
+    {
+        double bytes = unsentBytes();
+        if (_capacity.IsCompleted)
+        {
+            if (bytes <= LowWaterBytes) return _capacity;
+            // All senders share one polling task, because a peer that reads nothing can make this side answer a hundred thousand pings.
+            (_capacity, _waitingFrames) = (PollAsync(), 0);
+        }
+        if (bytes + (++_waitingFrames * FrameCost) > BytesMax) close("the peer does not read what it is sent");
+        return _capacity;
+    }
+
+    private async Task PollAsync()
+    {
+        do await Task.Delay(PollInterval).ConfigureAwait(false);
+        while (unsentBytes() > LowWaterBytes);
+    }
+
+    private const int LowWaterBytes = 256 << 10;
+    private const int BytesMax = 64 << 20;
+    private const double FrameCost = 256;   // The overhead in bytes that is counted for each frame, as in a node's connections.
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+}

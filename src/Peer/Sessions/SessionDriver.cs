@@ -1,0 +1,274 @@
+using System.Diagnostics;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Peer.Objects;
+using Hhs.Protocols;
+using Hhs.Protocols.Handshake;
+using Hhs.Protocols.PeerExchange;
+using Hhs.Protocols.Presence;
+using Hhs.Protocols.Relay;
+using Hhs.Protocols.Session;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer.Sessions;
+
+/// <summary>Drives one connection to one peer on the event loop, by executing the effects of its <see cref="PeerSession"/>.</summary>
+/// <remarks>The session offers every object whose allow list admits the remote peer.</remarks>
+internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
+{
+    private readonly Connections _owner;
+    private readonly EventLoop _loop;
+    private readonly IFrameTransport _frames;
+    private readonly OpenObjects _objects;
+    private readonly IReadOnlySet<string> _declined;
+    private readonly PeerSession _session;
+    private readonly EffectPump<SessionEffect> _pump;
+    private readonly Dictionary<string, ObjectDriver> _joined = new(StringComparer.Ordinal);
+    private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
+    private readonly Dictionary<string, RelayLimit> _relayLimits = new(StringComparer.Ordinal);
+    private string? _incompatibility, _firstTopic, _hiddenTopic;
+    private TimeSpan? _openSince;
+    private bool _hasJoinedTopic;
+
+    /// <summary>Prepares the session. <see cref="Start"/> begins the handshake.</summary>
+    /// <param name="owner">The manager of all sessions.</param>
+    /// <param name="peer">The unique id of this session.</param>
+    /// <param name="frames">The connection.</param>
+    /// <param name="origin">How the connection was established.</param>
+    /// <param name="declined">The topics that the remote peer, if it runs the TypeScript version, has declined on earlier connections.</param>
+    public SessionDriver(Connections owner, PeerId peer, IFrameTransport frames, ConnectionOrigin origin, IReadOnlySet<string> declined)
+    {
+        (_owner, _loop, _objects, Peer, _frames, Origin, _declined) = (owner, owner.Loop, owner.Objects, peer, frames, origin, declined);
+        var handshakeSettings = HandshakeSettings.For(_objects.Identity);
+        IHandshake handshake = origin.ExpectedKey is { } expected ? new InitiatorHandshake(handshakeSettings, _objects.Random, expected)
+            : new ResponderHandshake(handshakeSettings, _objects.Random);
+        _session = new(handshake, new(owner.Instance)
+        {
+            TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = owner.PeerExchange is not null,
+            TakesPresence = true, TakesAttachments = true, Rank = _objects.Rank,
+        }, new MeshSettings());
+        _pump = new(() => _session.TryTakeEffect(out var effect) ? effect : null, Execute);
+        if (origin.RequestedTopics is null) _session.Topics.WantAll();
+        else _session.Topics.Want(origin.RequestedTopics);
+    }
+
+    public ConnectionOrigin Origin { get; }
+
+    public PeerId Peer { get; }
+
+    /// <summary>The remote peer; null until the handshake has proved its key.</summary>
+    public VerifiedPeer? Remote => _session.Remote;
+
+    public bool IsOpen => _session.Phase == SessionPhase.Open;
+
+    /// <summary>See <see cref="PeerSession.PenaltyPoints"/>.</summary>
+    public int PenaltyPoints => _session.PenaltyPoints;
+
+    public bool TakesPresence => _session.Abilities.TakesPresence;
+
+    /// <summary>See <see cref="PeerSession.SupportsAttachments"/>.</summary>
+    public bool TakesVisits => _session.SupportsAttachments;
+
+    /// <summary>Returns whether the session is open and the remote peer has joined the topic.</summary>
+    public bool HasJoined(string topic) => IsOpen && _joined.ContainsKey(topic);
+
+    /// <summary>A message that explains which objects cannot sync with the remote peer, and why; null if there is no problem.</summary>
+    public string? Warning => _incompatibility ?? DescribeRelayLimits();
+
+    public void Start()
+    {
+        Apply(_session.Start);
+        _ = _frames.ReceiveAllAsync(_loop, frame => Apply(() => _session.OnFrame(frame, _loop.Now)), Close);
+    }
+
+    public void Admit() => Apply(() => _session.OnAdmitted(this, _loop.Now));
+
+    /// <summary>Updates the session after an object was opened or deleted, or its allow list has changed.</summary>
+    public void Offer(string topic)
+    {
+        // Another partial copy may have replaced the joined one. The session switches over without notifying the remote peer.
+        if (_joined.TryGetValue(topic, out var previous) && IsReplaced(previous, topic))
+        {
+            previous.OnPeerLeft(Peer);
+            Join(topic);
+        }
+        Apply(() => _session.OnTopicsChanged([topic], _loop.Now));
+    }
+
+    /// <summary>Leaves a topic and joins it again. Otherwise the remote peer would assume that all entries that it has sent are still stored.</summary>
+    public void Reopen(string topic)
+    {
+        _hiddenTopic = topic;
+        Apply(() => _session.OnTopicsChanged([topic], _loop.Now));
+        _hiddenTopic = null;
+        Offer(topic);
+    }
+
+    public SyncInput.PeerJoined CreateJoinedInput(TimeSpan now)
+    {
+        var abilities = _session.Abilities;
+        return new(Peer, Remote!.Kind, now)
+        {
+            TakesEntries = abilities.TakesEntries,
+            TakesParts = abilities.TakesParts,
+            TakesWide = abilities.TakesWide,
+            TakesRfc8785 = abilities.TakesRfc8785,
+            KeyId = Remote.KeyId,
+        };
+    }
+
+    public void Send(string topic, ReadOnlyMemory<byte> message, Action onSent) => Apply(() => _session.TrySend(topic, message.Span, onSent));
+
+    /// <summary>Sends presence frames, and calls <paramref name="onSent"/> when they have been sent or dropped.</summary>
+    public void Send(IReadOnlyList<PresenceFrame> frames, Action onSent) => Apply(() =>
+    {
+        if (!_session.TrySend(frames, onSent)) _loop.Post(onSent);
+    });
+
+    /// <summary>Checks that the remote peer still answers, and closes the connection on a timeout. Call it after a network change or a sleep.</summary>
+    public void Probe() => Apply(() => _session.Probe(_loop.Now));
+
+    public void Penalize(Reject why, int points)
+    {
+        Apply(() => _session.Penalize(why, points, _loop.Now));
+        if (why.Code != RejectCode.OtherVersion) return;
+        _incompatibility = why.Detail;
+        _owner.PublishStates();
+    }
+
+    /// <summary>Requests topics from the remote peer, including topics that were requested before; null requests all topics.</summary>
+    public void RequestTopics(IReadOnlyCollection<string>? topics) => Apply(topics is null ? _session.Topics.WantAll : () => _session.Topics.Want(topics));
+
+    /// <summary>See <see cref="PeerSession.AsSource"/>.</summary>
+    public NearPeer? AsSource(string? topic) => _session.AsSource(topic, Origin.IsRelayed);
+
+    /// <summary>See <see cref="SessionTopics.Visit"/>.</summary>
+    public Visit Visit(string topic, VisitKind kind)
+    {
+        Visit visit = null!;
+        Apply(() => visit = _session.Topics.Visit(topic, kind));
+        return visit;
+    }
+
+    public void EndVisit(string topic, VisitKind kind) => Apply(() => _session.Topics.EndVisit(topic, kind));
+
+    /// <summary>Sends the introduction of another peer, if the remote peer supports peer exchange.</summary>
+    public void Introduce(Introduction introduction) => Apply(() => _session.Introduce(introduction));
+
+    public void Close(Reject why) => Apply(() => _session.Close(why));
+
+    // The index of private objects comes first, then the open objects, then the stored objects from small to large.
+    // A relay that runs out of space then has the data that the recovery phrase needs, and the data that the page shows.
+    IEnumerable<string> IOpenTopics.All
+    {
+        get
+        {
+            var indexId = PrivateObjects.HomeIn(_objects.Journal);
+            var stored = _objects.Journal.Objects.OrderBy(summary => summary.EntryCount).Select(summary => summary.ObjectId);
+            return _objects.Open.Select(open => open.Id).Concat(stored).Where(IsAnnounced).OrderBy(id => id != indexId).Select(id => id.ToString());
+        }
+    }
+
+    // Prefers an object that this peer is still missing.
+    string? IOpenTopics.First
+    {
+        get
+        {
+            var requested = _objects.Open.Where(open => open.IsRequested && IsAnnounced(open.Id)).Select(open => open.Topic);
+            return _firstTopic = requested.Concat(((IOpenTopics)this).All).FirstOrDefault(topic => !_declined.Contains(topic));
+        }
+    }
+
+    bool IOpenTopics.Contains(string topic) => topic != _hiddenTopic && ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
+
+    bool IOpenTopics.IsQuiet(string topic) => ContentHash.TryParse(topic, out var id) && _objects.IsQuiet(id);
+
+    bool IOpenTopics.Shares(string topic, bool isVisited) =>
+        AttachmentAudience.MayDownload(_objects.Journal, ContentHash.Parse(topic), isVisited, id => IsOffered(id) && _objects.Has(id));
+
+    bool IOpenTopics.MayFetch(string topic) => false;
+
+    private bool IsReplaced(ObjectDriver joined, string topic) => _objects.Find(ContentHash.Parse(topic)) is { } now && now != joined;
+
+    private bool IsOffered(ContentHash id) => _objects.AllowLists.Admits(Remote!.KeyId, id);
+
+    private bool IsAnnounced(ContentHash id) => !_objects.IsQuiet(id) && IsOffered(id);
+
+    // If an object sends an input while an effect runs, the new effects run after the effects that are already queued.
+    private void Apply(Action input) => _pump.Apply(input);
+
+    private void Execute(SessionEffect effect)
+    {
+        switch (effect)
+        {
+            case SessionEffect.Admit(var node): _owner.OnIdentified(this, node, _session.Abilities.TakesIntroductions); break;
+            case SessionEffect.ArmTimer(var timer, var after): Arm(timer, after); break;
+            case SessionEffect.Close(var why, var isFault): OnClose(why, isFault); break;
+            case SessionEffect.Entered(SessionPhase.Open):
+                _openSince = _loop.Now;
+                _owner.PublishStates();
+                _owner.OnJoined(this);
+                break;
+            case SessionEffect.Joined(var topic): Join(topic); break;
+            case SessionEffect.Introduced(var introduction): _owner.PeerExchange?.OnIntroduction(this, introduction); break;
+            case SessionEffect.Left(var topic): Leave(topic); break;
+            case SessionEffect.Message(var topic, var payload, _): _joined[topic].OnMessage(Peer, payload); break;
+            case SessionEffect.NoRoom(var topic, var limit): OnRelayLimit(topic, limit); break;
+            case SessionEffect.Presence(var presenceFrame, _): _owner.UsePresence().OnFrame(this, presenceFrame); break;
+            case SessionEffect.Send(var frame, _, var onSent): _ = _frames.SendAsync(_loop, frame, onSent as Action, Close); break;
+            case SessionEffect.AttachmentRequested(var id): _owner.Sought?.Invoke(Remote!.KeyId, id); break;
+            case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
+        }
+    }
+
+    private void Join(string topic)
+    {
+        var joined = _joined[topic] = _objects.GetOrOpen(ContentHash.Parse(topic));   // This opens a stored object that was not needed before.
+        _hasJoinedTopic = true;
+        joined.OnPeerJoined(this);
+        if (_objects.IsQuiet(joined.Id)) return;
+        _owner.OnJoined(this);
+        _owner.PeerExchange?.OnJoined(this, topic);
+        _owner.Presence?.OnJoined(this, joined.Id);
+    }
+
+    private void Leave(string topic)
+    {
+        if (!_joined.Remove(topic, out var left)) return;
+        left.OnPeerLeft(Peer);
+        _owner.PeerExchange?.OnLeft(this, topic);
+        _owner.Presence?.OnLeft(this, left.Id);
+    }
+
+    private void OnRelayLimit(string topic, RelayLimit? limit)
+    {
+        if (limit is { } reached) _relayLimits[topic] = reached;
+        else _relayLimits.Remove(topic);
+        _owner.PublishStates();
+    }
+
+    private string? DescribeRelayLimits()
+    {
+        if (_relayLimits.Count == 0) return null;
+        return $"the relay has no room for {_relayLimits.Count} {(_relayLimits.Count == 1 ? "object" : "objects")}: {_relayLimits.Values.First().Reason()}";
+    }
+
+    private void Arm(SessionTimer timer, TimeSpan after)
+    {
+        if (_timers.TryGetValue(timer, out var previous)) previous.Dispose();
+        _timers[timer] = _loop.Schedule(after, () => Apply(() => _session.TimerFired(timer, _loop.Now)));
+    }
+
+    private void OnClose(Reject why, bool isFault)
+    {
+        foreach (var timer in _timers.Values) timer.Dispose();
+        _frames.Close(why.ToString());
+        foreach (string topic in _joined.Keys.ToArray()) Leave(topic);
+        _session.Dispose();
+        _owner.OnEnded(this, new(why, _loop.Now - _openSince, _hasJoinedTopic, isFault, _firstTopic));
+    }
+}

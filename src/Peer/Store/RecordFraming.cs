@@ -1,0 +1,101 @@
+using System.Buffers.Binary;
+using System.Numerics;
+using System.Security.Cryptography;
+
+namespace Hhs.Peer.Store;
+
+/// <summary>The framing of records in a store file. A record consists of the file's marker, the body's length, a checksum and the body.</summary>
+/// <remarks>
+/// A record that a crash has cut off fails its checksum. After a damaged record, the marker shows where the next record starts.
+/// Each file has its own random marker. Otherwise a peer could embed a fake record in an entry, which would be loaded once the enclosing record is damaged.
+/// </remarks>
+internal sealed class RecordFraming
+{
+    private readonly byte[] _marker;
+
+    private RecordFraming(byte[] marker) => _marker = marker;
+
+    /// <summary>The size of a record's header in bytes.</summary>
+    public const int HeaderBytes = MarkerBytes + 8;
+
+    /// <summary>The size of the file's header in bytes.</summary>
+    public const int FileHeaderBytes = MarkerBytes * 3;
+
+    /// <summary>Returns the framing for a new file, with a random marker.</summary>
+    public static RecordFraming New() => new(RandomNumberGenerator.GetBytes(MarkerBytes));
+
+    /// <summary>Returns the framing of an existing file; null if the bytes are not a store file.</summary>
+    public static RecordFraming? FromFile(ReadOnlySpan<byte> file)
+    {
+        if (file.Length < FileHeaderBytes) return null;
+        // One copy of the marker may be damaged. The header has two copies, and the first record has a third copy.
+        ReadOnlySpan<byte> first = file.Slice(MarkerBytes, MarkerBytes), second = file.Slice(2 * MarkerBytes, MarkerBytes);
+        bool usesSecond = !first.SequenceEqual(second) && file[FileHeaderBytes..].StartsWith(second);
+        if (!file.StartsWith(Magic) && !first.SequenceEqual(second)) return null;
+        return new(usesSecond ? second.ToArray() : first.ToArray());
+    }
+
+    /// <summary>The file's header: the name of the format, and two copies of the marker.</summary>
+    public byte[] FileHeader => [.. Magic, .. _marker, .. _marker];
+
+    /// <summary>Fills in the header at the start of a record. The body must already follow the header.</summary>
+    public void WriteHeader(Span<byte> record)
+    {
+        _marker.CopyTo(record);
+        BinaryPrimitives.WriteInt32LittleEndian(record[MarkerBytes..], record.Length - HeaderBytes);
+        BinaryPrimitives.WriteUInt32LittleEndian(record[(MarkerBytes + 4)..], Checksum(record[HeaderBytes..]));
+    }
+
+    /// <summary>Reads the next valid record, skipping any damaged bytes before it. Returns false if no valid record follows.</summary>
+    /// <param name="file">The contents of the file.</param>
+    /// <param name="offset">The offset at which to start. On success, it is set to the end of the record.</param>
+    /// <param name="body">The body of the record.</param>
+    /// <param name="isDamaged">Whether damaged bytes were skipped.</param>
+    public bool TryReadNext(ReadOnlyMemory<byte> file, ref int offset, out ReadOnlyMemory<byte> body, out bool isDamaged)
+    {
+        (body, isDamaged) = (default, false);
+        for (int from = offset; file.Span[from..].IndexOf(_marker) is >= 0 and var ahead; from += ahead + MarkerBytes)
+        {
+            if (!TryReadAt(file[(from + ahead)..], out body)) continue;
+            isDamaged = from + ahead > offset;
+            offset = from + ahead + HeaderBytes + body.Length;
+            return true;
+        }
+        return false;
+    }
+
+    /// <summary>
+    /// Returns the unverified bodies of the records in a damaged range. A record whose marker is destroyed merges with the record before it.
+    /// </summary>
+    public IEnumerable<ReadOnlyMemory<byte>> BodiesIn(ReadOnlyMemory<byte> damaged)
+    {
+        while (!damaged.IsEmpty)
+        {
+            int next = damaged.Span[1..].IndexOf(_marker);
+            int length = next < 0 ? damaged.Length : next + 1;
+            yield return damaged[Math.Min(HeaderBytes, length)..length];
+            damaged = damaged[length..];
+        }
+    }
+
+    private static bool TryReadAt(ReadOnlyMemory<byte> record, out ReadOnlyMemory<byte> body)
+    {
+        body = default;
+        if (record.Length < HeaderBytes) return false;
+        int length = BinaryPrimitives.ReadInt32LittleEndian(record.Span[MarkerBytes..]);
+        if (length < 0 || length > record.Length - HeaderBytes) return false;
+        body = record.Slice(HeaderBytes, length);
+        return BinaryPrimitives.ReadUInt32LittleEndian(record.Span[(MarkerBytes + 4)..]) == Checksum(body.Span);
+    }
+
+    private static uint Checksum(ReadOnlySpan<byte> body)
+    {
+        uint crc = BitOperations.Crc32C(uint.MaxValue, (uint)body.Length);
+        for (; body.Length >= 8; body = body[8..]) crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(body));
+        foreach (byte last in body) crc = BitOperations.Crc32C(crc, last);
+        return ~crc;
+    }
+
+    private const int MarkerBytes = 8;
+    private static ReadOnlySpan<byte> Magic => "HHSTORE1"u8;
+}

@@ -1,0 +1,92 @@
+using Hhs.Model.Hashing;
+
+namespace Hhs.Protocols.Sync;
+
+/// <summary>Traversals of a replica's history from newer to older entries. They return the entries' indices.</summary>
+internal static class HistoryTraversal
+{
+    /// <summary>Traverses breadth first, as the TypeScript version does. It skips the limits, but can reach their predecessors by other paths.</summary>
+    public static int[] BreadthFirst(ISyncReplica replica, IReadOnlyList<ContentHash> start, IReadOnlyList<ContentHash> limits, int max)
+    {
+        // The limits start as visited, so the traversal neither returns them nor passes through them.
+        var visited = new HashSet<int>();
+        foreach (var limit in limits) { if (replica.TryIndex(limit, out int index)) visited.Add(index); }
+        var walked = new List<int>();
+        foreach (var hash in start) { if (replica.TryIndex(hash, out int index)) Visit(index); }
+        for (int next = 0; next < walked.Count && walked.Count < max; next++)
+        {
+            foreach (int prev in replica.PrevAt(walked[next])) Visit(prev);
+        }
+        return [.. walked];
+
+        void Visit(int index)
+        {
+            if (walked.Count < max && visited.Add(index)) walked.Add(index);
+        }
+    }
+
+    /// <summary>Returns the history of the start entries without the history of the limits, newest first.</summary>
+    /// <remarks>
+    /// With many concurrent writers, a path around the limits would lead into everything that the peer already has. So both histories are traversed by
+    /// descending index, and when an entry is reached, it is already known whether the peer has it.
+    /// The cost is bounded, and depends on how far the two differ.
+    /// The <paramref name="stops"/> are entries that the peer is only assumed to have. They stop the traversal, but their history is not excluded.
+    /// </remarks>
+    public static int[] Difference(ISyncReplica replica, IEnumerable<ContentHash> start, IEnumerable<ContentHash> limits,
+        IEnumerable<ContentHash> stops, int max) =>
+        Difference(replica, start, limits, stops, max, out _);
+
+    /// <summary>
+    /// Returns the history of the start entries without the history of the limits. <paramref name="steps"/> is the number of visited entries.
+    /// </summary>
+    public static int[] Difference(
+        ISyncReplica replica,
+        IEnumerable<ContentHash> start,
+        IEnumerable<ContentHash> limits,
+        IEnumerable<ContentHash> stops,
+        int max,
+        out int steps)
+    {
+        var peerHas = new Dictionary<int, bool>();
+        var queue = new PriorityQueue<int, int>();
+        int wanted = 0, excludedCount = 0;
+        foreach (var limit in limits) { if (replica.TryIndex(limit, out int index) && peerHas.TryAdd(index, true)) queue.Enqueue(index, -index); }
+        foreach (var stop in stops) { if (replica.TryIndex(stop, out int index)) peerHas.TryAdd(index, true); }
+        foreach (var hash in start) { if (replica.TryIndex(hash, out int index)) Include(index); }
+        var walked = new List<int>();
+        while (wanted > 0 && walked.Count < max && queue.TryDequeue(out int index, out _))
+        {
+            peerHas.Remove(index, out bool isExcluded);   // All successors have been visited, so the entry cannot be reached again.
+            if (isExcluded)
+            {
+                if (++excludedCount > ExcludedMax) continue;
+                foreach (int prev in replica.PrevAt(index)) Exclude(prev);
+                continue;
+            }
+            wanted--;
+            walked.Add(index);
+            foreach (int prev in replica.PrevAt(index)) Include(prev);
+        }
+        steps = walked.Count + excludedCount;
+        return [.. walked];
+
+        void Include(int index)
+        {
+            if (!peerHas.TryAdd(index, false)) return;
+            wanted++;
+            queue.Enqueue(index, -index);
+        }
+
+        void Exclude(int index)
+        {
+            if (peerHas.TryAdd(index, true)) queue.Enqueue(index, -index);
+            else if (!peerHas[index])
+            {
+                peerHas[index] = true;   // The entry is already queued.
+                wanted--;
+            }
+        }
+    }
+
+    private const int ExcludedMax = 16_384;
+}

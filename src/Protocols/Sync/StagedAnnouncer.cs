@@ -1,0 +1,144 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Wire;
+
+namespace Hhs.Protocols.Sync;
+
+/// <summary>Announces a long history to one peer in stages, so that the peer never requests more than it can buffer.</summary>
+/// <remarks>
+/// A peer that is far behind would request everything if it received the real frontier. A TypeScript peer stalls beyond about 1,000 entries.
+/// An Hhs.Actors peer would have to buffer all headers before the first payload, because headers are sent newest first.
+/// A stage consists of the entries that the peer has, plus a fixed number of the next entries in order of arrival, so it includes all predecessors.
+/// An object that is smaller than one stage has no overhead.
+/// A peer that reads packed entries gets the next stage when it has half of the current stage, so that it never waits.
+/// </remarks>
+internal sealed class StagedAnnouncer(int stageEntries)
+{
+    // The peer has all entries with a lower index than this, and the later entries whose bit is set.
+    private int _firstMissing;
+    private ulong[] _bits = [];
+    private int _stageEnd;
+    private Position? _tips;
+    private readonly HashSet<int> _uncoveredTips = [];   // The peer's heads that are not predecessors of the stage.
+    private int _stuckAt = -1;
+    private bool _announcesAll;
+    private int _part;
+    private int _skipped;
+
+    /// <summary>Whether the next stage starts when the peer has half of the current stage.</summary>
+    public bool IsEarly { get; init; }
+
+    /// <summary>Records which local entries the peer has, according to its announced frontier. Unknown heads are ignored.</summary>
+    public void OnPeerFrontier(Position announced, ISyncReplica replica)
+    {
+        if (announced.Equals(replica.Frontier)) { _firstMissing = replica.Count; return; }
+        if (replica.Count > stageEntries) MarkHistory(announced, replica);
+    }
+
+    /// <summary>Marks entries that are hidden from the peer as delivered. Returns true if no entries had been hidden before.</summary>
+    public bool SkipHidden(List<int> hidden)
+    {
+        bool isFirst = _skipped == 0;
+        for (; _skipped < hidden.Count; _skipped++) Set(hidden[_skipped]);
+        return isFirst;
+    }
+
+    /// <summary>Returns the oldest entries that the peer lacks although it has all their predecessors, up to the given count.</summary>
+    public List<ContentHash> OldestMissing(Position has, ISyncReplica replica, int countMax)
+    {
+        MarkHistory(has, replica);
+        var lowest = new List<ContentHash>();
+        for (int index = _firstMissing; index < replica.Count && index - _firstMissing < stageEntries && lowest.Count < countMax; index++)
+        {
+            if (Has(index)) continue;
+            bool hasAll = true;
+            foreach (int prev in replica.PrevAt(index)) hasAll &= prev < _firstMissing || Has(prev);
+            if (hasAll) lowest.Add(replica.HashAt(index));
+        }
+        return lowest;
+    }
+
+    private void MarkHistory(Position announced, ISyncReplica replica)
+    {
+        var walk = new Stack<int>();
+        foreach (var tip in announced.Hashes) { if (replica.TryIndex(tip, out int index)) Visit(index, walk); }
+        while (walk.TryPop(out int index))
+        {
+            foreach (int prev in replica.PrevAt(index)) Visit(prev, walk);
+        }
+        while (Has(_firstMissing) && _firstMissing < replica.Count) _firstMissing++;
+    }
+
+    /// <summary>Returns the frontier to announce to the peer, given the peer's latest frontier.</summary>
+    public Position FrontierToAnnounce(Position? announced, ISyncReplica replica)
+    {
+        // The peer's heads may have been unknown when it announced them.
+        if (announced is not null) OnPeerFrontier(announced, replica);
+        if (_announcesAll || replica.Count - _firstMissing <= stageEntries) return LimitToMessage(replica.Frontier);
+        int leftMax = IsEarly ? stageEntries / 2 : 0;
+        if (_tips is null || _stageEnd - _firstMissing <= leftMax) StartNextStage(replica, announced ?? Position.Empty);
+
+        // Include the peer's own heads, because a peer that also sends in stages needs to see this node's progress. Omit the heads that the peer
+        // got from this stage. The peer announces each entry that it receives, and a changed frontier would cause a reply each time.
+        return announced is null ? LimitToMessage(_tips!) : LimitToMessage(Position.Of([.. _tips!, .. announced.Where(tip => IsOutsideStage(tip, replica))]));
+    }
+
+    /// <summary>Returns the full local frontier, limited to one message. It is used for a peer that does not announce its own frontier.</summary>
+    public Position FullFrontier(ISyncReplica replica) => LimitToMessage(replica.Frontier);
+
+    /// <summary>Moves on to the next part of a frontier that is too large for one message.</summary>
+    public void NextPart() => _part++;
+
+    /// <summary>
+    /// Switches to the full frontier if the peer has made no progress since the last call, because the peer may not want the staged entries.
+    /// </summary>
+    public void GiveUpIfStuck()
+    {
+        if (_tips is not null && _stuckAt == _firstMissing) _announcesAll = true;
+        _stuckAt = _firstMissing;
+    }
+
+    private void Visit(int index, Stack<int> walk)
+    {
+        if (index < _firstMissing || Has(index)) return;
+        Set(index);
+        walk.Push(index);
+    }
+
+    private void Set(int index)
+    {
+        int word = index >> 6;
+        if (word >= _bits.Length) Array.Resize(ref _bits, Math.Max(word + 1, _bits.Length * 2));
+        _bits[word] |= 1UL << (index & 63);
+    }
+
+    private bool Has(int index) => index >> 6 < _bits.Length && (_bits[index >> 6] & (1UL << (index & 63))) != 0;
+
+    private bool IsOutsideStage(ContentHash tip, ISyncReplica replica) =>
+        replica.TryIndex(tip, out int index) && (index >= _stageEnd || _uncoveredTips.Contains(index));
+
+    private void StartNextStage(ISyncReplica replica, Position announced)
+    {
+        var tips = new HashSet<int>();
+        int taken = 0;
+        _uncoveredTips.Clear();
+        foreach (var tip in announced.Hashes) { if (replica.TryIndex(tip, out int index)) _uncoveredTips.Add(index); }
+        for (_stageEnd = _firstMissing; _stageEnd < replica.Count && taken < stageEntries; _stageEnd++)
+        {
+            if (Has(_stageEnd)) continue;
+            taken++;
+            foreach (int prev in replica.PrevAt(_stageEnd)) { if (!tips.Remove(prev)) _uncoveredTips.Remove(prev); }
+            tips.Add(_stageEnd);
+        }
+        _tips = _stageEnd == replica.Count ? replica.Frontier : Position.Of([.. tips.Select(replica.HashAt)]);
+    }
+
+    // Returns as many heads as fit into a message. The parts rotate, so that the peer eventually learns all heads of an unchanged frontier.
+    private Position LimitToMessage(Position tips)
+    {
+        if (tips.Count <= WireLimits.HashesMax) return tips;
+        int from = (int)((long)_part * WireLimits.HashesMax % tips.Count);
+        int over = Math.Max(from + WireLimits.HashesMax - tips.Count, 0);
+        return Position.Of([.. tips.Hashes[from..Math.Min(from + WireLimits.HashesMax, tips.Count)], .. tips.Hashes[..over]]);
+    }
+}

@@ -1,0 +1,297 @@
+using System.Diagnostics;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Wire;
+
+namespace Hhs.Protocols.Sync;
+
+/// <summary>Answers the requests of peers for one object. Each peer gets one response at a time, as fast as its connection drains.</summary>
+/// <remarks>Source: docs/protocol/sync-messages.md#headers, and for TypeScript peers docs/protocol/original.md#walks-and-payloads.</remarks>
+internal sealed class SyncResponder(SyncContext context)
+{
+    private readonly ISyncReplica _replica = context.Replica;
+    private readonly SyncSettings _settings = context.Settings;
+
+    public void OnRequest(SyncPeer peer, SyncMessage request)
+    {
+        if (peer.Requests.Count >= _settings.RequestsQueuedMax || (peer.Requests.Count > 0 && peer.Requests.Append(request).Sum(HashesIn) > HashesQueuedMax))
+        {
+            string detail = $"more than {_settings.RequestsQueuedMax} requests at a time, or more than {HashesQueuedMax} hashes in them";
+            context.Penalize(peer, new(RejectCode.OverLimit, detail), Penalties.OverLimit);
+            return;
+        }
+        peer.Requests.Enqueue(request);
+        Pump(peer);
+    }
+
+    public void CancelRequest(SyncPeer peer, string requestId)
+    {
+        if (peer.CurrentResponse?.RequestId == requestId) peer.CurrentResponse = null;
+        for (int i = peer.Requests.Count; i > 0; i--)
+        {
+            var request = peer.Requests.Dequeue();
+            if (IdOf(request) != requestId) peer.Requests.Enqueue(request);
+        }
+        Pump(peer);
+    }
+
+    public void OnInitRequest(SyncPeer peer, SyncMessage.InitRequest request)
+    {
+        if (request.ObjectId != _replica.Id || IsFull(peer) || !context.ReplicaFor(peer).TryReadPayload(_replica.Id, out var json)) return;
+        var buffer = context.ResetBuffer();
+        buffer.Add("{\"type\":\"init-response\",\"objectId\":\""u8);
+        _replica.Id.FormatTo(buffer.Room(ContentHash.TextLength));
+        buffer.Advance(ContentHash.TextLength);
+        buffer.Add("\",\"createPayload\":"u8);
+        buffer.Add(json.Span);
+        buffer.Add((byte)'}');
+        context.SendBuffer(peer);
+    }
+
+    /// <summary>Continues the responses to all peers. Called when capacity has become free in the shared send limit.</summary>
+    public void PumpAll()
+    {
+        foreach (var peer in context.Peers.Values) Pump(peer);
+    }
+
+    public void Pump(SyncPeer peer)
+    {
+        while (!IsFull(peer) && !context.IsBlocked(peer) && (peer.CurrentResponse is not null || peer.Requests.Count > 0))
+        {
+            if (peer.PausedUntil > context.Now)
+            {
+                context.ScheduleTimer(new(SyncTimerKind.Pace, peer.Id), peer.PausedUntil);
+                return;
+            }
+            switch (peer.CurrentResponse)
+            {
+                case null:
+                    if (peer.WastedWork.IsOverdrawn(context.Now))
+                    {
+                        context.ScheduleTimer(new(SyncTimerKind.Pace, peer.Id), peer.WastedWork.AvailableAt);
+                        return;
+                    }
+                    Begin(peer, peer.Requests.Dequeue());
+                    break;
+                case Response.Headers headers: SendBatch(peer, headers); break;
+                case Response.Packed packed:
+                    if (IsWindowFull(peer, packed)) return;
+                    SendEntries(peer, packed);
+                    break;
+                case Response.Payloads payloads: SendPayload(peer, payloads); break;
+                default: throw new UnreachableException(peer.CurrentResponse.GetType().Name);
+            }
+        }
+    }
+
+    // Returns whether sending to the peer must pause. Each peer has a small reserve, so that peers that do not read cannot starve a peer that does.
+    public bool IsFull(SyncPeer peer) =>
+        peer.InFlight >= _settings.InFlightBytesPerPeerMax || (context.InFlight >= _settings.InFlightBytesMax && peer.InFlight >= PeerReserveBytes);
+
+    private void Begin(SyncPeer peer, SyncMessage request)
+    {
+        switch (request)
+        {
+            case SyncMessage.HeaderRequest headers: BeginHeaders(peer, headers); break;
+            case SyncMessage.PayloadRequest payloads: BeginPayloads(peer, payloads); break;
+            default: throw new UnreachableException(request.GetType().Name);
+        }
+    }
+
+    private void BeginHeaders(SyncPeer peer, SyncMessage.HeaderRequest request)
+    {
+        int max = Math.Min(request.MaxHeaders, _settings.HeadersPerResponseMax);
+        foreach (var hash in request.Start) { if (peer.Kind == PeerKind.Original && !_replica.Contains(hash)) peer.Missed.Add(hash); }
+        // Limits that are unknown to this node cannot stop the traversal, so concurrent writes would make it run to the root each time.
+        // The peer's earlier frontier stops it, and so do the entries already sent, which the peer may still be validating.
+        // If the peer has dropped those entries, it requests them by hash.
+        var knownToPeer = (request.Packed ? peer.KnownHeads.Concat(peer.SentHeads) : peer.KnownHeads).Except(request.Start);
+        int steps = 0;
+        var entries = peer.Kind == PeerKind.Original
+            ? HistoryTraversal.BreadthFirst(context.ReplicaFor(peer), request.Start, [.. request.Limits, .. knownToPeer], max)
+            : HistoryTraversal.Difference(context.ReplicaFor(peer), request.Start, request.Limits, knownToPeer, max, out steps);
+        // Count the work now, because the peer may cancel the response.
+        peer.WastedWork.Spend(WastedWorkBudget.TraversalCost(Math.Max(steps, entries.Length)), context.Now);
+        bool complete = entries.Length < max;   // As in the TypeScript version, an exact fit counts as incomplete.
+        if (request.Packed)
+        {
+            // A truncated result is not sent. The traversal starts at the newest entries, but the peer needs the oldest first.
+            if (complete) BeginEntries(peer, request.RequestId, entries, request.Start);
+            else SendEntries(peer, request.RequestId, entries.Length, []);
+            return;
+        }
+        bool autoPayload = request.AutoPayload && complete && entries.Length > 0;
+        context.Send(peer, new SyncMessage.HeaderResponseMeta(request.RequestId, entries.Length, complete, autoPayload ? entries.Length : 0));
+        if (entries.Length > 0)
+        {
+            RecordServed(peer);
+            peer.CurrentResponse = new Response.Headers(request.RequestId, entries, autoPayload);
+        }
+        // After an empty response, a TypeScript peer repeats its request immediately. Delay the next response to slow that loop down.
+        else if (peer.Kind == PeerKind.Original) peer.PausedUntil = context.Now + _settings.OriginalPause;
+    }
+
+    // Entries are sent in index order, so that the peer can validate each entry as it arrives.
+    private void BeginEntries(SyncPeer peer, string requestId, int[] entries, IReadOnlyList<ContentHash> start)
+    {
+        Array.Sort(entries);
+        if (entries.Length > 0) peer.CurrentResponse = new Response.Packed(requestId, entries, start, peer.DrainedBytes);
+        else SendEntries(peer, requestId, 0, []);
+    }
+
+    // Limits the unsent data to a fraction of the bytes that the peer has read so far.
+    // Queued data cannot be recalled if the peer switches to a faster source.
+    private static bool IsWindowFull(SyncPeer peer, Response.Packed response) =>
+        peer.InFlight > Math.Max(InitialWindowBytes, (peer.DrainedBytes - response.DrainedBefore) / 8);
+
+    private void SendEntries(SyncPeer peer, Response.Packed response)
+    {
+        // The first messages are short, so that the peer can start working and measure the speed.
+        int bytesMax = Math.Min(FirstTextBytes << Math.Min(response.Sequence++, 8), TextBytes);
+        if (!EntryTexts.TryRead(context, response.Entries.AsSpan(response.Sent), EntriesMax, bytesMax, out var entries) && entries.Count == 0)
+        {
+            peer.CurrentResponse = null;   // The peer will request the remaining entries from other peers.
+            return;
+        }
+        response.Sent += entries.Count;
+        SendEntries(peer, response.RequestId, response.Entries.Length - response.Sent, entries);
+        if (response.Sent < response.Entries.Length) return;
+        peer.CurrentResponse = null;
+        if (response.Start.Count > 0) peer.SentHeads = Position.Of([.. response.Start]);
+    }
+
+    private void SendEntries(SyncPeer peer, string requestId, int remaining, List<EntryText> entries)
+    {
+        EntriesWriter.WriteResponse(requestId, remaining, entries, context.ResetBuffer());
+        context.SendBuffer(peer);
+    }
+
+    private void BeginPayloads(SyncPeer peer, SyncMessage.PayloadRequest request)
+    {
+        var entries = new List<int>(request.Hashes.Count);
+        foreach (var hash in request.Hashes.Distinct()) { if (context.ReplicaFor(peer).TryIndex(hash, out int index)) entries.Add(index); }
+        // A TypeScript peer fails a response whose announced count differs from the request, and retries immediately. If fewer payloads arrive
+        // than were announced, it waits for a timeout. So such a peer is always announced the requested count.
+        if (request.Packed)
+        {
+            BeginEntries(peer, request.RequestId, [.. entries], []);
+            return;
+        }
+        int announced = peer.Kind == PeerKind.Original ? request.Hashes.Count : entries.Count;
+        BeginPayloads(peer, request.RequestId, [.. entries], announced);
+    }
+
+    private void BeginPayloads(SyncPeer peer, string requestId, int[] entries, int announced)
+    {
+        context.Send(peer, new SyncMessage.PayloadResponseMeta(requestId, announced));
+        if (entries.Length > 0) RecordServed(peer);
+        peer.CurrentResponse = entries.Length > 0 ? new Response.Payloads(requestId, entries) : null;
+    }
+
+    private void RecordServed(SyncPeer peer)
+    {
+        peer.ServedAt = context.Now;
+        peer.Recovery.UselessResponses++;
+    }
+
+    private void SendBatch(SyncPeer peer, Response.Headers response)
+    {
+        int countMax = peer.Kind == PeerKind.Original ? OriginalBatchHeaders : NativeBatchHeaders;
+        var batch = new List<NamedHeader>(Math.Min(countMax, response.Entries.Length - response.Sent));
+        int bytes = 0;
+        while (response.Sent < response.Entries.Length && batch.Count < countMax && bytes < BatchBytes)
+        {
+            var header = _replica.HeaderAt(response.Entries[response.Sent++]);
+            bytes += HeaderBytes + (header.PrevEntryHashes.Count * PredecessorBytes);
+            batch.Add(new(header.Hash, header));
+        }
+        if (peer.TakesEntries && EntriesWriter.IsPackableRequestId(response.RequestId))
+        {
+            EntriesWriter.WriteHeaders(response.RequestId, response.Sequence++, batch, context.ResetBuffer());
+            context.SendBuffer(peer);
+        }
+        else context.Send(peer, new SyncMessage.HeaderBatch(response.RequestId, response.Sequence++, batch));
+        if (response.Sent < response.Entries.Length) return;
+
+        if (!response.AutoPayload)
+        {
+            peer.CurrentResponse = null;
+            return;
+        }
+        // Payloads are sent oldest first, so that the peer can validate each entry as it arrives.
+        Array.Sort(response.Entries);
+        var payloads = new Response.Payloads(response.RequestId, response.Entries) { Sequence = MetaPending };
+        peer.CurrentResponse = payloads;
+        if (peer.Kind == PeerKind.Original) peer.LastAutomaticPayloads = payloads;
+        // A TypeScript peer drops payloads that it reads together with the last batch of headers.
+        if (peer.Kind == PeerKind.Original) peer.PausedUntil = context.Now + _settings.OriginalPause;
+    }
+
+    private void SendPayload(SyncPeer peer, Response.Payloads response)
+    {
+        if (response.Sequence == MetaPending)
+        {
+            response.Sequence = 0;
+            context.Send(peer, new SyncMessage.PayloadResponseMeta(response.RequestId, response.Entries.Length));
+        }
+        var hash = _replica.HeaderAt(response.Entries[response.Sent++]).Hash;
+        if (!_replica.TryReadPayload(hash, out var json))
+        {
+            // The store has lost or quarantined the payload. The peer will request it from other peers.
+            context.Emit(new SyncEffect.Issue(new(RejectCode.Malformed, $"the payload of {hash.Short} cannot be read")));
+            peer.CurrentResponse = null;
+            return;
+        }
+        SyncMessage.PayloadMsg.Write(response.RequestId, response.Sequence++, hash, json.Span, context.ResetBuffer());
+        context.SendBuffer(peer);
+        if (response.Sent == response.Entries.Length) peer.CurrentResponse = null;
+        else if (peer.Kind == PeerKind.Original && response.Sent % OriginalBurstPayloads == 0) peer.PausedUntil = context.Now + _settings.OriginalPause;
+    }
+
+    /// <summary>
+    /// Resends the payloads of the last header request to a stalled TypeScript peer. Returns false if there are none, or a response is running.
+    /// </summary>
+    /// <remarks>
+    /// A busy peer can read the payloads together with the headers despite the pause. It then drops them and waits 30 seconds for the same messages.
+    /// A peer that lost only some payloads notices the wrong sequence number, and requests the rest.
+    /// </remarks>
+    public bool TryResendPayloads(SyncPeer peer)
+    {
+        if (peer.LastAutomaticPayloads is not { } last || peer.CurrentResponse is not null) return false;
+        peer.LastAutomaticPayloads = null;
+        peer.ServedAt = context.Now;
+        peer.CurrentResponse = new Response.Payloads(last.RequestId, last.Entries) { Sequence = MetaPending };
+        Pump(peer);
+        return true;
+    }
+
+    private static string IdOf(SyncMessage request) => request switch
+    {
+        SyncMessage.HeaderRequest headers => headers.RequestId,
+        SyncMessage.PayloadRequest payloads => payloads.RequestId,
+        _ => throw new UnreachableException(request.GetType().Name),
+    };
+
+    private static int HashesIn(SyncMessage request) => request switch
+    {
+        SyncMessage.HeaderRequest headers => headers.Start.Count + headers.Limits.Count,
+        SyncMessage.PayloadRequest payloads => payloads.Hashes.Count,
+        _ => throw new UnreachableException(request.GetType().Name),
+    };
+
+    private const int BatchBytes = 256 << 10;
+    private const int EntriesMax = 1_024;
+    private const int InitialWindowBytes = 4 << 10;
+    private const int FirstTextBytes = 8 << 10;
+    private const int HashesQueuedMax = 32_768;
+    private const int HeaderBytes = 190;
+    private const int MetaPending = -1;
+    private const int NativeBatchHeaders = 256;
+    // One batch covers a whole request, because between two batches a TypeScript peer may request the same headers again.
+    private const int OriginalBatchHeaders = 1_024;
+    private const int OriginalBurstPayloads = 1_024;
+    private const int PeerReserveBytes = 64 << 10;
+    private const int PredecessorBytes = 50;
+    private const int TextBytes = 64 << 10;
+}

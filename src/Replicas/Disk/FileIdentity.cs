@@ -1,0 +1,48 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>The identity of the file at a path: its device and inode number.</summary>
+/// <remarks>
+/// No other file gets the same number while the file is open. .NET has no API for it, so this type calls the C library, which takes about a microsecond.
+/// Windows is not supported and does not need it, because an open file and its folder cannot be moved there.
+/// </remarks>
+internal readonly partial record struct FileIdentity(ulong Disk, ulong Inode)
+{
+    /// <summary>Returns the identity of the file at a path, or null if the file does not exist or the system does not report it.</summary>
+    internal static FileIdentity? Of(string path)
+    {
+        try
+        {
+            byte[] name = Encoding.UTF8.GetBytes(path + '\0');
+            Span<byte> buffer = stackalloc byte[BufferBytes];
+            if (OperatingSystem.IsLinux())
+            {
+                if (StatX(CurrentFolder, in name[0], 0, InodeMask, ref buffer[0]) != 0) return null;
+                return new(MemoryMarshal.Read<ulong>(buffer[136..]), MemoryMarshal.Read<ulong>(buffer[32..]));
+            }
+            if (!OperatingSystem.IsMacOS()) return null;
+            bool isArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
+            if ((isArm ? Stat(in name[0], ref buffer[0]) : Stat64(in name[0], ref buffer[0])) != 0) return null;
+            return new(MemoryMarshal.Read<uint>(buffer), MemoryMarshal.Read<ulong>(buffer[8..]));
+        }
+        catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "statx")]
+    private static partial int StatX(int folder, in byte path, int flags, uint mask, ref byte buffer);
+
+    [LibraryImport("libc", EntryPoint = "stat")]
+    private static partial int Stat(in byte path, ref byte buffer);
+
+    [LibraryImport("libc", EntryPoint = "stat$INODE64")]
+    private static partial int Stat64(in byte path, ref byte buffer);
+
+    private const int BufferBytes = 256;
+    private const int CurrentFolder = -100;
+    private const uint InodeMask = 0x100;
+}

@@ -1,0 +1,23 @@
+using System.Security.Cryptography;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>Temporary files, which get their final name only when they are complete.</summary>
+internal static class TempFiles
+{
+    /// <summary>
+    /// Returns a random temporary path next to a file. A fixed name could collide with a user's file, a symbolic link, or another command's temporary file.
+    /// </summary>
+    public static string PathNextTo(string path) => $"{path}.{RandomNumberGenerator.GetHexString(12, lowercase: true)}.part";
+
+    /// <summary>Creates an empty file that only its owner can read. Restricting the mode later would let another user open the file in between.</summary>
+    public static void CreateForOwner(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerOnly;
+        new FileStream(path, options).Dispose();
+    }
+
+    /// <summary>The Unix file mode 600.</summary>
+    public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+}

@@ -1,0 +1,23 @@
+namespace Hhs.Actors.Journal;
+
+/// <summary>
+/// Stored markers for the objects that may refer to attachments. Only marked objects are scanned, so a store without attachments needs no scans.
+/// </summary>
+/// <remarks>A marker is stored before the entry that contains the reference, so a crash cannot leave a reference without a marker.</remarks>
+internal static class ReferenceMarkers
+{
+    /// <summary>Returns whether a payload's stored JSON text may contain an attachment reference.</summary>
+    public static bool MayContainReference(ReadOnlySpan<byte> json) => json.IndexOf("\"attachment\":\""u8) >= 0;
+
+    public static bool Has(IJournal journal, ContentHash id) => journal.TryGetSetting(StoreKeys.AttachmentsIn + id, out _);
+
+    public static void Set(IJournal journal, ContentHash id)
+    {
+        if (!Has(journal, id)) journal.PutSetting(StoreKeys.AttachmentsIn + id, ReadOnlyMemory<byte>.Empty);
+    }
+
+    public static void Remove(IJournal journal, ContentHash id) => journal.PutSetting(StoreKeys.AttachmentsIn + id, null);
+
+    public static IReadOnlyList<ContentHash> MarkedObjects(IJournal journal) =>
+        [.. journal.Settings(StoreKeys.AttachmentsIn).Select(mark => ContentHash.Parse(mark.Key.AsSpan(StoreKeys.AttachmentsIn.Length)))];
+}

@@ -1,0 +1,160 @@
+using System.Collections.Concurrent;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Parts;
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Garbage collector for attachments that no object refers to. In case of doubt it deletes nothing, because the file may be the only copy.</summary>
+internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records,
+    ReferenceIndex references, DownloadQueue downloads, StoreSearch search)
+{
+    private IJournal Journal => setup.Journal;
+
+    private long Now => setup.Time.GetUtcNow().ToUnixTimeSeconds();
+
+    /// <summary>The attachments that this process is currently adding. Any thread may use the dictionary.</summary>
+    public ConcurrentDictionary<ContentHash, bool> Adding { get; } = [];
+
+    /// <summary>Whether the app has added attachments, and so may hold references that it has not yet written to an object.</summary>
+    public bool HasAdded { get; set; }
+
+    /// <summary>Scans the objects that have new references. The task completes when that scan has ended.</summary>
+    public required Func<Task> ScanChangesAsync { get; init; }
+
+    /// <summary>
+    /// Makes the attachment records match the store, and deletes attachments that a killed process left incomplete. Returns true if a record was wrong.
+    /// </summary>
+    public async Task<bool> RepairRecordsAsync(ScanThrottle throttle)
+    {
+        var counts = Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
+        var recorded = records.All();
+        var wrong = recorded.Where(record =>
+            record.Pieces is null || counts.GetValueOrDefault(record.Id) != record.StoredPieces + 1).Select(record => record.Id);
+        // An attachment lacks a record if it came from an archive, or was downloaded just before a crash.
+        var unrecorded = records.StoredIds.Except(recorded.Select(record => record.Id));
+        bool wasWrong = false;
+        foreach (var id in wrong.Concat(unrecorded).ToList())
+        {
+            await throttle.AfterWork(1);
+            var old = records.Find(id);
+            bool isOnlyHosted = old is null && setup.IsHosted(id) && !references.IsReferenced(id);
+            if (isOnlyHosted || Adding.ContainsKey(id) || downloads.Find(id) is { Running: not null }) continue;
+            var record = records.FromLog(id, old);
+            // Adding was interrupted, so no app has received a reference to this incomplete attachment.
+            if (old is { Pieces: null } && record is not { IsComplete: true })
+            {
+                if (!setup.IsShared || Now - old.LastUsed > AddingSecondsMax) await queue.Resume(DeleteAsync(id));
+            }
+            else if (record is not null) records.Put(record);
+            else if (old is not null) records.Remove(id);
+            wasWrong |= record != old;
+        }
+        return wasWrong;
+    }
+
+    /// <summary>
+    /// Counts one more day for each unreferenced attachment, and deletes those that reach the limit. Call it after all marked objects were scanned.
+    /// </summary>
+    public async Task CollectDailyAsync(ScanThrottle throttle)
+    {
+        RemoveStaleMarkers();
+        var due = new List<ContentHash>();
+        foreach (var id in UnreferencedRecords().Select(record => record.Id))
+        {
+            await throttle.AfterWork(1);
+            if (records.Find(id) is not { } record || references.IsReferenced(id) || downloads.IsOpen(id) || MayStillBeReferenced(record)) continue;
+            if (record.LastScanned > Now) records.Put(record with { LastScanned = Now });   // The clock was set back.
+            if (Now - Math.Max(record.LastScanned, record.LastUsed) < ScanIntervalSecondsMin) continue;
+            if (record.UnreferencedScans + 1 >= setup.Settings.KeepDays) due.Add(id);
+            else records.Put(record with { UnreferencedScans = record.UnreferencedScans + 1, LastScanned = Now });
+        }
+        await queue.Resume(DeleteUnreferencedAsync(due, throttle));
+    }
+
+    /// <summary>Deletes the unreferenced attachments now. Call it after all marked objects were scanned.</summary>
+    public async Task<FreedAttachments> FreeAsync(ScanThrottle throttle)
+    {
+        RemoveStaleMarkers();
+        bool mayBeHeld = HasAdded || setup.IsShared;
+        var unreferenced = UnreferencedRecords();
+        List<ContentHash> fresh = [.. unreferenced.Where(record => mayBeHeld && IsFresh(record)).Select(record => record.Id)];
+        // Search the history too, because a reference may have been added and removed between two scans.
+        var held = fresh.Except(await queue.Resume(search.FindInHistoryAsync(fresh, throttle)));
+        return await queue.Resume(DeleteUnreferencedAsync([.. unreferenced.Select(record => record.Id).Except(held)], throttle));
+
+        bool IsFresh(AttachmentRecord record) => record.Referrers.Count == 0 && Now - record.LastUsed < FreshSeconds;
+    }
+
+    /// <summary>
+    /// Deletes an attachment and its record. If this node hosts the attachment as a relay, only the record is deleted, and the relay's retention rules apply.
+    /// </summary>
+    public async Task DeleteAsync(ContentHash id)
+    {
+        if (!setup.IsHosted(id) && Journal.Contains(id, id) && !records.IsOtherObject(id)) await queue.Resume(setup.DropAsync(id));
+        records.Remove(id);
+    }
+
+    private List<AttachmentRecord> UnreferencedRecords()
+    {
+        var referenced = references.All.SelectMany(obj => obj.References.Keys).ToHashSet();
+        return [.. records.All().Where(record => record.Pieces is not null && !referenced.Contains(record.Id))];
+    }
+
+    // Markers, counts and in-memory indexes only speed up routine scans. Before a deletion none of them is trusted, and the whole store is read.
+    private async Task<FreedAttachments> DeleteUnreferencedAsync(List<ContentHash> ids, ScanThrottle throttle)
+    {
+        var freed = new FreedAttachments(0, 0, 0);
+        if (ids.Count == 0) return freed;
+        var before = ids.ToDictionary(id => id, id => records.Find(id)?.LastUsed);
+        HashSet<ContentHash> found = [], withTexts = [];
+        bool isSearched = await queue.Resume(search.MarkAllAsync(ids, withTexts, throttle));
+        foreach (var obj in ReferenceMarkers.MarkedObjects(Journal).Union(withTexts))
+        {
+            var scanResult = await queue.Resume(setup.IsOnlyHosted(obj) || withTexts.Contains(obj)
+                ? references.ScanWithoutIndexingAsync(obj, ids)
+                : references.ScanAsync(obj, ids));
+            found.UnionWith(scanResult.Met.Concat(scanResult.Ids));
+            await throttle.AfterWork(scanResult.Work);
+        }
+        foreach (var id in ids)
+        {
+            await queue.Resume(ScanChangesAsync());
+            if (records.Find(id) is not { } record || record.LastUsed != before[id] || references.IsReferenced(id) || downloads.IsOpen(id)) continue;
+            if (found.Contains(id)) records.Put(record with { UnreferencedScans = 0, LastScanned = Now });
+            else if (!isSearched || MayStillBeReferenced(record)) freed = freed with { InDoubt = freed.InDoubt + 1 };
+            else
+            {
+                long bytes = Journal.BytesOf(id);
+                await queue.Resume(DeleteAsync(id));
+                if (!Journal.Contains(id, id)) freed = freed with { Count = freed.Count + 1, Bytes = freed.Bytes + Math.Min(bytes, BytesOf(record)) };
+            }
+        }
+        return freed;
+
+        static long BytesOf(AttachmentRecord record) => (long)record.StoredPieces * PieceCodec.EncryptedBytes;
+    }
+
+    // Returns whether an object that cannot be read in full may refer to the attachment. If no reference was ever seen, any marked object may have one.
+    // Partial copies are ignored in that case, because they would otherwise prevent the deletion of all such attachments forever.
+    private bool MayStillBeReferenced(AttachmentRecord record)
+    {
+        var damaged = Journal.Quarantine.Select(one => one.ObjectId).ToHashSet();
+        var objects = record.Referrers.Count > 0
+            ? record.Referrers
+            : ReferenceMarkers.MarkedObjects(Journal).Where(id => !IsPartialCopy(id) && !setup.IsOnlyHosted(id));
+        return objects.Any(id => damaged.Contains(id) || (IsStored(id) && references.Find(id) is not { IsFullyRead: true }));
+    }
+
+    private void RemoveStaleMarkers()
+    {
+        var damaged = Journal.Quarantine.Select(one => one.ObjectId).ToHashSet();
+        foreach (var id in ReferenceMarkers.MarkedObjects(Journal).Where(id => !IsStored(id) && !damaged.Contains(id))) ReferenceMarkers.Remove(Journal, id);
+    }
+
+    private bool IsStored(ContentHash id) => Journal.Contains(id, id) || IsPartialCopy(id);
+
+    private bool IsPartialCopy(ContentHash id) => new StoredPart(Journal, id).Terms is not null;
+
+    private const long ScanIntervalSecondsMin = 20 * 3600, AddingSecondsMax = 24 * 3600, FreshSeconds = 3600;
+}

@@ -1,0 +1,263 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Downloader of missing attachments. It runs three downloads at a time, and tries one peer after another for each.</summary>
+/// <remarks>
+/// A relay that lacks a file does not refuse the request, but waits 30 seconds for the file. So stalled downloads do not count towards the three.
+/// </remarks>
+internal sealed class AttachmentDownloader
+{
+    private readonly AttachmentManagerSetup _setup;
+    private readonly SerialQueue _queue;
+    private readonly AttachmentRecords _records;
+    private readonly DownloadQueue _downloads;
+    private readonly DiskSpacePolicy _disk;
+    private readonly Action<AttachmentRecord> _onComplete;
+    private readonly EarliestTimer _retryTimer, _progressTimer;
+    private readonly List<PendingDownload> _running = [];
+    private List<KeyId> _timedOutPeers = [];   // Peers whose transfer timed out, with the most recent peer last.
+    private bool _isPosted;
+
+    /// <summary>Creates the downloader.</summary>
+    /// <param name="setup">The manager's dependencies.</param>
+    /// <param name="queue">The manager's serial queue.</param>
+    /// <param name="records">The stored attachment records.</param>
+    /// <param name="downloads">The queue of missing attachments.</param>
+    /// <param name="disk">The disk space policy.</param>
+    /// <param name="onComplete">Called for each attachment whose download has completed.</param>
+    public AttachmentDownloader(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records,
+        DownloadQueue downloads, DiskSpacePolicy disk, Action<AttachmentRecord> onComplete)
+    {
+        (_setup, _queue, _records, _downloads, _disk, _onComplete) = (setup, queue, records, downloads, disk, onComplete);
+        (_retryTimer, _progressTimer) = (new(queue, EndBackOffs), new(queue, ScheduleDue));
+    }
+
+    /// <summary>Schedules the start of the downloads that are due, after the current work item.</summary>
+    public void ScheduleDue()
+    {
+        if (_isPosted) return;
+        _isPosted = true;
+        _queue.Post(StartDue);
+    }
+
+    /// <summary>Cancels and pauses automatic downloads, because the store has refused a write.</summary>
+    public void OnWriteRefused()
+    {
+        _disk.OnWriteRefused();
+        foreach (var download in _running.Where(download => !download.IsOpen).ToList()) download.Running!.Cancel();
+    }
+
+    private void StartDue()
+    {
+        _isPosted = false;
+        CheckProgress();
+        var hasSpace = _disk.SpaceCheck(_running.Sum(download => download.Size));
+        while (_downloads.Next(hasSpace) is { } download)
+        {
+            if (_running.Count >= RunningMax || _running.Count(other => Blocks(other, download)) >= ConcurrencyMax)
+            {
+                ToPreemptFor(download)?.Running!.Cancel();
+                return;
+            }
+            _running.Add(download);
+            download.Running = CancellationTokenSource.CreateLinkedTokenSource(_queue.Stopping);
+            _queue.Start(RunAsync(download));
+            hasSpace = _disk.SpaceCheck(_running.Sum(other => other.Size));
+        }
+        if (_downloads.All.Any(download => download is { IsDue: true, Running: null } && _downloads.IsAutomatic(download)))
+            _retryTimer.Set(DiskSpacePolicy.RetryDelay);
+    }
+
+    // A download counts as stalled only if no other download receives pieces.
+    // Otherwise the connection may just be slow, and more downloads would make that worse.
+    private void CheckProgress()
+    {
+        _running.ForEach(_downloads.CheckProgress);
+        bool isConnectionIdle = _running.TrueForAll(download => download.Unanswered is not null);
+        foreach (var download in _running.ToList())
+        {
+            if (download.Unanswered is not var (since, mayMoveOn)) continue;
+            download.IsStalled |= isConnectionIdle && _queue.Now - since >= StalledAfter;
+            if (mayMoveOn && _queue.Now - since >= NextPeerAfter) download.Running!.Cancel();
+            _progressTimer.Set(RetryDelays[0]);
+        }
+    }
+
+    // Returns whether a running download takes a slot from the next one. An opened photo does not wait for opened videos that are much larger.
+    private static bool Blocks(PendingDownload running, PendingDownload next) =>
+        !running.IsStalled && !(running.IsOpen && next.IsOpen && running.Size > 8 * next.Size);
+
+    private PendingDownload? ToPreemptFor(PendingDownload next) => _running.FindLast(download => download.Priority < next.Priority)
+        ?? (next is { IsOpen: true, FailedRequests: 0 } && _running.Count >= RunningMax ? _running.Find(download => download.IsStalled) : null);
+
+    private async Task RunAsync(PendingDownload download)
+    {
+        try
+        {
+            await _queue.Pause(TimeSpan.Zero);   // Yield first, because thousands of downloads that fail immediately would block the event loop.
+            await _queue.Resume(TryNextPeerAsync(download, download.Running!.Token));
+        }
+        catch (OperationCanceledException) when (download.Running!.IsCancellationRequested)
+        {
+            // The download was preempted, or is no longer needed.
+        }
+        catch (Exception failure)   // Back off after any failure, because an immediate retry would fail too.
+        {
+            BackOff(download, isAsked: true);
+            if (failure is not (JournalException or HhsException { Why.Code: RejectCode.NotStored })) throw;
+            OnWriteRefused();
+        }
+        finally
+        {
+            _running.Remove(download);
+            download.Running!.Dispose();
+            (download.Running, download.Unanswered, download.IsStalled) = (null, null, false);
+            ScheduleDue();
+        }
+    }
+
+    private async Task TryNextPeerAsync(PendingDownload download, CancellationToken cancel)
+    {
+        // Copy the list now, so that an object that removes its reference during the download is still charged for it.
+        var referrerIds = download.Referrers.ConvertAll(obj => obj.Id);
+        if (UpdateAndCheckDone(download, referrerIds, from: null)) return;
+        download.HasNewPeer = false;
+        var peers = await _queue.Resume(PeersAsync(download, cancel));
+        var sources = SourcesOf(download, peers);
+        if (sources is not [var peer, ..])
+        {
+            bool hasNoPeers = peers.Count == 0 && !download.HasNewPeer && download.Referrers.Count == 1;
+            foreach (var same in hasNoPeers ? WithSameReferrer(download) : []) BackOff(same, isAsked: true);
+            BackOff(download);
+            return;
+        }
+        if (download.IsOpen) await _queue.Resume(_disk.MakeSpaceAsync(download.Size));
+        cancel.ThrowIfCancellationRequested();
+        int pieces = PieceCodec.CountOf(download.Size);
+        var transfer = default(Transfer);
+        download.AskedPeers.Add(peer);
+        _downloads.CheckProgress(download);
+        // Only the first round skips a slow peer. Later rounds wait for it.
+        download.Unanswered = (_queue.Now, MayMoveOn: download.FailedRounds == 0 && sources.Count > 1);
+        _progressTimer.Set(RetryDelays[0]);
+        try
+        {
+            transfer = await _queue.Resume(_setup.Peers.FetchAsync(download.Id, pieces, peer, cancel));
+        }
+        catch (OperationCanceledException) when (_queue.Now - download.Unanswered?.Since >= StalledAfter)
+        {
+            transfer = new(TransferOutcome.Silent);
+        }
+        catch (OperationCanceledException)
+        {
+            download.AskedPeers.Remove(peer);
+            UpdateAndCheckDone(download, referrerIds, from: null);
+            throw;
+        }
+        if (UpdateAndCheckDone(download, referrerIds, transfer.PeerHasAll ? peer : null)) return;
+        if (transfer.Outcome == TransferOutcome.Silent) _timedOutPeers = [.. _timedOutPeers.Where(other => other != peer).TakeLast(TimedOutPeersMax), peer];
+        // A new reader has a reference with a larger size, so this peer is worth asking again.
+        if (PieceCodec.CountOf(download.Size) > pieces) download.AskedPeers.Remove(peer);
+        (download.FailedRequests, download.Batch.FailedRequests, download.HasNewPeer) = (download.FailedRequests + 1, download.Batch.FailedRequests + 1, true);
+    }
+
+    // Returns the peers to ask, in order. Requesting peers come last, and within each group so do peers that timed out.
+    // A requesting peer may really be offering the file. So a download on behalf of peers may use it, but only if another peer has requested the file too.
+    private List<KeyId> SourcesOf(PendingDownload download, List<KeyId> peers)
+    {
+        var requesters = peers.FindAll(peer => download.Requesters.Contains(DownloadQueue.TagOf(peer)));
+        var sources = peers.Except(download.AskedPeers).Where(peer => download.Priority != 1 || requesters.Exists(asker => asker != peer));
+        return [.. sources.OrderBy(requesters.Contains).ThenBy(peer => _timedOutPeers.IndexOf(peer))];
+    }
+
+    private List<PendingDownload> WithSameReferrer(PendingDownload download) =>
+        [.. _downloads.All.Where(other => other is { IsDue: true, IsOpen: false, Running: null, Referrers: [var only] } && only == download.Referrers[0])];
+
+    // Open attachments are also requested from the peers that this device stays connected to, because the reader's reference may not come from an object.
+    private async Task<List<KeyId>> PeersAsync(PendingDownload download, CancellationToken cancel)
+    {
+        var peers = new List<KeyId>();
+        foreach (var obj in download.Referrers.ToList()) peers.AddRange(await _queue.Resume(_setup.Peers.SyncingPeersAsync(obj.Id, cancel)));
+        if (download.IsOpen) peers.AddRange(await _queue.Resume(_setup.Peers.PersistentPeersAsync(cancel)));
+        return peers;
+    }
+
+    // Updates the attachment's record, and returns whether the download is finished. Completeness is read from the store, not from the transfer's result.
+    private bool UpdateAndCheckDone(PendingDownload download, List<ContentHash> referrerIds, KeyId? from)
+    {
+        _downloads.CheckProgress(download);
+        var old = _records.Find(download.Id);
+        if (old is { Pieces: null }) return Finish();   // The attachment is being added locally.
+        if (_records.FromLog(download.Id, old) is not { } record) return _records.IsOtherObject(download.Id) && Finish();
+        if (from is { } peer && record.IsComplete) record = record.With(_records.ConfirmationBy(peer, _setup.Today));
+        var referrers = record.Referrers.Union(referrerIds).Union(download.Referrers.Select(obj => obj.Id)).ToList();
+        if (referrers.Count > record.Referrers.Count) record = record with { UnreferencedScans = 0, Referrers = referrers };
+        bool isSmall = record.Pieces <= PieceCodec.CountOf(Math.Min(_setup.Settings.FetchMax, PieceCodec.FileBytesMax));
+        if (isSmall || download.RequestedSize is not null) record = record with { FetchedBytes = BytesOf(record) };
+        if (download.IsOpen && old is null) record = record with { LastUsed = _setup.Time.GetUtcNow().ToUnixTimeSeconds() };
+        if (record != old) _records.Put(record);
+        if (record.StoredPieces > (old?.StoredPieces ?? 0)) download.FailedRounds = 0;
+        if (!record.IsComplete) return false;
+        download.Batch.FailedRequests = 0;
+        _onComplete(record);
+        return Finish();
+
+        bool Finish()
+        {
+            _downloads.Remove(download.Id);
+            return true;
+        }
+    }
+
+    // Measures the stored size, because the size in a reference is untrusted. The store counts Base64 text, which is a third larger than the bytes.
+    private long BytesOf(AttachmentRecord record) => _setup.Journal.BytesOf(record.Id) / 4 * 3;
+
+    // Delays the next round. The first delays are short, because a peer that has just forwarded the reference may still be downloading the file itself.
+    // If thousands of files are missing, the delays grow so that about one request is sent each second.
+    private void BackOff(PendingDownload download, bool isAsked = false)
+    {
+        if (isAsked) download.HasNewPeer = false;
+        if (download.BackOffUntil is not null) return;
+        var pause = RetryDelays[Math.Min(download.FailedRounds++, download.IsOpen ? 1 : RetryDelays.Length - 1)];
+        if (download.Priority == 0)
+            pause = TimeSpan.FromTicks(Math.Max(pause.Ticks, download.Batch.FailedRequests > 0 ? MissingCount(download) * TimeSpan.TicksPerSecond : 0));
+        download.BackOffUntil = _queue.Now + pause;
+        _retryTimer.Set(pause);
+    }
+
+    private int MissingCount(PendingDownload download) => Math.Min(download.Batch.FailedRequests, _downloads.All.Count);
+
+    private void EndBackOffs()
+    {
+        var (now, next) = (_queue.Now, TimeSpan.MaxValue);
+        foreach (var download in _downloads.All)
+        {
+            if (download.BackOffUntil is not { } until) continue;
+            if (until > now) next = until < next ? until : next;
+            else
+            {
+                download.BackOffUntil = null;
+                download.AskedPeers.Clear();
+                // After the short delays, requesting peers must request the file again. Otherwise hubs would keep asking each other forever.
+                if (download is { FailedRounds: > 2, Running: null }) (download.RequestedSize, download.Requesters) = (null, []);
+            }
+        }
+        // Wait an extra second, so that delays that end close together are handled in one batch.
+        if (next != TimeSpan.MaxValue) _retryTimer.Set(next - now + RetryDelays[0]);
+        ScheduleDue();
+    }
+
+    /// <summary>Number of downloads that share the connection.</summary>
+    public const int ConcurrencyMax = 3;
+
+    // This limit includes stalled downloads. Each may use one of a relay's 16 slots for this device, which collections and uploads also need.
+    private const int RunningMax = 12;
+    private const int TimedOutPeersMax = 256;
+    private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(2), NextPeerAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan[] RetryDelays = [.. new[] { 1, 5, 60, 120, 240, 480, 600 }.Select(seconds => TimeSpan.FromSeconds(seconds))];
+}

@@ -1,0 +1,111 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Attachments;
+using Hhs.Protocols.Session;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Access to the attachment records in a store. Records are not cached, because other processes may write them too.</summary>
+internal sealed class AttachmentRecords(IJournal journal)
+{
+    private Dictionary<ContentHash, long>? _bytesByObject;   // Cache of the downloaded bytes of each object. It is null until the first use.
+
+    /// <summary>The ids of all attachments in the store, with or without a record.</summary>
+    public IReadOnlySet<ContentHash> StoredIds => AttachmentIndex.All(journal).Keys.ToHashSet();
+
+    public AttachmentRecord? Find(ContentHash id) =>
+        journal.TryGetSetting(StoreKeys.Attachment + id, out var bytes) ? AttachmentRecord.Read(id, bytes.Span) : null;
+
+    public IReadOnlyList<AttachmentRecord> All() =>
+    [
+        .. journal.Settings(StoreKeys.Attachment)
+            .Select(setting =>
+                AttachmentRecord.Read(ContentHash.Parse(setting.Key.AsSpan(StoreKeys.Attachment.Length)), setting.Value.Span)).OfType<AttachmentRecord>(),
+    ];
+
+    public void Put(AttachmentRecord record) => Write(record.Id, record);
+
+    public void Remove(ContentHash id) => Write(id, null);
+
+    /// <summary>Returns the bytes that were downloaded for an object and are still stored, including files that the object no longer refers to.</summary>
+    public long FetchedBytesOf(ContentHash obj)
+    {
+        if (_bytesByObject is not null) return _bytesByObject.GetValueOrDefault(obj);
+        var all = All();
+        _bytesByObject = [];
+        foreach (var record in all) AddToTotals(record, 1);
+        return FetchedBytesOf(obj);
+    }
+
+    /// <summary>Clears the cached bytes of each object, because other processes may have changed records.</summary>
+    public void ClearCache() => _bytesByObject = null;
+
+    /// <summary>Updates a record if it exists. Nothing is written if the record stays the same.</summary>
+    public void Change(ContentHash id, Func<AttachmentRecord, AttachmentRecord> change)
+    {
+        if (Find(id) is { } old && change(old) is var changed && changed != old) Put(changed);
+    }
+
+    /// <summary>Creates a peer's confirmation for the given day, with the peer's current restart count.</summary>
+    public PeerAnswer ConfirmationBy(KeyId peer, int day) => new(peer, day, Restarts: RestartsOf(peer));
+
+    /// <summary>
+    /// Returns how often a peer that this device stays connected to was seen to restart. Its answers from before the last restart are invalid.
+    /// </summary>
+    public int RestartsOf(KeyId peer) => journal.TryGetSetting(StoreKeys.AttachmentsPeer + peer, out var stored) ? BitConverter.ToInt32(stored.Span) : 0;
+
+    /// <summary>
+    /// Counts a restart if the peer's instance id is new. For a relay, the first id seen also counts, because earlier releases recorded no ids.
+    /// </summary>
+    public void CountRestart(NearPeer peer)
+    {
+        var (key, instance) = (StoreKeys.AttachmentsPeer + peer.Key, BitConverter.GetBytes(peer.Instance));
+        bool isKnown = journal.TryGetSetting(key, out var stored);
+        if (isKnown && stored.Span.EndsWith(instance)) return;
+        try
+        {
+            journal.PutSetting(key, (byte[])[.. BitConverter.GetBytes(isKnown || peer.IsRelay ? RestartsOf(peer.Key) + 1 : 0), .. instance]);
+        }
+        catch (JournalException)   // A device with a full store must still be able to ask its peers, in order to free space.
+        {
+        }
+    }
+
+    /// <summary>
+    /// Returns an unsaved record whose piece counts match the stored log. Returns null if the object is not stored, or is not an attachment.
+    /// </summary>
+    public AttachmentRecord? FromLog(ContentHash id, AttachmentRecord? old)
+    {
+        if (!journal.Contains(id, id) || (old?.Pieces ?? PiecesOf(id)) is not { } pieces) return null;
+        var log = journal.ReadLog(id);   // Read the log instead of its index, because building the index would hash every piece.
+        int entries = log.Start.Count + log.Rest.Count();
+        return entries == 0 ? null : (old ?? new(id)) with { Pieces = pieces, StoredPieces = entries - 1 };
+    }
+
+    /// <summary>Returns whether the id belongs to a stored object that is not an attachment. Anybody can write such an id into a reference.</summary>
+    public bool IsOtherObject(ContentHash id) => journal.Contains(id, id) && PiecesOf(id) is null;
+
+    private void Write(ContentHash id, AttachmentRecord? record)
+    {
+        var old = _bytesByObject is null ? null : Find(id);
+        if (record is null) journal.PutSetting(StoreKeys.Attachment + id, null);
+        else journal.PutSetting(StoreKeys.Attachment + id, record.ToBytes());
+        AddToTotals(old, -1);
+        AddToTotals(record, 1);
+    }
+
+    private void AddToTotals(AttachmentRecord? record, int sign)
+    {
+        if (_bytesByObject is null || record is null) return;
+        foreach (var obj in record.Referrers) _bytesByObject[obj] = _bytesByObject.GetValueOrDefault(obj) + sign * record.FetchedBytes;
+    }
+
+    private int? PiecesOf(ContentHash id)
+    {
+        if (AttachmentIndex.PiecesOf(journal, id) is { } indexed) return indexed;
+        if (!journal.TryReadPayload(id, id, out var create)) return null;
+        return LiteralReader.TryRead(create.Span, out var payload, out _) ? AttachmentPayloads.PieceCountOf(payload) : null;
+    }
+}

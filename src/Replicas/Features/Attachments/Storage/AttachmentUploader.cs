@@ -1,0 +1,193 @@
+using Hhs.Actors.Audiences;
+using Hhs.Actors.Journal;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Session;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Uploader of attachments. It offers them to peers, and reminds relays of referenced files so that the relays do not delete them.</summary>
+/// <remarks>
+/// An offer is also the only way to learn whether a peer has an attachment: a relay downloads a file that it lacks, and other peers answer yes or no.
+/// The stored answers are only hints for scheduling and display. Deletions and the "synced" status rely on <see cref="ConfirmCopyAsync"/> alone.
+/// </remarks>
+internal sealed class AttachmentUploader
+{
+    private readonly AttachmentManagerSetup _setup;
+    private readonly SerialQueue _queue;
+    private readonly AttachmentRecords _records;
+    private readonly ReferenceIndex _references;
+    private readonly EarliestTimer _planTimer;
+    private readonly PriorityQueue<(ContentHash Id, KeyId Peer), (bool CanWait, int Silences, int Pieces, long Number)> _due = new();
+    // The offers that are queued or running.
+    private readonly Dictionary<(ContentHash Id, KeyId Peer), TaskCompletionSource<TransferOutcome>> _planned = [];
+    private readonly Dictionary<KeyId, int> _timeouts = [];   // The number of consecutive timeouts of each peer.
+    private readonly HashSet<KeyId> _backingOff = [];   // Peers that have timed out since all offers were last scheduled. Their offers are skipped.
+    private readonly HashSet<KeyId> _reminding = [];
+    private long _sequence;
+    private int _running;
+
+    public AttachmentUploader(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records, ReferenceIndex references)
+    {
+        (_setup, _queue, _records, _references) = (setup, queue, records, references);
+        _planTimer = new(queue, () => queue.Start(PlanAllAsync()));
+    }
+
+    /// <summary>Whether all references have been scanned, so that reminders will not omit any file.</summary>
+    public bool MayRemind { get; set; }
+
+    public bool IsPlanned(ContentHash id, KeyId peer) => _planned.ContainsKey((id, peer));
+
+    /// <summary>Schedules the due offers and reminders for all attachments, after a delay.</summary>
+    public void PlanAll(TimeSpan after) => _planTimer.Set(after);
+
+    /// <summary>Queues the due offers of the given attachments to the peers that this device stays connected to, and returns those peers.</summary>
+    public async Task<IReadOnlyList<NearPeer>> PlanAsync(Func<IEnumerable<AttachmentRecord>> records)
+    {
+        var persistent = await _queue.Resume(PersistentPeersAsync());
+        if (persistent.Count == 0) return persistent;
+        var restarts = persistent.DistinctBy(peer => peer.Key).ToDictionary(peer => peer.Key, peer => _records.RestartsOf(peer.Key));
+        var due = records().Where(record => record is { IsComplete: true, StoredPieces: > 0, UnreferencedScans: 0 } && persistent.Any(IsDue(record))).ToList();
+        var peersOf = await _queue.Resume(PeersAsync(due, persistent));
+        foreach (var record in due) foreach (var peer in peersOf(record).Where(IsDue(record))) _ = Plan(record, peer.Key, isUrgent: false);
+        return persistent;
+
+        Func<NearPeer, bool> IsDue(AttachmentRecord record) => peer => restarts.TryGetValue(peer.Key, out int count) && !IsAnswerValid(record, peer, count);
+    }
+
+    /// <summary>
+    /// Returns a function that gives the connected peers that may download an attachment, or have confirmed it before. See <see cref="AttachmentAudience"/>.
+    /// </summary>
+    public async Task<Func<AttachmentRecord,
+    IEnumerable<NearPeer>>> PeersAsync(IReadOnlyList<AttachmentRecord> records, IReadOnlyList<NearPeer>? persistent = null)
+    {
+        persistent ??= await _queue.Resume(PersistentPeersAsync());
+        bool isForAll = records.Any(record => record.Referrers.Count == 0) && !AttachmentAudience.HasAllowLists(_setup.Journal);
+        var syncing = new Dictionary<ContentHash, IReadOnlyList<NearPeer>>();
+        foreach (var obj in records.SelectMany(record => record.Referrers).Distinct())
+            syncing[obj] = await _queue.Resume(_setup.Peers.PeersAsync(obj, _queue.Stopping));
+        return record => record.Referrers.SelectMany(obj => syncing[obj])
+            .Concat(persistent.Where(peer => (isForAll && record.Referrers.Count == 0) || record.AnswerOf(peer.Key) is { HasAll: true }));
+    }
+
+    /// <summary>
+    /// Asks the given peers now whether one of them has a complete copy. It asks every relay, and other peers until one confirms, up to eight peers in all.
+    /// </summary>
+    /// <returns>The combined result. If a relay timed out or had no space, that is the outcome, even if another peer has a copy.</returns>
+    public async Task<Transfer> ConfirmCopyAsync(AttachmentRecord record, IEnumerable<NearPeer> peers, bool isUrgent = true)
+    {
+        var (isFound, relayOutcome) = (false, default(TransferOutcome?));
+        var likeliestFirst = peers.DistinctBy(peer => peer.Key).OrderByDescending(peer => (peer.IsRelay, record.AnswerOf(peer.Key) is { HasAll: true }));
+        foreach (var peer in likeliestFirst.Take(PeersMax).TakeWhile(peer => peer.IsRelay || !isFound))
+        {
+            // A full relay is not asked again too soon, because it downloads part of the file before it declines.
+            bool isFull = record.AnswerOf(peer.Key) is { IsFull: true } && IsAnswerValid(record, peer, _records.RestartsOf(peer.Key));
+            var outcome = isFull ? TransferOutcome.Declined : await _queue.Resume(Plan(record, peer.Key, isUrgent));
+            isFound |= outcome == TransferOutcome.Whole;
+            if (peer.IsRelay && outcome is TransferOutcome.Silent or TransferOutcome.Declined) relayOutcome = outcome;
+        }
+        return new(relayOutcome ?? (isFound ? TransferOutcome.Whole : TransferOutcome.No), isFound);
+    }
+
+    /// <summary>Returns the peers that this device stays connected to, and records which of them have restarted.</summary>
+    public async Task<IReadOnlyList<NearPeer>> PersistentPeersAsync()
+    {
+        var persistent = await _queue.Resume(_setup.Peers.PeersAsync(null, _queue.Stopping));
+        foreach (var sessions in persistent.GroupBy(peer => peer.Key)) _records.CountRestart(sessions.MaxBy(peer => peer.Instance)!);
+        return persistent;
+    }
+
+    // Returns whether a peer's stored answer is still valid. A relay's answer ends with a restart, because the relay may have lost its disk.
+    // Other peers download missing files by themselves.
+    private bool IsAnswerValid(AttachmentRecord record, NearPeer peer, int restarts) =>
+        record.AnswerOf(peer.Key) is { } answer && !answer.IsExpired(record.Id, _setup.Today) && (answer.Restarts == restarts || !peer.IsRelay);
+
+    private async Task PlanAllAsync()
+    {
+        _backingOff.Clear();
+        var persistent = (await _queue.Resume(PlanAsync(_records.All))).Select(peer => peer.Key).ToList();
+        foreach (var peer in _timeouts.Keys.Except(persistent).ToList()) _timeouts.Remove(peer);
+        foreach (var peer in persistent) if (MayRemind && _reminding.Add(peer)) _queue.Start(RemindAsync(peer));
+    }
+
+    private Task<TransferOutcome> Plan(AttachmentRecord record, KeyId peer, bool isUrgent)
+    {
+        if (_planned.TryGetValue((record.Id, peer), out var answer)) return answer.Task;
+        _planned[(record.Id, peer)] = answer = new();
+        _due.Enqueue((record.Id, peer), (!isUrgent, _timeouts.GetValueOrDefault(peer), record.StoredPieces, _sequence++));
+        if (_due.Count == 1 || isUrgent) _queue.Post(StartDue);
+        return answer.Task;
+    }
+
+    // Urgent offers have extra slots, because three video uploads can take hours.
+    private void StartDue()
+    {
+        while (_due.TryPeek(out var offer, out var order) && _running < (order.CanWait ? ConcurrencyMax : 2 * ConcurrencyMax))
+        {
+            _due.Dequeue();
+            _running++;
+            _queue.Start(OfferAsync(offer.Id, offer.Peer));
+        }
+    }
+
+    private async Task OfferAsync(ContentHash id, KeyId peer)
+    {
+        var outcome = TransferOutcome.Silent;
+        try
+        {
+            await _queue.Pause(TimeSpan.Zero);
+            if (_backingOff.Contains(peer)) return;
+            var answer = _records.ConfirmationBy(peer, _setup.Today);
+            outcome = (await _queue.Resume(_setup.Peers.OfferAsync(id, peer, _queue.Stopping))).Outcome;
+            if (outcome != TransferOutcome.Silent) _records.Change(id, record => record.With(answer, outcome));
+        }
+        finally
+        {
+            if (outcome == TransferOutcome.Silent) BackOff(peer);
+            else _timeouts.Remove(peer);
+            _planned.Remove((id, peer), out var asked);
+            asked!.SetResult(outcome);
+            _running--;
+            StartDue();
+        }
+    }
+
+    private void BackOff(KeyId peer)
+    {
+        if (!_backingOff.Add(peer)) return;
+        int timeouts = _timeouts[peer] = _timeouts.GetValueOrDefault(peer) + 1;
+        PlanAll(TimeSpan.FromMinutes(Math.Min(timeouts, BackOffMinutesMax)));
+    }
+
+    // Reminds a peer of the referenced files that are incomplete locally. Complete files are offered instead.
+    // The store has one date for each peer and nothing for each reference, because thousands of references may point to files that do not exist.
+    private async Task RemindAsync(KeyId peer)
+    {
+        try
+        {
+            var (key, today) = (StoreKeys.AttachmentsReminded + peer, _setup.Today);
+            int? last = _setup.Journal.TryGetSetting(key, out var day) && day.Length == sizeof(int) ? BitConverter.ToInt32(day.Span) : null;
+            if (last == today || _references.All.All(obj => obj.References.Count == 0)) return;
+            // The first time, remind the peer of all files that are too large for automatic download, because no transfer will count as a use of them.
+            var due = _references.All.Where(obj => !IsDeniedTo(obj.Id, peer)).SelectMany(obj => obj.References)
+                .Where(file => last is { } before ? PeerAnswer.HasCheckDayBetween(file.Key, before, today) : file.Value > _setup.Settings.FetchMax);
+            foreach (var id in due.Select(file => file.Key).Distinct().ToList().Where(id => _records.Find(id) is not { IsComplete: true }))
+            {
+                if (await _queue.Resume(_setup.Peers.RemindAsync(id, peer, _queue.Stopping))) continue;
+                BackOff(peer);
+                return;
+            }
+            _setup.Journal.PutSetting(key, BitConverter.GetBytes(today));
+        }
+        finally
+        {
+            _reminding.Remove(peer);
+        }
+    }
+
+    private bool IsDeniedTo(ContentHash obj, KeyId peer) =>
+        _setup.Journal.TryGetSetting(StoreKeys.Audience + obj, out var text) && Audience.Read(text.Span) is Audience.Keys(var keys) && !keys.Contains(peer);
+
+    private const int ConcurrencyMax = 3;
+    private const int PeersMax = 8;
+    private const int BackOffMinutesMax = 10;
+}

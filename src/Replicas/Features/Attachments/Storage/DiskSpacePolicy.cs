@@ -1,0 +1,96 @@
+using Hhs.Model.Types.Attachments;
+using Hhs.Protocols.Session;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Disk space policy: decides whether automatic downloads fit, and which attachments are evicted. It never evicts the only copy.</summary>
+/// <param name="setup">The manager's dependencies.</param>
+/// <param name="queue">The manager's serial queue.</param>
+/// <param name="records">The stored attachment records.</param>
+/// <param name="downloads">Knows which attachments are being read.</param>
+/// <param name="references">Knows which objects refer to an attachment.</param>
+/// <param name="uploader">Asks peers whether they have a copy.</param>
+/// <param name="onEvicted">Called after attachments were evicted.</param>
+internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records,
+    DownloadQueue downloads, ReferenceIndex references, AttachmentUploader uploader, Action onEvicted)
+{
+    // Attachments evicted since the last daily scan. Downloading them again would only evict others.
+    private readonly HashSet<ContentHash> _evicted = [];
+    private TimeSpan? _pausedUntil;
+    private Task _eviction = Task.CompletedTask;
+
+    /// <summary>Returns a predicate that tells whether an automatic download fits on the disk, in addition to the given bytes of running downloads.</summary>
+    public Func<PendingDownload, bool> SpaceCheck(long inFlightBytes)
+    {
+        if (queue.Now < _pausedUntil) return _ => false;
+        var free = new Lazy<long?>(setup.FreeBytes, LazyThreadSafetyMode.None);
+        return download => !_evicted.Contains(download.Id) && !(free.Value - inFlightBytes - download.Size < setup.Settings.FreeMin);
+    }
+
+    /// <summary>
+    /// Pauses automatic downloads and evicts attachments after the store has refused a write. In a browser, that is the only sign of a full disk.
+    /// </summary>
+    public void OnWriteRefused()
+    {
+        if (queue.Now < _pausedUntil) return;
+        _pausedUntil = queue.Now + RetryDelay;
+        queue.Start(QueueEvictionAsync(() => BytesToFreeAfterRefusal));
+    }
+
+    /// <summary>Does the daily check: allows evicted attachments to be downloaded again, and evicts attachments if space is low.</summary>
+    public Task CheckDailyAsync()
+    {
+        _evicted.Clear();
+        return MakeSpaceAsync(0);
+    }
+
+    /// <summary>
+    /// Evicts attachments until the given bytes fit with half of the reserve left.
+    /// Downloads stop at the full reserve, so downloads and evictions do not alternate.
+    /// </summary>
+    public Task MakeSpaceAsync(long bytes) => QueueEvictionAsync(() => setup.Settings.FreeMin / 2 + bytes - setup.FreeBytes() ?? 0);
+
+    private Task QueueEvictionAsync(Func<long> bytesNeeded) => bytesNeeded() <= 0 ? Task.CompletedTask : _eviction = EvictAsync(_eviction, bytesNeeded);
+
+    private async Task EvictAsync(Task before, Func<long> bytesNeeded)
+    {
+        await queue.Resume(Task.WhenAny(before));
+        long left = bytesNeeded(), initiallyNeeded = left;
+        var peers = (await queue.Resume(setup.Peers.PeersAsync(null, queue.Stopping))).Where(Outranks).ToList();
+        if (peers.Count > 0) await queue.Resume(references.TryScanOwnAsync());
+        foreach (var record in records.All().Where(record => record is { IsComplete: true, StoredPieces: > 0 }).OrderBy(record => record.LastUsed))
+        {
+            if (left <= 0 || peers.Count == 0) break;
+            if (setup.IsHosted(record.Id) || !await queue.Resume(HasRetainedCopyAsync(record, peers)) || downloads.IsOpen(record.Id)) continue;
+            await queue.Resume(setup.DropAsync(record.Id));
+            _evicted.Add(record.Id);
+            records.Remove(record.Id);
+            left -= (long)record.StoredPieces * PieceCodec.Bytes;
+        }
+        if (left < initiallyNeeded) onEvicted();
+    }
+
+    // Returns whether a peer has a copy and will retain it. A peer retains a file while one of its objects refers to it, so the peer must sync
+    // every local object that does. For an unreferenced file only a relay counts, because it retains such a file longer than this device would.
+    private async Task<bool> HasRetainedCopyAsync(AttachmentRecord record, List<NearPeer> peers)
+    {
+        var referrers = references.ReferrersOf(record);
+        var holders = peers.FindAll(peer => record.AnswerOf(peer.Key) is { HasAll: true } && (referrers.Count > 0 || peer.IsRelay));
+        foreach (var obj in referrers.TakeWhile(_ => holders.Count > 0))
+        {
+            var syncing = await queue.Resume(setup.Peers.SyncingPeersAsync(obj, queue.Stopping));
+            holders = await queue.Resume(references.RetainingPeersAsync(obj, holders.IntersectBy(syncing, peer => peer.Key)));
+        }
+        if (downloads.IsOpen(record.Id) || !(await queue.Resume(uploader.ConfirmCopyAsync(record, holders))).PeerHasAll) return false;
+        await queue.Resume(references.TryScanOwnAsync());   // The reference may have moved to another object in the meantime.
+        return references.ReferrersOf(record).SetEquals(referrers);
+    }
+
+    // Files are evicted only in favour of a higher-ranking peer. Without this total order, two full devices could each delete their copy at the same time.
+    private bool Outranks(NearPeer peer) => peer.Rank == setup.Rank ? peer.Key > setup.Identity.KeyId : peer.Rank > setup.Rank;
+
+    /// <summary>How long automatic downloads pause when there is no disk space.</summary>
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
+
+    private const long BytesToFreeAfterRefusal = 32 << 20;
+}

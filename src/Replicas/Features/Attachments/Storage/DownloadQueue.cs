@@ -1,0 +1,180 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Identity;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Download queue: the attachments that are missing on this device, and the order in which they are fetched.</summary>
+/// <param name="setup">The manager's dependencies.</param>
+/// <param name="records">The attachment records, which tell how many bytes were downloaded for each object.</param>
+/// <param name="onChanged">Called when another download may be due.</param>
+internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentRecords records, Action onChanged)
+{
+    private readonly Dictionary<ContentHash, PendingDownload> _downloads = [];
+    private readonly Dictionary<ContentHash, int> _readers = [];
+    private long? _lastProgress;   // Timestamp of the last piece of an open attachment that arrived while other readers may have been queued behind it.
+
+    public IReadOnlyCollection<PendingDownload> All => _downloads.Values;
+
+    public PendingDownload? Find(ContentHash id) => _downloads.GetValueOrDefault(id);
+
+    public bool IsOpen(ContentHash id) => _readers.ContainsKey(id);
+
+    /// <summary>Registers an object's reference to an attachment that is incomplete on this device.</summary>
+    public void AddReference(ScannedObject referrer, ContentHash id, long size, DownloadBatch batch)
+    {
+        if (size == 0) return;   // An empty file needs no download.
+        var download = GetOrAdd(id, batch);
+        if (size <= setup.Settings.FetchMax) download.SmallSize = Math.Max(download.SmallSize ?? 0, size);
+        if (!download.Referrers.Contains(referrer))
+        {
+            download.Referrers.Add(referrer);
+            download.HasNewPeer = true;
+        }
+        onChanged();
+    }
+
+    public void RemoveReference(ScannedObject referrer, ContentHash id)
+    {
+        if (Find(id) is not { } download) return;
+        download.Referrers.Remove(referrer);
+        if (download.Referrers.Count == 0) download.SmallSize = download.RequestedSize = null;
+        CancelIfUnneeded(download);
+    }
+
+    /// <summary>Registers a reader of an attachment.</summary>
+    public void Open(ContentHash id) => _readers[id] = _readers.GetValueOrDefault(id) + 1;
+
+    /// <summary>Gives top priority to an incomplete attachment that a reader has opened, and ends its back-off.</summary>
+    public PendingDownload Prioritize(ContentHash id, long size)
+    {
+        var download = GetOrAdd(id, new());
+        if (!download.IsOpen && download.Running is null) download.AskedPeers.Clear();
+        if (!download.IsOpen) (download.BackOffUntil, download.FailedRounds, download.FailedRequests) = (null, 0, 0);
+        download.OpenSize = Math.Max(download.OpenSize ?? 0, size);
+        onChanged();
+        return download;
+    }
+
+    /// <summary>
+    /// Registers a peer's request for an attachment. Returns the download if this request starts the download of a large file, or else null.
+    /// </summary>
+    /// <remarks>
+    /// Offers, reminders and downloads begin with the same message, so only a quickly repeated request shows that the peer has found the file nowhere.
+    /// If part of the file is stored locally, one request is enough, because the peer then waits for the rest and does not ask again.
+    /// </remarks>
+    public PendingDownload? OnPeerRequested(ContentHash id, long peer)
+    {
+        if (Find(id) is not { SmallSize: null, Referrers.Count: > 0 } download || download.Requesters.Contains(peer)) return null;
+        bool isRepeated = download.Requests.Any(last => last.Peer == peer && setup.Time.GetElapsedTime(last.Timestamp) < RepeatWindow);
+        download.Requests = [.. download.Requests.TakeLast(RequestersMax), (peer, setup.Time.GetTimestamp())];
+        if (!isRepeated && records.Find(id) is null) return null;
+        (download.Requesters, download.HasNewPeer) = ([.. download.Requesters.TakeLast(RequestersMax), peer], true);
+        onChanged();
+        if (download.RequestedSize is not null) return null;
+        (download.RequestedSize, download.BackOffUntil, download.FailedRounds) = (download.Referrers.Max(obj => obj.References.GetValueOrDefault(id)), null, 0);
+        download.AskedPeers.Clear();
+        return download;
+    }
+
+    /// <summary>Returns the first 64 bits of a peer's key id. Events between cluster nodes have only one number to identify the requesting peer.</summary>
+    public static long TagOf(KeyId peer) => BitConverter.ToInt64(peer.Hash.ToBytes());
+
+    /// <summary>Checks whether more bytes of a download were stored, and records the progress.</summary>
+    public void CheckProgress(PendingDownload download)
+    {
+        long before = download.StoredBytes;
+        try
+        {
+            download.StoredBytes = setup.Journal.BytesOf(download.Id);
+        }
+        catch (JournalException)   // The store's database server is unreachable, so no pieces are being stored.
+        {
+        }
+        if (download.StoredBytes <= before) return;
+        (download.Unanswered, download.IsStalled) = (null, false);
+        if (download.IsOpen && _readers.Count > AttachmentDownloader.ConcurrencyMax) _lastProgress = setup.Time.GetTimestamp();
+    }
+
+    /// <summary>
+    /// Implements <see cref="IAttachmentManager.QueueIdleTimeAsync"/>.
+    /// An attachment that all peers have refused for about a minute no longer counts as queued.
+    /// </summary>
+    public TimeSpan QueueIdleTime(ContentHash id)
+    {
+        foreach (var open in _readers.Keys.Select(Find).OfType<PendingDownload>()) CheckProgress(open);
+        return _lastProgress is { } moved && Find(id) is not { FailedRounds: > QueuedRoundsMax } ? setup.Time.GetElapsedTime(moved) : TimeSpan.MaxValue;
+    }
+
+    public void Close(ContentHash id)
+    {
+        if (Find(id) is { } read) CheckProgress(read);
+        if (--_readers[id] > 0) return;
+        _readers.Remove(id);
+        if (Find(id) is not { } download) return;
+        download.OpenSize = null;
+        CancelIfUnneeded(download);
+    }
+
+    /// <summary>Removes a download because the attachment is complete, is being added locally, or is not an attachment.</summary>
+    public void Remove(ContentHash id) => _downloads.Remove(id);
+
+    /// <summary>Makes every download ask the given peers again, whatever they answered before. Call it when the peers have joined.</summary>
+    public void AskAgain(IReadOnlyCollection<KeyId> peers)
+    {
+        foreach (var download in _downloads.Values)
+        {
+            download.AskedPeers.RemoveAll(peers.Contains);
+            download.HasNewPeer = true;
+        }
+        onChanged();
+    }
+
+    /// <summary>Stops the automatic downloads that exceed a changed size limit. If the limit has risen, the next scan adds the files that now fit.</summary>
+    public void ApplyFetchMax()
+    {
+        foreach (var download in _downloads.Values.Where(download => download.SmallSize > setup.Settings.FetchMax).ToList())
+        {
+            download.SmallSize = null;
+            CancelIfUnneeded(download);
+        }
+    }
+
+    /// <summary>Returns the next download to start, or null. It prefers the highest priority, then the fewest failures, then the smallest file.</summary>
+    public PendingDownload? Next(Func<PendingDownload, bool> hasSpace)
+    {
+        PendingDownload? next = null;
+        foreach (var download in _downloads.Values)
+        {
+            if (!download.IsDue || download.Running is not null || (next is not null && RankOf(download).CompareTo(RankOf(next)) >= 0)) continue;
+            if (download.IsOpen || (IsAutomatic(download) && hasSpace(download))) next = download;
+        }
+        return next;
+
+        static (int, int, int, long) RankOf(PendingDownload download) =>
+            (-download.Priority, download.Batch.FailedRequests, download.FailedRequests, download.Size);
+    }
+
+    /// <summary>
+    /// Returns whether the file is small or requested by a peer, and fits the quota of an object that refers to it. Only downloaded bytes use up a quota.
+    /// </summary>
+    public bool IsAutomatic(PendingDownload download)
+    {
+        // Large files may use only four fifths of the quota, so that videos leave space for photos.
+        long quota = download.SmallSize is null ? setup.Settings.ObjectBytesMax / 5 * 4 : setup.Settings.ObjectBytesMax;
+        return (download.SmallSize ?? download.RequestedSize) is { } size && download.Referrers.Exists(obj => records.FetchedBytesOf(obj.Id) + size <= quota);
+    }
+
+    private PendingDownload GetOrAdd(ContentHash id, DownloadBatch batch) =>
+        _downloads.TryGetValue(id, out var download) ? download : _downloads[id] = new(id, batch);
+
+    private void CancelIfUnneeded(PendingDownload download)
+    {
+        if (download.Size == 0) download.Running?.Cancel();
+        if (download is { IsOpen: false, Referrers.Count: 0 }) _downloads.Remove(download.Id);
+    }
+
+    private const int RequestersMax = 16;
+    private const int QueuedRoundsMax = 12;
+    // A waiting reader repeats its request within 35 seconds. Other downloads soon back off to 60 seconds or more.
+    private static readonly TimeSpan RepeatWindow = TimeSpan.FromSeconds(45);
+}

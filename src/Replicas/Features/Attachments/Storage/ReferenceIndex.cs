@@ -1,0 +1,189 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Protocols.Session;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>In-memory index of the attachments that each object refers to. It is rebuilt from the marked objects at each start.</summary>
+/// <param name="setup">The manager's dependencies.</param>
+/// <param name="queue">The manager's serial queue.</param>
+/// <param name="records">The stored attachment records.</param>
+/// <param name="downloads">The download queue, which is notified of added and removed references.</param>
+internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records, DownloadQueue downloads)
+{
+    private readonly Dictionary<ContentHash, ScannedObject> _objects = [];
+    private Task _lastScan = Task.CompletedTask;
+
+    /// <summary>This device's own objects that have been scanned.</summary>
+    public IReadOnlyCollection<ScannedObject> All => _objects.Values;
+
+    /// <summary>This device's own objects that may refer to attachments. Objects that it only hosts as a relay are excluded.</summary>
+    public IReadOnlyList<ContentHash> OwnMarked => [.. ReferenceMarkers.MarkedObjects(setup.Journal).Union(_objects.Keys).Where(id => !setup.IsOnlyHosted(id))];
+
+    /// <summary>Called with the stored attachments that have gained a reference.</summary>
+    public required Action<IReadOnlyList<ContentHash>> OnReferenced { get; init; }
+
+    public ScannedObject? Find(ContentHash id) => _objects.GetValueOrDefault(id);
+
+    public bool IsReferenced(ContentHash attachment) => _objects.Values.Any(obj => obj.References.ContainsKey(attachment));
+
+    /// <summary>
+    /// Returns the objects that refer to an attachment. An object that could not be read in full counts if it has ever referred to the attachment.
+    /// </summary>
+    public HashSet<ContentHash> ReferrersOf(AttachmentRecord record) =>
+        [.. _objects.Values.Where(obj =>
+            obj.References.ContainsKey(record.Id) || (!obj.IsFullyRead && record.Referrers.Contains(obj.Id))).Select(obj => obj.Id)];
+
+    /// <summary>
+    /// Filters an object's peers to those that retain its attachments. A peer that stores a private object without its key sees no references.
+    /// </summary>
+    /// <remarks>A relay always counts, because devices remind it of the files.</remarks>
+    public async Task<List<NearPeer>> RetainingPeersAsync(ContentHash id, IEnumerable<NearPeer> peers)
+    {
+        List<NearPeer> all = [.. peers];
+        if (all.TrueForAll(peer => peer.IsRelay) || !PrivateObjects.IsPrivate(setup.Journal, id)) return all;
+        var readers = (await queue.Resume(new ObjectHandle(setup.Objects, id).AllPeopleAsync(queue.Stopping))).Keys();
+        return all.FindAll(peer => peer.IsRelay || readers.Contains(peer.Key));
+    }
+
+    /// <summary>
+    /// Scans this device's changed objects, and ignores failures. A full store refuses to update records, but the references are still read.
+    /// </summary>
+    public Task TryScanOwnAsync() => Task.WhenAny(ScanIfChangedAsync(OwnMarked, new(queue, isAwaited: true)));
+
+    /// <summary>Scans an object's changes since its last scan.</summary>
+    public Task<NamingMessages.Naming> ScanChangesAsync(ContentHash id) => QueueScanAsync(id, obj => new(obj.Version, [], InFull: false));
+
+    /// <summary>Scans a whole object.</summary>
+    public Task<NamingMessages.Naming> ScanAsync(ContentHash id, IReadOnlyList<ContentHash> searchedIds, bool inFull = false) =>
+        QueueScanAsync(id, _ => new(null, searchedIds, inFull));
+
+    /// <summary>Scans each of the given objects in full, unless its entry count is the same as at its last complete scan.</summary>
+    public async Task ScanIfChangedAsync(IReadOnlyList<ContentHash> ids, ScanThrottle throttle)
+    {
+        var counts = setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
+        var failed = Task.CompletedTask;
+        foreach (var id in ids)
+        {
+            if (counts.TryGetValue(id, out long count) && Find(id)?.EntryCount == count) continue;
+            var scan = ScanAsync(id, []);
+            await queue.Resume(Task.WhenAny(scan));
+            if (!scan.IsCompletedSuccessfully)
+            {
+                failed = scan;   // The failure is thrown after the other objects were scanned.
+                continue;
+            }
+            var scanResult = await queue.Resume(scan);
+            if (scanResult.IsWhole && Find(id) is { } obj) obj.EntryCount = count;
+            await throttle.AfterWork(scanResult.Work);
+        }
+        await queue.Resume(failed);
+    }
+
+    /// <summary>Makes the next scan read every object in full. Call it when the settings have changed, or attachments were deleted.</summary>
+    public void Invalidate()
+    {
+        foreach (var obj in _objects.Values) (obj.Version, obj.EntryCount) = (null, null);
+    }
+
+    /// <summary>Scans an object without updating the index, so that nothing is downloaded for it.</summary>
+    public Task<NamingMessages.Naming> ScanWithoutIndexingAsync(ContentHash id, IReadOnlyList<ContentHash> searchedIds) =>
+        ReadAsync(id, new(null, searchedIds, InFull: false));
+
+    // Runs scans one after another, so that an earlier result cannot overwrite a later one.
+    private Task<NamingMessages.Naming> QueueScanAsync(ContentHash id, Func<ScannedObject, NamingMessages.GetNamed> query)
+    {
+        var scan = RunScanAsync(_lastScan);
+        _lastScan = scan;
+        return scan;
+
+        async Task<NamingMessages.Naming> RunScanAsync(Task before)
+        {
+            await queue.Resume(Task.WhenAny(before));
+            if (!_objects.TryGetValue(id, out var obj)) _objects.Add(id, obj = new(id));
+            (obj.IsFullyRead, obj.EntryCount) = (false, null);   // Reset these first, so that they stay reset if the scan fails.
+            var scanResult = await queue.Resume(ReadAsync(id, query(obj)));
+            ApplyResult(obj, scanResult);
+            if (obj.References.Count > 0) ReferenceMarkers.Set(setup.Journal, id);
+            else if (!ReferenceMarkers.Has(setup.Journal, id)) _objects.Remove(id);
+            return scanResult;
+        }
+    }
+
+    private void ApplyResult(ScannedObject obj, NamingMessages.Naming scanResult)
+    {
+        var (before, found) = (obj.References, SizesIn(scanResult));
+        if (scanResult.IsAll)
+        {
+            foreach (var id in before.Keys.Where(id => !found.ContainsKey(id))) downloads.RemoveReference(obj, id);
+            obj.References = [];
+        }
+        var batch = new DownloadBatch();
+        var referenced = new List<AttachmentRecord>();
+        foreach (var (id, size) in found)
+        {
+            if (obj.References.TryGetValue(id, out long known) && ChooseSize(known, size) == known) continue;
+            obj.References[id] = size;
+            var record = records.Find(id);
+            if (record is not null && (record.UnreferencedScans > 0 || !record.Referrers.Contains(obj.Id))) referenced.Add(record);
+            if (record is { IsComplete: true } or { Pieces: null }) continue;
+            downloads.AddReference(obj, id, size, batch);
+        }
+        // Write the records last, because a full store refuses them. The version then stays null, and the next scan reads the whole object.
+        obj.Version = null;
+        foreach (var record in referenced) records.Put(record with { UnreferencedScans = 0, Referrers = [.. record.Referrers.Union([obj.Id])] });
+        (obj.Version, obj.IsFullyRead) = (scanResult.Version, scanResult.IsWhole);
+        if (referenced.Count > 0) OnReferenced(referenced.ConvertAll(record => record.Id));
+    }
+
+    private Dictionary<ContentHash, long> SizesIn(NamingMessages.Naming scanResult)
+    {
+        var sizes = new Dictionary<ContentHash, long>();
+        foreach (var (id, size) in scanResult.Ids.Zip(scanResult.Sizes)) sizes[id] = sizes.TryGetValue(id, out long other) ? ChooseSize(other, size) : size;
+        return sizes;
+    }
+
+    // Chooses between two claimed sizes, so that a second reference with a wrong size cannot prevent the automatic download.
+    private long ChooseSize(long one, long other) => Math.Max(one, other) <= setup.Settings.FetchMax ? Math.Max(one, other) : Math.Min(one, other);
+
+    private async Task<NamingMessages.Naming> ReadAsync(ContentHash id, NamingMessages.GetNamed get)
+    {
+        var (part, finder) = (new StoredPart(setup.Journal, id), new ReferenceFinder(get.Sought));
+        bool isWhole = false;
+        if (part.Terms is not null) SearchPartialCopy(part, finder);
+        else if (!setup.Journal.Contains(id, id)) isWhole = true;   // The object was deleted.
+        else
+        {
+            try
+            {
+                var answer = await queue.Resume(setup.Objects.AskAsync<ObjectProtocol.Answered>(id, new ObjectProtocol.Ask(get), queue.Stopping));
+                return (NamingMessages.Naming)answer.Value;
+            }
+            catch (HhsException unknown) when (unknown.Why.Code == RejectCode.Unsupported)
+            {
+                await queue.Resume(StoreSearch.SearchLogAsync(setup.Journal, id, finder, new(queue, isAwaited: true)));
+                isWhole = !PrivateObjects.IsPrivate(setup.Journal, id);
+            }
+            catch (HhsException denied) when (denied.Why == LocalObject.NoReadAccess || !IsReadable(id))
+            {
+                // The object cannot be decrypted, so the result is empty and marked as incomplete.
+            }
+        }
+        return NamingMessages.Naming.Of(finder, isWhole, get.InFull);
+    }
+
+    // A private object whose invitation was refused throws a different error, so check for that stored refusal too.
+    private bool IsReadable(ContentHash id) => !setup.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out _);
+
+    private static void SearchPartialCopy(StoredPart part, ReferenceFinder finder)
+    {
+        if (part.Read() is not var (state, since)) return;
+        foreach (var range in state.Ranges) finder.SearchItems(new(range.Collection, IsKeyed: false, () => range.Items), range.Items);
+        foreach (var (entry, _) in since) finder.SearchPayload(JsonText.Write(entry.Payload));
+    }
+}

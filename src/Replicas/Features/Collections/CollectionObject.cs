@@ -1,0 +1,174 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>A collection's reference to the object that stores it. It opens the object by name on first use, and follows the name after a join.</summary>
+/// <remarks>It holds no replica and no items. Commands and queries pass through it to the <see cref="ObjectHandle"/> that currently has the name.</remarks>
+/// <param name="name">The local name.</param>
+/// <param name="typeId">The type that the object must have.</param>
+/// <param name="create">Builds the payload of a new object's create entry from a seed.</param>
+/// <param name="objects">Finds objects by name or invitation.</param>
+/// <param name="isPrivate">True if the object must be end-to-end encrypted.</param>
+internal sealed class CollectionObject(string name, string typeId, Func<string, Literal.Map> create, INamedObjects objects, bool isPrivate = false)
+{
+    private readonly SemaphoreSlim _writeOrder = new(1, 1);
+    private NameBinding? _target;
+    private ObjectHandle? _privateHandle;
+
+    /// <summary>Builds the error text for a join that would hide local data, given the count. If it is null, the text for items is used.</summary>
+    public Func<int, string>? DescribeHiddenData { get; init; }
+
+    public async Task<ObjectHandle> OpenAsync(CancellationToken cancel) => RestrictToPrivate((await TargetAsync(cancel).ConfigureAwait(false)).Current.Object);
+
+    public async Task<T> AskAsync<T>(IObjectQuery query, CancellationToken cancel) =>
+        await (await OpenAsync(cancel).ConfigureAwait(false)).AskAsync<T>(query, null, cancel).ConfigureAwait(false);
+
+    /// <summary>Awaits a query. Returns the default value if a joined object has not arrived yet, or if this device has no key for the object.</summary>
+    public static async Task<T?> OrDefaultAsync<T>(Task<T> query)
+    {
+        try
+        {
+            return await query.ConfigureAwait(false);
+        }
+        catch (HhsException notReady) when (notReady is ObjectNotHereException || notReady.Why == LocalObject.NoReadAccess)
+        {
+            return default;
+        }
+    }
+
+    public async Task ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
+        await (await OpenAsync(cancel).ConfigureAwait(false)).ApplyAsync(command, cancel).ConfigureAwait(false);
+
+    /// <summary>Starts writes in call order, even if they must wait for the object to open and the caller does not await them.</summary>
+    /// <returns>The task of the started write.</returns>
+    public async Task<TWrite> InOrderAsync<TWrite>(Func<Task<TWrite>> begin, CancellationToken cancel) where TWrite : Task
+    {
+        await _writeOrder.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            return await begin().ConfigureAwait(false);
+        }
+        finally
+        {
+            _writeOrder.Release();
+        }
+    }
+
+    /// <summary>
+    /// Writes an operation. Returns false if it is refused for the reason <paramref name="expectedRefusal"/>, and throws for any other reason.
+    /// </summary>
+    public async Task<bool> TryApplyAsync(IObjectCommand command, Reject expectedRefusal, CancellationToken cancel)
+    {
+        try
+        {
+            await ApplyAsync(command, cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (HhsException refused) when (refused.Why == expectedRefusal)
+        {
+            return false;
+        }
+    }
+
+    public async Task<string> InviteAsync(CancellationToken cancel) =>
+        await (await OpenAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
+
+    /// <summary>Gives the name to the object of an invitation. It refuses to hide existing local items.</summary>
+    /// <param name="invitation">The text of the invitation.</param>
+    /// <param name="count">A query for the number of local items, which the join would hide.</param>
+    /// <param name="part">The selection for a partial copy, or null for a full copy.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <param name="withItems">True to copy the local items into the joined object. If false, local items cause a refusal.</param>
+    public async Task JoinAsync(string invitation, IObjectQuery count, string? part, CancellationToken cancel, bool withItems = false)
+    {
+        var parsed = ObjectInvitations.Read(invitation);
+        if (parsed.TypeName is { Length: > 0 } type && type != typeId && type != SealedType.Id)
+            throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
+        bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != parsed.Object;
+        int localCount = isOther ? await OrDefaultAsync(AskAsync<int>(count, cancel)).ConfigureAwait(false) : 0;
+        if (localCount == 0) await objects.JoinAsync(parsed, name, part, cancel).ConfigureAwait(false);
+        else if (withItems) await objects.JoinWithItemsAsync(parsed, name, cancel).ConfigureAwait(false);
+        else throw new HhsException(new(RejectCode.InvalidOperation, DescribeHiddenData?.Invoke(localCount) ?? DescribeHiddenItems(localCount)));
+    }
+
+    private string DescribeHiddenItems(int localCount) =>
+        $"'{name}' has {localCount} {(localCount == 1 ? "item" : "items")} of its own, which joining would hide: "
+        + "let the other node join this one, or call JoinWithItemsAsync, which copies your items into the joined collection";
+
+    /// <summary>Streams the changes from now on. If an object arrives later or takes over the name, all its data is reported as a change.</summary>
+    /// <param name="delta">Computes the reported change between two versions.</param>
+    /// <param name="withAll">True to report all existing data first, as a change from the empty version.</param>
+    /// <param name="cancel">Ends the stream.</param>
+    /// <param name="from">With <paramref name="withAll"/>, the version from which the first change is computed instead.</param>
+    public async IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, bool withAll, [EnumeratorCancellation] CancellationToken cancel, Position? from = null)
+    {
+        var named = await TargetAsync(cancel).ConfigureAwait(false);
+        while (true)
+        {
+            var (target, replaced) = named.Current;
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, replaced);
+            target = RestrictToPrivate(target);
+            var stream = withAll || target.TypeId.Length == 0
+                ? target.ChangesAsync<T>(delta, from ?? Position.Empty, linked.Token)
+                : target.SubscribeAsync<T>(delta, null, linked.Token);
+            await using var changes = stream.GetAsyncEnumerator(linked.Token);
+            while (await NextAsync(changes, replaced, cancel).ConfigureAwait(false)) yield return changes.Current;
+            if (!replaced.IsCancellationRequested) yield break;
+            (withAll, from) = (true, null);
+        }
+    }
+
+    /// <summary>Streams batches of changes. The first batch has the changes since the given version, or all data if the version is null or empty.</summary>
+    public async IAsyncEnumerable<ChangeBatch<TChange>> BatchesAsync<TDelta, TChange>(
+        IObjectDelta delta, string? version, Func<TDelta, IEnumerable<TChange>> read, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        var since = string.IsNullOrEmpty(version) ? Position.Empty : ItemVersions.Parse(version, Limits.PrevEntryHashesMax);
+        if (since is null) throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(version!)}' is not the version of a change batch"));
+        await foreach (var (change, reached) in ChangesAsync<(object, Position?)>(new FormMessages.Batches(delta), true, cancel, since).ConfigureAwait(false))
+        {
+            since = reached ?? since;   // If the new version is unknown, keep the previous one. Resuming from it repeats changes, but misses none.
+            yield return new([.. read((TDelta)change)], string.Join('.', since.Select(ItemVersions.TextOf)));
+        }
+    }
+
+    private async Task<NameBinding> TargetAsync(CancellationToken cancel)
+    {
+        if (_target is { } known) return known;
+        var target = await objects.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
+        if (target.Current.Object.TypeId.Length > 0) await RestrictToPrivate(target.Current.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
+        // The real type of a private object is known only after this device has become a member.
+        if (target.Current.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id)
+        {
+            string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];
+            throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(type)}, not a {wanted}: take another name"));
+        }
+        return _target = target;
+    }
+
+    // Restricts the handle of a private collection to private objects, because the name may later be given to an unencrypted object.
+    private ObjectHandle RestrictToPrivate(ObjectHandle target)
+    {
+        if (!isPrivate) return target;
+        if (_privateHandle is { } known && known.Id == target.Id) return known;
+        return _privateHandle = target.RequirePrivate();
+    }
+
+    private static async Task<bool> NextAsync<T>(IAsyncEnumerator<T> changes, CancellationToken replaced, CancellationToken cancel)
+    {
+        try
+        {
+            return await changes.MoveNextAsync().ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (replaced.IsCancellationRequested && !cancel.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,77 @@
+namespace Hhs.Actors.Collections;
+
+/// <summary>Runs the changes of each item in call order, even if the caller does not await one call before the next.</summary>
+internal sealed class ItemCallQueue
+{
+    // The last pending call of each item, by key.
+    private readonly Dictionary<string, CallTasks> _last = new(StringComparer.Ordinal);
+
+    /// <summary>The number of items that have a pending call.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_last) return _last.Count;
+        }
+    }
+
+    /// <summary>Runs a change that reads the item. It waits until all earlier calls have ended, because reads show only stored data.</summary>
+    public async Task<T> ChangeAsync<T>(string key, Func<Task<T>> change, CancellationToken cancel)
+    {
+        var ended = new TaskCompletionSource();
+        var earlier = Enqueue(key, new(ended.Task, ended.Task));
+        try
+        {
+            await earlier.Ended.WaitAsync(cancel).ConfigureAwait(false);
+            return await change().ConfigureAwait(false);
+        }
+        finally
+        {
+            ended.SetResult();
+        }
+    }
+
+    /// <summary>Runs a put. Earlier puts only need to have started, so that many puts can share one disk write.</summary>
+    public async Task PutAsync(string key, Func<Task> put, CancellationToken cancel)
+    {
+        var (begun, ended) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var earlier = Enqueue(key, new(begun.Task, ended.Task));
+        try
+        {
+            await earlier.LetsPutBegin.WaitAsync(cancel).ConfigureAwait(false);
+            var putting = put();
+            begun.SetResult();
+            await putting.ConfigureAwait(false);
+        }
+        finally
+        {
+            begun.TrySetResult();
+            ended.SetResult();
+        }
+    }
+
+    // Queues a call, and returns the tasks of the previous call. The tasks include all earlier calls, because a cancelled call can end first.
+    private CallTasks Enqueue(string key, CallTasks own)
+    {
+        lock (_last)
+        {
+            var earlier = _last.GetValueOrDefault(key, None);
+            var combined = _last[key] = new(Task.WhenAll(earlier.LetsPutBegin, own.LetsPutBegin), Task.WhenAll(earlier.Ended, own.Ended));
+            _ = RemoveWhenEndedAsync(key, combined);
+            return earlier;
+        }
+    }
+
+    private async Task RemoveWhenEndedAsync(string key, CallTasks combined)
+    {
+        await combined.Ended.ConfigureAwait(false);
+        lock (_last)
+        {
+            if (_last.GetValueOrDefault(key) == combined) _last.Remove(key);
+        }
+    }
+
+    private sealed record CallTasks(Task LetsPutBegin, Task Ended);
+
+    private static readonly CallTasks None = new(Task.CompletedTask, Task.CompletedTask);
+}

@@ -1,0 +1,30 @@
+using Hhs.Actors.Node;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The object that currently has a name on this device. All collections opened by the name share it, so a join through one switches all.</summary>
+internal sealed class NameBinding(ObjectHandle first)
+{
+    private volatile CurrentObject _current = new(first, new());
+
+    /// <summary>The current object, and a token that is cancelled when the name moves to another object.</summary>
+    public (ObjectHandle Object, CancellationToken Left) Current
+    {
+        get
+        {
+            var current = _current;
+            return (current.Object, current.Left.Token);
+        }
+    }
+
+    /// <summary>Points the name at an object. The task completes when the subscribers of the previous object have been notified.</summary>
+    public Task MoveToAsync(ObjectHandle next)
+    {
+        var before = _current;
+        bool isOther = next.Id != before.Object.Id;
+        _current = new(next, isOther ? new() : before.Left);
+        return isOther ? before.Left.CancelAsync() : Task.CompletedTask;
+    }
+
+    private sealed record CurrentObject(ObjectHandle Object, CancellationTokenSource Left);
+}

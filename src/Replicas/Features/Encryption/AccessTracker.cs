@@ -1,0 +1,116 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Private;
+
+/// <summary>
+/// Tracks a device's access to a private object as the log grows. After a removal, it also finds the last version in which the device was a member.
+/// </summary>
+/// <remarks>
+/// The log holds its entries in arrival order. The last version consists of all entries that arrived before the entry that ended the access,
+/// which is exactly the state that the device showed at that time. So no data vanishes from its screen, and nothing extra must be stored.
+/// Source: docs/protocol/private.md#rights.
+/// </remarks>
+/// <param name="obj">The private object.</param>
+internal sealed class AccessTracker(SealedObject obj)
+{
+    private readonly DagLog _log = obj.Scope.Log;
+    private (int Entries, AccessState Standing) _cached = (0, AccessState.NeverMember);
+    // The inputs of the cached result: the heads of the unencrypted entries, which decide permissions, and of the device's own entries.
+    private DagVersion _rights = DagVersion.Empty, _own = DagVersion.Empty;
+
+    /// <summary>A device's access state.</summary>
+    /// <param name="Access">The device's access level.</param>
+    /// <param name="End">How the access ended, or null if it has not ended.</param>
+    /// <param name="Last">The last version in which the device was a member, plus all its own writes. Null if the access has not ended.</param>
+    public sealed record AccessState(MemberAccess Access, AccessEnd? End = null, DagVersion? Last = null)
+    {
+        /// <summary>The state of a device that has never been a member.</summary>
+        public static readonly AccessState NeverMember = new(MemberAccess.None);
+    }
+
+    /// <summary>Returns the device's access state at a version.</summary>
+    /// <param name="frontier">The heads of the log, now or at an earlier time.</param>
+    /// <param name="keys">The ids of the device's member keys.</param>
+    public AccessState At(DagVersion frontier, IEnumerable<string> keys)
+    {
+        int entries = frontier.Tips.Length == 0 ? 0 : frontier.Tips[^1] + 1;
+        if (entries == _cached.Entries) return _cached.Standing;
+        // Reuse the cached state if possible: most entries are encrypted edits, which change no permissions.
+        var rights = obj.JudgeFrom(frontier).From;
+        bool hasSameRights = rights.Tips.SequenceEqual(_rights.Tips);
+        var state = hasSameRights && _cached.Standing.End is null
+            ? _cached.Standing
+            : Compute(frontier, entries, [.. keys.Where(obj.HasDevice)], hasSameRights);
+        (_cached, _rights) = ((entries, state), rights);
+        return state;
+    }
+
+    private AccessState Compute(DagVersion frontier, int entries, string[] keys, bool hasSameRights)
+    {
+        if (keys.Length == 0) return AccessState.NeverMember;
+        if (RightAt(frontier, keys) is > Right.None and var right) return new((MemberAccess)right);
+        // Collect the device's own entries separately. If the object was downloaded again, they can come after the removal in the log.
+        var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(SealedTags.Author, key), entry => !IsRevocation(entry))));
+        // Skip the entries that an earlier call has checked while the device had no access.
+        bool isIncremental = entries > _cached.Entries && _cached.Standing.Access <= MemberAccess.None && own.Tips.SequenceEqual(_own.Tips);
+        if (isIncremental && hasSameRights) return _cached.Standing;
+        _own = own;
+        foreach (int entry in AccessChanges(frontier).TakeWhile(entry => !isIncremental || entry >= _cached.Entries))
+        {
+            if (RightAt(Before(entry, Tagged(SealedTags.Plain.Key, SealedTags.Plain.Value)), keys) == Right.None) continue;
+            var last = Before(entry, TagFilter.Any);
+            return new(MemberAccess.Ended, DescribeEnd(entry, last, keys) with { OnlyHere = CountIgnoredChanges(last, frontier, keys) }, last);
+        }
+        if (!isIncremental || _cached.Standing is not (_, { } end, { } before)) return AccessState.NeverMember;
+        // Count again, because an owner may have restored ignored changes.
+        return _cached.Standing with { End = end with { OnlyHere = CountIgnoredChanges(before, frontier, keys) } };
+
+        DagVersion Before(int entry, TagFilter filter) => _log.MinimalVersionOf([.. _log.Cover(frontier, filter, other => other < entry), .. own.Tips]);
+    }
+
+    // Returns the entries that can end a member's access, the latest first.
+    private IEnumerable<int> AccessChanges(DagVersion frontier) => AccessTags
+        .SelectMany(key => _log.EntriesBetween(DagVersion.Empty, frontier, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key))).Distinct().OrderDescending();
+
+    private AccessEnd DescribeEnd(int entry, DagVersion last, string[] keys)
+    {
+        var judge = obj.JudgeFrom(last);
+        string[] persons = [.. keys.Select(key => judge.DeviceOf(key, last)?.Person).OfType<string>()];
+        string[] links = [.. keys.SelectMany(key => obj.EntriesTagged(last, SealedTags.Guest, key)).Select(join => obj.JoinIn(join)!.Link)];
+        var changes = obj.EntryAt(entry).Changes;
+        if (changes.OfType<Change.Strikes>().FirstOrDefault(change => keys.Contains(change.Strike.Device)) is { } revocation)
+            return new(AccessEnd.Causes.DeviceRemoved, revocation.Strike.Person.KeyId, 0);
+        var cause = changes switch
+        {
+            _ when changes.Any(change => change is Change.Takes(var person, _) && persons.Contains(person)) => AccessEnd.Causes.PersonRemoved,
+            _ when changes.Any(change => change is Change.Closes(var link) && links.Contains(link)) => AccessEnd.Causes.InvitationClosed,
+            _ => AccessEnd.Causes.EntranceVoid,
+        };
+        string author = obj.AuthorOf(entry);
+        return new(cause, obj.CardOf(author, _log.VersionOf(entry))?.Person.KeyId ?? KeyId.Parse(author), 0);
+    }
+
+    private int CountIgnoredChanges(DagVersion last, DagVersion frontier, string[] keys)
+    {
+        var (then, now) = (obj.JudgeFrom(last), obj.JudgeFrom(frontier));
+        return keys.Sum(key => obj.EntriesTagged(last, SealedTags.Author, key).Count(entry => entry > 0 && IsIgnored(key, entry) && then.Counts(entry)));
+
+        // Check the permission first, because reading the payload may access the store.
+        bool IsIgnored(string key, int entry) => now.Of(key, _log.VersionOf(entry)) < Right.Write && obj.EntryAt(entry).Content is not null;
+    }
+
+    private Right RightAt(DagVersion version, string[] keys) =>
+        version.Tips.Length == 0 ? Right.None : keys.Max(key => obj.JudgeFrom(version).Of(key, version));
+
+    private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => obj.Scope.TagsOf(entry, key).Any());
+
+    private TagFilter Tagged(string key, string value) => TagFilter.Of(obj.Scope.Tag(key, value));
+
+    // The tags of entries that can end access. Besides removals, opening an invitation twice closes it,
+    // and a device with the cards of two users belongs to neither.
+    private static readonly string[] AccessTags = [.. RightsJudge.RevocationTags, SealedTags.Link, SealedTags.Device, SealedTags.Guest];
+}

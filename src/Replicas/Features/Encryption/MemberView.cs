@@ -1,0 +1,191 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Private;
+
+/// <summary>A member's view of a private object: it decrypts the contents, and builds the entries that the member writes.</summary>
+internal sealed class MemberView
+{
+    private readonly Keyring _keyring;
+    private readonly DecryptedContents _contents;
+    private readonly MemberKeys? _device;
+    private readonly AccessTracker _access;
+    private IReadOnlyList<MemberSecret> _keys;
+    private KeyContext _activeKey;
+    private (DagVersion Rights, PresenceKeys Keys)? _presence;
+    private (int Entries, DagVersion Rights) _keyChosenAt = (-1, DagVersion.Empty);
+
+    /// <summary>Creates the view of a device that has only one key.</summary>
+    public MemberView(SealedObject obj, SecretKey identity) : this(obj, new MemberKeys(null, identity))
+    {
+    }
+
+    /// <summary>Creates the view of a device. It reads with all its member keys, and writes with the key that has the highest permission.</summary>
+    public MemberView(SealedObject obj, MemberKeys device) : this(obj, device.First) => _device = device;
+
+    /// <summary>Creates a view from explicit secrets.</summary>
+    /// <param name="obj">The private object.</param>
+    /// <param name="own">The secret for reading and writing.</param>
+    /// <param name="more">Further secrets, only for reading.</param>
+    public MemberView(SealedObject obj, MemberSecret own, params ReadOnlySpan<MemberSecret> more)
+    {
+        (Sealed, _keys) = (obj, [own]);
+        _keyring = new(obj, [own, .. more]);
+        _contents = new(obj, _keyring);
+        _access = new(obj);
+        _activeKey = CreateKeyContext(own);
+    }
+
+    /// <summary>The encrypted object, as every peer sees it.</summary>
+    public SealedObject Sealed { get; }
+
+    /// <summary>The key with which this device currently writes to the object.</summary>
+    public MemberSecret WritingKey => ChooseKey().Key;
+
+    /// <summary>All member keys of this device.</summary>
+    public IReadOnlyList<MemberSecret> Keys
+    {
+        get
+        {
+            ChooseKey();
+            return _keys;
+        }
+    }
+
+    /// <summary>The objects that replace this object, each with the device that recorded the move. Usually empty.</summary>
+    public IReadOnlyList<(ContentHash To, string Author)> Moves => UpdatedContents().Moves;
+
+    /// <inheritdoc cref="DecryptedContents.AttachmentMentions"/>
+    public int AttachmentMentions => UpdatedContents().AttachmentMentions;
+
+    /// <summary>Returns the number of changes that are not shown, because the key for them or for one of their predecessors is missing.</summary>
+    /// <param name="access">This device's access state. The result is 0 for a device that may not read.</param>
+    public int WaitingForKeyAt(AccessTracker.AccessState access) =>
+        access.Access >= MemberAccess.Read && UpdatedContents().MissingEpochs.Count > 0 ? _contents.Waiting : 0;
+
+    /// <summary>
+    /// Returns the view for joining by an access invitation.
+    /// It writes with the device's newest key, which is on its card, and also reads with the invitation's key.
+    /// </summary>
+    public MemberView WithInvitation(MemberSecret link) => new(Sealed, _device?.All[^1] ?? WritingKey, link);
+
+    /// <summary>True if this device has the permission to write at the latest version.</summary>
+    public bool MayWrite => Sealed.Scope.Log.FrontierVersion is var latest && Sealed.JudgeFrom(latest).Of(WritingKey.Id, latest) >= Right.Write;
+
+    /// <summary>Returns this device's access state at the given heads, which are those of the whole log or of its durable prefix.</summary>
+    public AccessTracker.AccessState AccessAt(DagVersion frontier) => _access.At(frontier, Keys.Select(key => key.Id));
+
+    /// <summary>
+    /// Returns the version that this device showed when the log had the given heads. It differs from those heads only if the device had been removed.
+    /// </summary>
+    public DagVersion VersionShownAt(DagVersion frontier) => new AccessTracker(Sealed).At(frontier, Keys.Select(key => key.Id)).Last ?? frontier;
+
+    /// <summary>
+    /// Returns the decrypted contents, and their version that corresponds to a version of the encrypted log. Null if this device cannot decrypt them.
+    /// </summary>
+    public (ReplicatedObject Object, DagVersion At)? At(DagVersion version)
+    {
+        return UpdatedContents().Object is { } contents ? (contents, _contents.At(version)) : null;
+    }
+
+    /// <summary>
+    /// Yields the payloads for member changes, for keys that are due, and for an operation. Append each payload before requesting the next.
+    /// </summary>
+    /// <param name="operation">The operation to encrypt, or null for none.</param>
+    /// <param name="changes">The changes of members, permissions or invitations.</param>
+    /// <param name="on">Returns the version that the next entry is based on.</param>
+    public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<Change> changes, Func<DagVersion> on)
+    {
+        foreach (var chunk in changes.Chunk(SealedEntry.ChangesMax)) yield return Next(null, chunk, on()).Payload;
+        // Hand out keys even without an operation, so that new readers get the key at once, and removed readers lack the next key.
+        for (bool isDone = operation is null && !ChooseKey().Sealer.ShouldDistributeKeys(on()); !isDone;)
+        {
+            (var payload, isDone) = Next(operation, [], on());
+            yield return payload;
+        }
+    }
+
+    /// <summary>Yields the payloads that record that another object replaces this one. Append each payload before requesting the next.</summary>
+    public IEnumerable<Literal.Map> Move(ContentHash to, Func<DagVersion> on)
+    {
+        for (bool isDone = false; !isDone;)
+        {
+            UpdatedContents();
+            (var payload, isDone) = ChooseKey().Sealer.WriteMoved(to, on(), Random());
+            yield return payload;
+        }
+    }
+
+    /// <summary>Returns the keys that encrypt presence at the latest version. The result has no keys if this device may not read.</summary>
+    public PresenceKeys KeysOfPresence()
+    {
+        var (current, latest) = (ChooseKey(), Sealed.Scope.Log.FrontierVersion);
+        var judge = Sealed.JudgeFrom(latest);
+        // Cache the result, because this runs after every keystroke, and only unencrypted entries can change it.
+        if (_presence is var (rights, keys) && rights.Tips.SequenceEqual(judge.From.Tips)) return keys;
+        bool isReader = judge.Of(current.Key.Id, latest) >= Right.Read;
+        UpdatedContents();
+        _presence = (judge.From, new(isReader ? current.Rotation.SafeEpochsAt(latest) : []) { AreOwed = current.Sealer.ShouldDistributeKeys(latest) });
+        return _presence.Value.Keys;
+    }
+
+    /// <summary>Yields the payloads of the automatic upkeep, such as keys for new members. Usually there are none.</summary>
+    public IEnumerable<Literal.Map> UpkeepEntries(Func<DagVersion> on) => ChooseKey().Upkeep.Entries(on, Random);
+
+    private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
+    {
+        UpdatedContents();
+        return ChooseKey().Sealer.Write(operation, changes, at, Random());
+    }
+
+    private DecryptedContents UpdatedContents()
+    {
+        ChooseKey();
+        _contents.CatchUp();
+        return _contents;
+    }
+
+    // Returns the key to write with. A new key matters only once the log has its card,
+    // so the keys are reloaded from the store only when the unencrypted entries have changed.
+    private KeyContext ChooseKey()
+    {
+        var log = Sealed.Scope.Log;
+        if (_device is null || _keyChosenAt.Entries == log.Count) return _activeKey;
+        var latest = log.FrontierVersion;
+        var judge = Sealed.JudgeFrom(latest);
+        if (!judge.From.Tips.SequenceEqual(_keyChosenAt.Rights.Tips))
+        {
+            _keys = _device.All;
+            _keyring.Add(_keys);
+            // Among keys with equal permissions, prefer the newest, because an older key may be about to be removed.
+            var best = _keys is [var only] ? only : _keys.Reverse().MaxBy(key => (judge.Of(key.Id, latest), Sealed.HasDevice(key.Id)))!;
+            if (best.Id != _activeKey.Key.Id) _activeKey = CreateKeyContext(best);
+        }
+        _keyChosenAt = (log.Count, judge.From);
+        return _activeKey;
+    }
+
+    private KeyContext CreateKeyContext(MemberSecret key)
+    {
+        var rotation = new KeyRotation(Sealed, _keyring, key);
+        var writer = new SealedWriter(Sealed, _contents, rotation, key);
+        return new(key, rotation, writer, new(Sealed, _contents, _keyring, rotation, writer, key));
+    }
+
+    private byte[] Random()
+    {
+        var random = new byte[32];
+        (Sealed.Scope.Nonces?.Random ?? SystemRandom.Instance).Fill(random);
+        return random;
+    }
+
+    /// <summary>The maximum size of an operation in bytes. It leaves space in the entry for the references to the operation's predecessors.</summary>
+    public const int OperationBytesMax = 640 << 10;
+
+    private sealed record KeyContext(MemberSecret Key, KeyRotation Rotation, SealedWriter Sealer, EncryptionMaintenance Upkeep);
+}

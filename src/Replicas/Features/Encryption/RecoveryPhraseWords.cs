@@ -1,0 +1,90 @@
+using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Actors.Private;
+
+/// <summary>Encodes a recovery phrase: 32 secret bytes and a checksum as 24 words, from the same word list as invitations.</summary>
+internal static class RecoveryPhraseWords
+{
+    /// <summary>The number of words in a phrase.</summary>
+    public const int Count = 24;
+
+    /// <summary>The maximum length of a text that is parsed as a phrase.</summary>
+    public const int TextCharsMax = 4096;
+
+    /// <summary>Returns the words that encode a secret.</summary>
+    public static IReadOnlyList<string> Write(SecretKey person)
+    {
+        var seed = new byte[SecretKey.SeedBytes];
+        person.CopySeedTo(seed);
+        return InvitationWords.Write([.. seed, .. Checksum(seed)]);
+    }
+
+    /// <summary>Generates a new phrase, with spaces between the words.</summary>
+    public static string New() => string.Join(' ', Write(SecretKey.Generate(SystemRandom.Instance)));
+
+    /// <summary>Returns the phrase of the device's user, and creates the user first if necessary. Returns null if the phrase is not on the device.</summary>
+    public static string? OfDevice(DeviceUser own)
+    {
+        own.GetOrCreate();
+        return own.Secret is { } secret ? string.Join(' ', Write(secret)) : null;
+    }
+
+    /// <summary>Parses a phrase as users write it down: with or without numbers, in rows or columns. Returns false and the reason if it is invalid.</summary>
+    public static bool TryRead(string text, [NotNullWhen(true)] out SecretKey? person, out Reject why)
+    {
+        person = null;
+        if (text.Length > TextCharsMax) return Reject.Refuse(RejectCode.OverLimit, $"this text is too long: a recovery phrase has {Count} words", out why);
+        string[] words = Split(text);
+        if (Array.FindIndex(words, word => !InvitationWords.IsWord(word)) is >= 0 and var wrong)
+        {
+            string word = words[wrong][..Math.Min(words[wrong].Length, ShownCharsMax)];
+            return Reject.Refuse(RejectCode.Malformed, $"word {wrong + 1} is mistyped: '{word}' is not a recovery phrase word", out why);
+        }
+        if (words.Length != Count)
+        {
+            string counted = words.Length == 1 ? "this is 1 word" : $"these are {words.Length} words";
+            return Reject.Refuse(RejectCode.Malformed, $"{counted}, and a recovery phrase has {Count}", out why);
+        }
+        why = default;
+        person = Columns.Select(columns => SecretOf(ReadByColumns(words, columns))).FirstOrDefault(secret => secret is not null);
+        return person is not null || Reject.Refuse(RejectCode.HashMismatch, "a word is mistyped, or out of order: the checksum does not match", out why);
+    }
+
+    /// <summary>Returns the words of a text, without numbers and punctuation. If the words are numbered from 1, they are sorted by their numbers.</summary>
+    public static string[] Split(string text)
+    {
+        var (numbers, words) = (new List<int>(), new List<string>());
+        string plain = string.Concat(text.Select(unit => char.IsLetterOrDigit(unit) ? unit : ' '));
+        foreach (string token in plain.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            string digits = string.Concat(token.TakeWhile(char.IsAsciiDigit));
+            if (digits.Length > 0) numbers.Add(int.TryParse(digits, out int number) ? number : 0);
+            if (digits.Length < token.Length) words.Add(token[digits.Length..]);
+        }
+        if (words is [JsonField, ..]) words.RemoveAt(0);
+        bool isNumbered = numbers.Order().SequenceEqual(Enumerable.Range(1, words.Count));
+        return isNumbered ? [.. words.Zip(numbers).OrderBy(pair => pair.Second).Select(pair => pair.First)] : [.. words];
+    }
+
+    // Reorders words that were written down in columns but typed row by row. The caller finds the number of columns by the checksum.
+    private static IEnumerable<string> ReadByColumns(string[] words, int columns) =>
+        words.Index().OrderBy(word => word.Index % columns).Select(word => word.Item);
+
+    private static SecretKey? SecretOf(IEnumerable<string> words)
+    {
+        if (!InvitationWords.TryRead(string.Join(' ', words), wordsMin: 0, out byte[] bytes, out _)) return null;
+        var seed = bytes.AsSpan(0, SecretKey.SeedBytes);
+        return bytes.AsSpan(SecretKey.SeedBytes).SequenceEqual(Checksum(seed)) ? SecretKey.FromSeed(seed) : null;
+    }
+
+    private static byte[] Checksum(ReadOnlySpan<byte> seed) => ContentHash.Of([.. "hhs person:"u8, .. seed]).ToBytes()[..ChecksumBytes];
+
+    private static readonly int[] Columns = [1, 2, 3, 4, 6];
+
+    private const string JsonField = "words";   // The property name in the output of 'hhs id --words --json', which users may paste.
+    private const int ChecksumBytes = 4, ShownCharsMax = 12;
+}

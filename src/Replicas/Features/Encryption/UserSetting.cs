@@ -1,0 +1,235 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Settings;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Private;
+
+/// <summary>The location of the user's recovery phrase, as far as the store knows it.</summary>
+internal enum PhraseLocation
+{
+    /// <summary>The device has no user yet.</summary>
+    None,
+
+    /// <summary>The phrase is on this device, because the user has not yet confirmed it by typing it in.</summary>
+    Here,
+
+    /// <summary>
+    /// The store has its half of the phrase, but the key file is missing or damaged. This happens after a restore, or on another node of a cluster.
+    /// </summary>
+    KeyMissing,
+
+    /// <summary>The phrase was written down, and deleted from this device.</summary>
+    OnPaper,
+}
+
+/// <summary>Reads and writes the setting <see cref="StoreKeys.Person"/>, and securely erases the recovery phrase in it.</summary>
+/// <remarks>
+/// This class needs no identity, because the phrase is already encrypted with the identity when it is passed in.
+/// <para>
+/// A database keeps old values in free pages, logs and backups. So the setting holds one half of the phrase, and a key file holds the other.
+/// Without that file, the old values are useless. A store without a key file holds the whole phrase, and is purged when the phrase is deleted.
+/// </para>
+/// <para>
+/// Fields: <c>half</c> is the encrypted phrase XOR the key file, and <c>key</c> is the file's hash. <c>secret</c> is the whole encrypted phrase.
+/// <c>clean</c> means that no earlier value in the store reveals a phrase. Releases without key files do not write <c>clean</c>.
+/// </para>
+/// </remarks>
+/// <param name="journal">The store.</param>
+internal sealed class UserSetting(IJournal journal)
+{
+    /// <summary>The setting's value, or null if it is missing or unreadable.</summary>
+    public Literal.Map? Value => Parse(Bytes());
+
+    /// <summary>The current location of the recovery phrase.</summary>
+    public PhraseLocation Location => LocationOf(Value);
+
+    /// <summary>True if a deleted phrase may still be in the store's files. Erasing it is retried when the store is next opened.</summary>
+    public bool IsErasePending => Value is { } stored && (HasOldValues(stored) || HasLeftoverKey(stored));
+
+    /// <summary>True if a key file will be needed: either no user exists yet, or the setting holds a whole phrase that should be split.</summary>
+    public bool NeedsKey => Value is not { } stored || stored[Secret] is not null;
+
+    /// <summary>The name of the key file, or null if the store has none.</summary>
+    public string? KeyName => StoreKeyFile?.Name;
+
+    /// <summary>Returns the location of the recovery phrase according to a value of the setting.</summary>
+    public PhraseLocation LocationOf(Literal.Map? stored)
+    {
+        if (stored is null) return PhraseLocation.None;
+        if (!HasPhrase(stored)) return PhraseLocation.OnPaper;
+        return PhraseOf(stored) is null ? PhraseLocation.KeyMissing : PhraseLocation.Here;
+    }
+
+    /// <summary>Returns the encrypted phrase from a value of the setting, or null if the phrase was deleted or its key file is missing or damaged.</summary>
+    public byte[]? PhraseOf(Literal.Map stored)
+    {
+        if (Decode(stored.Text(Secret)) is { } whole) return whole;
+        if (Decode(stored.Text(Half)) is not { } half) return null;
+        return StoreKeyFile?.Read() is { } key && MatchesKey(stored, key) ? KeyDerivation.Xor(half, key) : null;
+    }
+
+    /// <summary>
+    /// Returns the value with an encrypted phrase added. It creates the key file if necessary, so call it only within <see cref="Change"/>.
+    /// </summary>
+    public Literal.Map WithPhrase(Literal.Map stored, byte[] masked)
+    {
+        if (StoreKeyFile is not { } file) return stored.With(Secret, Convert.ToBase64String(masked));
+        byte[] key = file.Read();
+        // Reuse an existing key, because another value may depend on it.
+        if (!IsKey(key)) file.Write(key = NewKey());
+        return WithHalf(stored, masked, key);
+    }
+
+    /// <summary>Returns the value without its phrase.</summary>
+    public static Literal.Map WithoutPhrase(Literal.Map stored) => stored.Without(Secret).Without(Half);
+
+    /// <summary>
+    /// Returns the setting's bytes for a backup, with a whole phrase replaced by a half whose key is discarded. Returns null if no change is needed.
+    /// </summary>
+    public static byte[]? ForBackup(byte[] setting)
+    {
+        if (Parse(setting) is not { } stored) return null;
+        return Decode(stored.Text(Secret)) is { } whole ? JsonText.Write(WithHalf(stored, whole, NewKey())) : null;
+    }
+
+    /// <summary>Returns true if a value holds a whole phrase or a half of one.</summary>
+    public static bool HasPhrase(Literal.Map stored) => stored[Secret] is not null || stored[Half] is not null;
+
+    /// <summary>Changes the setting. If the change removes the phrase, its traces are erased too.</summary>
+    /// <param name="change">Returns the new value, or null for no change. It is called again if another node has written the setting meanwhile.</param>
+    /// <exception cref="JournalException">
+    /// The setting or the key file could not be written. A failure to erase old values does not throw, but sets <see cref="IsErasePending"/>.
+    /// </exception>
+    public void Change(Func<Literal.Map?, Literal.Map?> change)
+    {
+        Write(change);
+        try
+        {
+            PurgeOldValues();
+        }
+        catch (JournalException)
+        {
+            // IsErasePending reports the failure.
+        }
+    }
+
+    /// <summary>
+    /// Finishes work that an older release or a crash has left: splits a whole phrase, and erases a deleted one. Call it when opening the store.
+    /// </summary>
+    /// <param name="warn">Receives a warning if that fails. The store is usable anyway.</param>
+    public void Recover(Action<string>? warn)
+    {
+        if (journal is not IRecoveryPhraseStore) return;
+        try
+        {
+            if (Value is not { } stored) return;
+            if (NeedsSplit(stored) || HasLeftoverKey(stored))
+                Write(now => now is not null && NeedsSplit(now) ? WithPhrase(now, PhraseOf(now)!) : null);
+            PurgeOldValues();
+        }
+        catch (JournalException failure)
+        {
+            warn?.Invoke($"Your recovery phrase may still be readable in the store's files. The next start tries again to erase it. {failure.Message}");
+        }
+    }
+
+    /// <summary>Parses a value of the setting. Returns null if the bytes are null or malformed.</summary>
+    public static Literal.Map? Parse(byte[]? text) => text is not null && LiteralReader.TryRead(text, out var literal, out _) ? literal as Literal.Map : null;
+
+    private void Write(Func<Literal.Map?, Literal.Map?> change)
+    {
+        lock (WriteLock)
+        {
+            bool hadKey = HasKey;
+            for (int attempt = 0; !TryWrite(change); attempt++)
+            {
+                if (attempt == AttemptsMax) throw new JournalException(JournalFault.Locked, "Other nodes keep changing the user of this store. Try again.");
+            }
+            if (Value is not { } stored) return;
+            // A newly created key file is unused if another node has created the user first.
+            bool isUnused = !hadKey && HasKey && !MatchesKey(stored, StoreKeyFile!.Read());
+            if (isUnused || HasLeftoverKey(stored)) StoreKeyFile!.Erase();
+        }
+    }
+
+    private bool TryWrite(Func<Literal.Map?, Literal.Map?> change)
+    {
+        byte[]? bytes = Bytes();
+        var before = Parse(bytes);
+        if (change(before) is not { } next) return true;
+        if (journal is not IRecoveryPhraseStore store)
+        {
+            journal.PutSetting(StoreKeys.Person, JsonText.Write(next));
+            return true;
+        }
+        bool isHalfRemoved = before?[Half] is not null && !HasPhrase(next);
+        // Keep the key's hash after the half is deleted. After a crash, the hash identifies the file that must still be erased.
+        if (!HasPhrase(next) && before?[Key] is { } key) next = next.With(Key, key);
+        bool wasClean = bytes is null || before?[IsClean] is not null;
+        bool isKeyElsewhere = isHalfRemoved && PhraseOf(before!) is null;
+        bool staysClean = wasClean && !isKeyElsewhere && next[Secret] is null;
+        next = staysClean ? next.With(IsClean, true) : next.Without(IsClean);
+        if (!store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(next))) return false;
+        if (isHalfRemoved) StoreKeyFile?.Erase();   // Erase even a key that does not match, because a damaged key reveals most of the real key.
+        return true;
+    }
+
+    private void PurgeOldValues()
+    {
+        byte[]? bytes = Bytes();
+        if (journal is not IRecoveryPhraseStore store || Parse(bytes) is not { } stored || !HasOldValues(stored)) return;
+        store.EraseOldValues();
+        lock (WriteLock)
+        {
+            // Set the flag only if the value is unchanged. The writer of a newer value erases old values itself.
+            if (Bytes().AsSpan().SequenceEqual(bytes)) store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(stored.With(IsClean, true)));
+        }
+    }
+
+    private bool HasOldValues(Literal.Map stored) => journal is IRecoveryPhraseStore && stored[IsClean] is null && stored[Secret] is null;
+
+    private bool NeedsSplit(Literal.Map stored) => StoreKeyFile is not null && Decode(stored.Text(Secret)) is not null;
+
+    // Returns true if the key file of a deleted phrase still exists. A valid key with another hash does not count,
+    // because it may belong to a store that was set aside.
+    private bool HasLeftoverKey(Literal.Map stored)
+    {
+        if (HasPhrase(stored) || stored[Key] is null) return false;
+        if (StoreKeyFile?.Read() is not { Length: > 0 } key) return false;
+        return MatchesKey(stored, key) || !IsKey(key);
+    }
+
+    private IKeyFile? StoreKeyFile => (journal as IRecoveryPhraseStore)?.RecoveryKey;
+
+    private bool HasKey => StoreKeyFile is { } file && IsKey(file.Read());
+
+    private byte[]? Bytes() => journal.TryGetSetting(StoreKeys.Person, out var text) ? text.ToArray() : null;
+
+    private static Literal.Map WithHalf(Literal.Map stored, byte[] masked, byte[] key) =>
+        stored.Without(Secret).With(Half, Convert.ToBase64String(KeyDerivation.Xor(masked, key))).With(Key, ContentHash.Of(key).ToString());
+
+    private static bool MatchesKey(Literal.Map stored, byte[] key) => IsKey(key) && stored.Text(Key) == ContentHash.Of(key).ToString();
+
+    // A file of zeros is no key: it remains from an interrupted erasure.
+    private static bool IsKey(byte[] key) => key.Length == KeyBytes && key.AsSpan().ContainsAnyExcept((byte)0);
+
+    private static byte[] NewKey()
+    {
+        byte[] key = new byte[KeyBytes];
+        SystemRandom.Instance.Fill(key);
+        return key;
+    }
+
+    private static byte[]? Decode(string? text)
+    {
+        byte[] bytes = new byte[KeyBytes];
+        return text is not null && Convert.TryFromBase64String(text, bytes, out int length) && length == KeyBytes ? bytes : null;
+    }
+
+    // Without this lock, two concurrent callers could each create the first user, and one recovery phrase would be lost.
+    private static readonly Lock WriteLock = new();
+
+    private const string Half = "half", IsClean = "clean", Key = "key", Secret = "secret";
+    private const int KeyBytes = 32, AttemptsMax = 16;
+}

@@ -1,0 +1,90 @@
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Spaces;
+
+/// <summary>Builds the condition that all properties of a map item still have the values that a form shows.</summary>
+/// <remarks>
+/// An earlier version of the app may have stored the item without a property, or with the property under another name. As in <see cref="EqualValues"/>,
+/// the writer puts the stored fields into the condition if they mean the expected value.
+/// </remarks>
+internal static class UnchangedItemCondition
+{
+    /// <summary>Describes one property of the form.</summary>
+    /// <param name="names">The property's current name, followed by its former names.</param>
+    /// <param name="value">The expected value.</param>
+    /// <param name="pattern">See <see cref="EqualValues"/>.</param>
+    /// <param name="isDefault">Whether an item that lacks the property is read with this value.</param>
+    public static Literal Property(IEnumerable<string> names, Literal value, Literal? pattern, bool isDefault) => Literal.Map.Of(
+        ("names", new Literal.Array([.. names.Select(name => (Literal)name)])), ("value", value), ("pattern", pattern ?? value), ("isDefault", isDefault));
+
+    /// <summary>Returns the condition for an item.</summary>
+    /// <param name="map">The map.</param>
+    /// <param name="key">The item's key.</param>
+    /// <param name="itself">The value of the item's own field: true for an item with properties, otherwise the item's value.</param>
+    /// <param name="properties">See <see cref="Property"/>.</param>
+    /// <param name="isDictionary">Whether the item must have no other properties, as for a dictionary.</param>
+    public static Requirement Of(RecordMember map, string key, Literal itself, IReadOnlyList<Literal> properties, bool isDictionary)
+    {
+        var values = properties.Cast<Literal.Map>().Select(each => KeyValuePair.Create(ItemLayout.Field(key, NamesOf(each)[0]), each["value"]!));
+        var plain = Condition(map, [new(ItemLayout.Field(key, ""), itself), .. values], []);
+        var item = Literal.Map.Of(
+            ("member", map.Id.ToString()), ("key", key), ("itself", itself), ("properties", new Literal.Array([.. properties])), ("isWhole", isDictionary));
+        return plain with { ByValue = new(Literal.Map.Of(("condition", plain.Literal), ("item", item))) };
+    }
+
+    /// <summary>Returns the condition to write into an entry, using the field names and values that the space stores.</summary>
+    /// <param name="item">The annotation that <see cref="Of"/> created.</param>
+    /// <param name="state">The current state of the space.</param>
+    /// <returns>Null if the space has no such map.</returns>
+    public static Literal? WithStoredValues(Literal.Map item, Settlement state)
+    {
+        var map = new RecordMember(ContentHash.Parse(item.Text("member")!), "");
+        if (state.Member(map.Id) is not RecordState stored) return null;
+        string key = item.Text("key")!, itemField = ItemLayout.Field(key, "");
+        var equal = new Dictionary<string, Literal>(StringComparer.Ordinal) { [itemField] = stored.Value(itemField) as Literal.Map ?? item["itself"]! };
+        var absent = new List<string>();
+        var values = ValuesOf(stored, key);
+        var others = values.Keys.ToHashSet(StringComparer.Ordinal);
+        bool isDictionary = item["isWhole"]!.Equals(Literal.Boolean.True);
+        foreach (var property in ((Literal.Array)item["properties"]!).Items.ToArray().Cast<Literal.Map>())
+        {
+            string[] names = NamesOf(property);
+            string? name = names.SelectMany(SpellingsOf).FirstOrDefault();
+            var (field, value) = (itemField + (name ?? names[0]), name is null ? null : values[name]);
+            bool isSame = value is null || value.Equals(ItemLayout.Absent)
+                ? property["isDefault"]!.Equals(Literal.Boolean.True)
+                : EqualValues.AreEqual(property["value"]!, property["pattern"], value);
+            if (name is not null) others.Remove(name);
+            if (!isSame) equal[field] = property["value"]!;
+            else if (stored.Value(field) is { } written) equal[field] = written;
+            // Require a missing field to stay absent, so that the condition fails if another app writes that property.
+            if (isSame && stored.Value(itemField + names[0]) is null) absent.Add(itemField + names[0]);
+        }
+        if (isDictionary) foreach (string other in others) equal[itemField + other] = ItemLayout.Absent;
+        return Condition(map, equal, absent).Literal;
+
+        IEnumerable<string> SpellingsOf(string name) =>
+            values.ContainsKey(name) ? [name] : values.Keys.Where(other => !isDictionary && other.Equals(name, StringComparison.OrdinalIgnoreCase));
+    }
+
+    // Returns the item's properties as first added, overridden by the properties that have fields of their own.
+    private static Dictionary<string, Literal> ValuesOf(RecordState stored, string key)
+    {
+        var added = stored.Value(ItemLayout.Field(key, "")) as Literal.Map ?? Literal.Map.Empty;
+        var values = added.Entries.ToArray().ToDictionary(StringComparer.Ordinal);
+        foreach (string field in stored.Fields())
+            if (ItemLayout.ParseField(field) is (var of, { Length: > 0 } property) && of == key && stored.Value(field) is { } value) values[property] = value;
+        return values;
+    }
+
+    private static Requirement Condition(RecordMember map, IEnumerable<KeyValuePair<string, Literal>> equal, IEnumerable<string> absent) => Requirement.AllOf(
+    [
+        .. equal.Chunk(RecordPayloads.FieldsMax).Select(fields => map.Condition("equals", Literal.Map.FromPairs(fields))),
+        .. absent.Select(field => map.IsAbsent(field)),
+    ]);
+
+    private static string[] NamesOf(Literal.Map property) =>
+        [.. ((Literal.Array)property["names"]!).Items.ToArray().Cast<Literal.String>().Select(name => name.Value)];
+}

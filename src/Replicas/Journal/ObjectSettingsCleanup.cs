@@ -1,0 +1,33 @@
+namespace Hhs.Actors.Journal;
+
+/// <summary>Deletes an object's settings when the object is deleted. Each key is a prefix from <see cref="StoreKeys"/> followed by the object's id.</summary>
+/// <remarks>
+/// Some settings remain. <see cref="StoreKeys.DroppedPrivate"/> and <see cref="StoreKeys.FormerHome"/> prevent the object from being fetched again,
+/// and <see cref="StoreKeys.LinkEnd"/> tracks invitations that are still valid at peers.
+/// The attachment manager deletes its own keys, and a relay deletes <see cref="StoreKeys.Relay"/>.
+/// </remarks>
+internal static class ObjectSettingsCleanup
+{
+    /// <summary>
+    /// Deletes the settings that are derived from the object's entries.
+    /// Call it before deleting the entries, or a crash could leave stale settings for a new copy.
+    /// </summary>
+    public static void DeleteBeforeEntries(IJournal journal, ContentHash id)
+    {
+        Delete(journal, id, StoreKeys.Part, StoreKeys.PartBase, StoreKeys.Index);
+        foreach (string numbered in (string[])[StoreKeys.PartEntry, StoreKeys.SetAside])
+            foreach (var (key, _) in journal.Settings($"{numbered}{id}/")) journal.PutSetting(key, null);
+    }
+
+    /// <summary>
+    /// Deletes the remaining settings. Call it after deleting the entries, because an object without its allow list is offered to everyone.
+    /// </summary>
+    public static void DeleteAfterEntries(IJournal journal, ContentHash id) => Delete(journal, id,
+        StoreKeys.JoinedBy, StoreKeys.Link, StoreKeys.LinkRefused, StoreKeys.Invited, StoreKeys.MetPeers,
+        StoreKeys.Original, StoreKeys.AttachmentPieces, StoreKeys.AppliedDevices, StoreKeys.UpkeepDone, StoreKeys.Audience);
+
+    private static void Delete(IJournal journal, ContentHash id, params ReadOnlySpan<string> prefixes)
+    {
+        foreach (string prefix in prefixes) if (journal.TryGetSetting(prefix + id, out _)) journal.PutSetting(prefix + id, null);
+    }
+}

@@ -1,0 +1,23 @@
+namespace Hhs.Actors;
+
+/// <summary>Fragments of error messages that the command line replaces with text that names a command. An app's users see the fragments unchanged.</summary>
+internal static class MessageHints
+{
+    public const string WriteDownPhrase = "write that phrase down first";
+    public const string ListDevices = "look it up in the list of your devices";
+    public const string AddCard = "A manager can add the card of this device";
+    public const string AskToAddNewCard = "Ask a manager to add the new card of this device";
+    public const string ExpectedCard = "expected the card that the other user's device shows";
+    public const string ExpectedKeyId = "expected 44 characters of Base64 before the '@'";
+    public const string TypePhrase = "type it once on this device, as you would on a new one";
+    public const string MoveToNewPhrase = "move your objects to a new recovery phrase";
+    public const string OwnerRemovesDevice = "Its owner can remove it with the recovery phrase";
+    public const string CreatePrivate = "Only a private object is encrypted";
+    public const string NetworkAddress = "use an address of the network instead";
+
+    /// <summary>The message continues with an object's id.</summary>
+    public const string JoinById = "If it is yours, join it by its id:";
+
+    /// <summary>The message continues with a user's key id.</summary>
+    public const string RemoveUser = "Remove this user there instead:";
+}

@@ -1,0 +1,31 @@
+using Hhs.Model;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The settings and callbacks that a driver gives to a <see cref="ObjectMachineBase"/>.</summary>
+/// <param name="Foreign">Looks up the other objects that an object depends on, such as its permissions object.</param>
+/// <param name="Identity">The key that signs local writes.</param>
+/// <param name="Random">Randomness for timer delays.</param>
+/// <param name="Now">Returns the time elapsed since an arbitrary fixed start.</param>
+internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Identity, IRandomSource Random, Func<TimeSpan> Now)
+{
+    /// <summary>True if no peer will ever connect, so that missing data cannot arrive.</summary>
+    public bool IsOffline { get; init; }
+
+    /// <summary>Returns the time and author name for a caller's write. If this is null, writes get neither.</summary>
+    public Func<object, Stamp>? StampFor { get; init; }
+
+    /// <summary>Returns the signing key for an object, or null to refuse writes to it. If this is not set, <see cref="Identity"/> signs all writes.</summary>
+    public Func<ContentHash, SecretKey?>? WriterOf { get; init; }
+
+    /// <summary>Called with an object's id after it has stored entries that may refer to attachments. Optional.</summary>
+    public Action<ContentHash>? OnAttachmentReferences { get; init; }
+
+    /// <summary>Returns true if a caller has stopped waiting. If this is not set, only a request's deadline ends its wait.</summary>
+    public Predicate<object>? HasStoppedWaiting { get; init; }
+
+    /// <summary>Returns true if a caller delays its own response until the next commit. Such a caller's write is acknowledged before it is durable.</summary>
+    public Predicate<object>? DelaysResponse { get; init; }
+}

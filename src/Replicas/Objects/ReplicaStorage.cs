@@ -1,0 +1,103 @@
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Packing;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>
+/// Loads replicas from the journal, and saves their auxiliary data. Loading skips validation, because entries are validated before they are stored.
+/// </summary>
+internal static class ReplicaStorage
+{
+    /// <summary>Loads an object from the journal. For an unknown id, the replica's log is empty.</summary>
+    /// <exception cref="InvalidDataException">The index keys of an entry are damaged.</exception>
+    public static Replica Load(
+        ContentHash id,
+        IJournal journal,
+        PayloadStore payloads,
+        TypeRegistry types,
+        IForeignObjects? foreign = null,
+        IRandomSource? random = null)
+    {
+        var stored = journal.ReadLog(id);
+        Replica? replica = null;
+        var log = new DagLog(stored.Start, (entry, prev) => PieceHashOf(replica, entry) ?? Header.PayloadHashOf(payloads.PayloadOf(entry), prev, entry));
+        var keys = new TagCode.KeyPool();
+        foreach (var entry in stored.Rest) log.Append(entry.Header, DecodeTags(id, entry.Header, entry.Tags, keys));
+        payloads.Log = log;
+        replica = Replica.Reopen(id, log, payloads, types, foreign, random);
+        if ((log.Count == 0 || !replica.IsRuleSetDecided) && journal.TryGetSetting(StoreKeys.Original + id, out var version))
+            replica.Assume(OriginalVersion.Find(Encoding.UTF8.GetString(version.Span)), isExplicit: true);
+        if (log.Count >= IndexedEntriesMin && journal.TryGetSetting(StoreKeys.Index + id, out var packed)) LoadIndex(replica, packed);
+        return replica;
+    }
+
+    // Takes a piece's payload hash from the attachment's list. Otherwise a peer's request for headers would read and hash the whole file.
+    private static ContentHash? PieceHashOf(Replica? replica, ContentHash entry) =>
+        replica?.Object is AttachmentObject file && replica.Log.TryIndex(entry, out int number) && number > 0 ? file.HashOf(number - 1) : null;
+
+    /// <summary>
+    /// Saves the release of the TypeScript version that an object is shared with. The setting applies until the log determines the release.
+    /// </summary>
+    public static void SaveOriginalVersion(IJournal journal, ContentHash id, string version) =>
+        // Store the resolved name, because the newest release changes over time.
+        journal.PutSetting(StoreKeys.Original + id, Encoding.UTF8.GetBytes(OriginalVersion.Find(version).Name));
+
+    /// <summary>
+    /// Saves the state that an object has computed from a long log, so that it loads faster next time. Call it only while the object is idle.
+    /// </summary>
+    public static void SaveIndex(IJournal journal, Replica replica)
+    {
+        if (replica.Log.Count < IndexedEntriesMin || replica.Object?.SaveIndex(IndexedEntriesMin) is not { } index) return;
+        journal.PutSetting(StoreKeys.Index + replica.Id, PackIndex(index));
+    }
+
+    /// <summary>Compresses an index and adds a checksum, because a damaged index could show data that differs from the log.</summary>
+    internal static byte[] PackIndex(ReadOnlySpan<byte> index)
+    {
+        var packed = new JsonBuffer();
+        packed.Add(ContentHash.Of(index).ToBytes().AsSpan(0, ChecksumBytes));
+        Varint.Write(index.Length, packed);
+        packed.Add(Deflate.Compress(index));
+        return packed.Written.ToArray();
+    }
+
+    /// <summary>Loads a saved index into the replica. An index that is damaged or has no checksum is ignored, and the object rebuilds it.</summary>
+    internal static void LoadIndex(Replica replica, ReadOnlyMemory<byte> packed)
+    {
+        if (packed.Length < ChecksumBytes) return;
+        var head = packed.Span[ChecksumBytes..];
+        if (!Varint.TryTake(ref head, out int length) || !Deflate.TryDecompress(packed[^head.Length..], length, out byte[] index)) return;
+        if (ContentHash.Of(index).ToBytes().AsSpan(0, ChecksumBytes).SequenceEqual(packed.Span[..ChecksumBytes])) replica.Object!.RestoreIndex(index);
+    }
+
+    private const int ChecksumBytes = 8;
+    private const int IndexedEntriesMin = 10_000;   // The smallest log that gets a saved index. Applying this many entries takes about 50 ms.
+
+    /// <summary>Returns the ids of the objects that a stored object depends on, such as its permissions object.</summary>
+    public static IReadOnlySet<ContentHash> References(ContentHash id, IJournal journal)
+    {
+        var keys = new TagCode.KeyPool();
+        return journal.ReadIndex(id).SelectMany(entry => DecodeTags(id, entry.Header, entry.Tags, keys))
+            .Where(tag => tag.Key == ReplicatedObject.ObservesKey).Select(tag => tag.ValueAsHash!.Value).ToHashSet();
+    }
+
+    /// <summary>
+    /// Returns a stored object's rule set in the format of <see cref="Replica.StoredRuleSetName"/>. Null if it is unknown, as in stores of earlier releases.
+    /// </summary>
+    public static string? RulesOf(ContentHash id, IJournal journal)
+    {
+        var keys = new TagCode.KeyPool();
+        return RuleSetResolver.FindInTags(journal.ReadIndex(id).SelectMany(entry => DecodeTags(id, entry.Header, entry.Tags, keys)));
+    }
+
+    public static IReadOnlyList<Tag> DecodeTags(ContentHash id, Header header, ReadOnlyMemory<byte> bytes, TagCode.KeyPool keys) =>
+        TagCode.TryDecode(bytes.Span, keys, out var tags)
+            ? tags
+            : throw new InvalidDataException($"the index keys of entry {header.Hash} of object {id} are unreadable, so the store is damaged");
+}

@@ -1,0 +1,66 @@
+using System.Numerics;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Json;
+using Hhs.Model.Parts;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Register;
+
+namespace Hhs.Sql.Kept;
+
+/// <summary>Translates the edits of a counter, register or text in a space into operations and preconditions.</summary>
+/// <param name="member">The object in the space.</param>
+/// <param name="shown">The contents of the space at the version that the row shows.</param>
+internal sealed class MemberValueEdits(SpaceMember member, SpaceSnapshot shown)
+{
+    private Literal? _value = shown.ValueOf(member);   // The current value, which each transaction updates.
+    private bool _hasConflict = shown.PlainOf(member) is RegisterView { Candidates: var candidates } && Conflict.IsAmong(candidates);
+
+    /// <summary>Returns the reason why the value cannot be written; null if it can.</summary>
+    public string? RefusalReason(Literal written)
+    {
+        try
+        {
+            if (member is CounterMember) ValueEdits.Difference(Total, written);
+            return null;
+        }
+        catch (HhsException refused)
+        {
+            return refused.Message;
+        }
+    }
+
+    /// <summary>Adds the operations that write the value to a transaction, and returns their preconditions.</summary>
+    public IReadOnlyList<Requirement> Write(Literal written, Transaction transaction)
+    {
+        var before = _value;
+        switch (member)
+        {
+            case CounterMember counter:
+                long increment = ValueEdits.Difference(Total, written);
+                if (increment == 0) return [];
+                _value = (Total + increment).ToString(System.Globalization.CultureInfo.InvariantCulture);
+                transaction.Increment(counter, increment);
+                // Concurrent increments and decrements are allowed. But if this decrement left the row at zero or above, the real total must cover it.
+                return increment < 0 && Total.Sign >= 0 ? [counter.AtLeast(-(BigInteger)increment)] : [];
+            case TextMember text:
+                string old = ValueEdits.TextOf(before!), now = ValueEdits.TextOf(written);
+                var (start, removed, added) = RunEdits.DifferingRange(old, now);
+                if (removed > 0) transaction.Delete(text, start, removed);
+                if (added > 0) transaction.Insert(text, start, now.Substring(start, added));
+                _value = now;
+                return [text.Length(old.Length, old.Length), .. removed > 0 ? [text.GoesOn(start, old.Substring(start, removed))] : (Requirement[])[]];
+            default:
+                var register = (RegisterMember)member;
+                _value = written.Equals(ItemJson.Absent) ? null : CellValue.ConvertLike(before, written);
+                if (_value is null) transaction.Clear(register);
+                else transaction.Set(register, _value);
+                if (!_hasConflict) return [before is null ? register.IsAbsent() : register.Is(before)];
+                _hasConflict = false;
+                return [];
+        }
+    }
+
+    private BigInteger Total => BigInteger.Parse(ValueEdits.TextOf(_value!), System.Globalization.CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,262 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Hhs.Actors;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+using Hhs.Sql.Kept;
+using Hhs.Sql.Postgres;
+
+namespace Hhs.Sql;
+
+/// <summary>
+/// Databases with live tables that are registered in the node's store. A running node keeps them current, and the <c>hhs tables</c> commands change them.
+/// </summary>
+internal sealed class RegisteredDatabases : IAsyncDisposable
+{
+    private static readonly ConditionalWeakTable<IJournal, RegisteredDatabases> Running = [];
+
+    private readonly HhsNode _node;
+    private readonly bool _isRunning;
+    private readonly ConcurrentDictionary<string, Lazy<ObjectTables>> _open = new(StringComparer.Ordinal);
+    private readonly CancellationTokenSource _stopping = new();
+    private Task _opening = Task.CompletedTask;
+
+    private RegisteredDatabases(HhsNode node, bool isRunning) => (_node, _isRunning) = (node, isRunning);
+
+    /// <summary>
+    /// Returns an instance for commands, which the caller must dispose of.
+    /// If the node is already updating the databases, the instance uses the same open tables.
+    /// </summary>
+    public static RegisteredDatabases Of(HhsNode node) => new(node, false);
+
+    /// <summary>Opens all registered databases, and keeps their tables current until the result is disposed of.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="warn">Receives a message for each database that cannot be opened or is owned by another node.</param>
+    public static RegisteredDatabases Start(HhsNode node, Action<string> warn)
+    {
+        var files = new RegisteredDatabases(node, true);
+        Running.AddOrUpdate(node.Journal, files);
+        files._opening = Task.WhenAll(files.Paths.Select(path => Task.Run(() => files.OpenWithRetryAsync(path, warn))));
+        return files;
+    }
+
+    // Retries with back-off, because the disk or the database server can become available later than the node.
+    private async Task OpenWithRetryAsync(string path, Action<string> warn)
+    {
+        string lastWarning = "";
+        for (var backoff = MinBackoff; !_stopping.IsCancellationRequested && Paths.Contains(path); backoff = backoff < MaxBackoff ? 2 * backoff : backoff)
+        {
+            try
+            {
+                if (await Open(path).GetOwnershipErrorAsync(_stopping.Token).ConfigureAwait(false) is { } error)
+                    warn($"{PostgresAddress.Redact(path)}: {error}");
+                return;
+            }
+            // The database is open, and its background loop handles the retries.
+            catch (Exception failure) when (failure is DbException or OperationCanceledException)
+            {
+                return;
+            }
+            catch (HhsException failure)
+            {
+                if (failure.Message != lastWarning) warn($"{failure.Message}. The node will keep retrying");
+                lastWarning = failure.Message;
+            }
+            await Task.Delay(backoff, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Returns the tables that show an object, according to the store. No database is opened.</summary>
+    public IReadOnlyList<(string Path, string Table)> TablesOf(ContentHash id) =>
+        [.. Paths.SelectMany(path => RegisteredIn(path).Where(table => table.Value.Object == id.ToString()).Select(table => (path, table.Key)))];
+
+    /// <summary>The paths or addresses of the registered databases.</summary>
+    public IReadOnlyList<string> Paths => [.. _node.Journal.Settings(StoreKeys.Tables).Select(file => file.Key[StoreKeys.Tables.Length..])];
+
+    /// <summary>Returns the live tables of a database, and opens it if necessary. Registered tables that the database has lost are recreated.</summary>
+    /// <exception cref="HhsException">The database cannot be opened.</exception>
+    public ObjectTables Open(string path)
+    {
+        if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) return running.Open(path);
+        var tables = _open.GetOrAdd(path, file => new(() => OpenTables(file)));
+        try
+        {
+            return tables.Value;
+        }
+        catch
+        {
+            _open.TryRemove(KeyValuePair.Create(path, tables));
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Updates the tables of a database, and returns their status. If the database cannot be opened or updated, each status contains the error.
+    /// </summary>
+    public async Task<IReadOnlyList<TableStatus>> SyncAsync(string path, CancellationToken cancel)
+    {
+        try
+        {
+            var tables = Open(path);
+            await tables.SyncAsync(cancel).ConfigureAwait(false);
+            return await tables.StatusAsync(cancel).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is HhsException or DbException)
+        {
+            string error = NodeTables.DescribeError(path, failure);
+            return [.. RegisteredIn(path).Select(table => new TableStatus(table.Key, ContentHash.Parse(table.Value.Object), null, error))];
+        }
+    }
+
+    /// <summary>
+    /// Adds tables to a database, and returns their names. A space gets one table for each of its objects. After a refusal, the new tables are dropped.
+    /// </summary>
+    /// <param name="path">The path or address of the database.</param>
+    /// <param name="chosen">The objects.</param>
+    /// <param name="isWritable">Whether the tables accept edits.</param>
+    /// <param name="references">The columns that contain the keys of other tables.</param>
+    /// <param name="force">Whether this node takes over from another owner even if edits are pending.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">There is no such object or column, or the database has another table with that name.</exception>
+    public async Task<IReadOnlyList<string>> AddAsync(string path, IReadOnlyList<(TableChoice Choice, ContentHash? Id)> chosen, bool isWritable,
+        IReadOnlyList<(string Table, string Column, string Target)> references, bool force, CancellationToken cancel)
+    {
+        var tables = Open(path);
+        var (added, before) = (new Dictionary<string, RegisteredTable>(), (IReadOnlyList<TableStatus>?)null);
+        try
+        {
+            await tables.TakeOverAsync(force, cancel).ConfigureAwait(false);
+            before = await tables.StatusAsync(cancel).ConfigureAwait(false);
+            if (references.Count > 0)
+            {
+                // Fill the tables first, because only then are their columns known. Existing tables keep their settings until all references are validated.
+                foreach (var (choice, id) in chosen) await tables.AddAsync(choice, id, null, cancel).ConfigureAwait(false);
+                await tables.SyncAsync(cancel).ConfigureAwait(false);
+                await tables.RequireReferencesAsync(references, cancel).ConfigureAwait(false);
+            }
+            foreach (var (choice, id) in chosen)
+            {
+                var referring = references.Aggregate(choice, (one, each) => one.Refers(each.Table, each.Column, each.Target));
+                foreach (var table in await tables.AddAsync(referring, id, isWritable, cancel).ConfigureAwait(false))
+                    added[table.Name] = RegisteredTable.Of(table);
+            }
+            return [.. added.Keys];
+        }
+        catch (HhsException) when (before is not null)
+        {
+            var now = await tables.StatusAsync(cancel).ConfigureAwait(false);
+            foreach (var table in now.ExceptBy(before.Select(table => table.Name), table => table.Name))
+            {
+                await tables.DropAsync(table.Name, cancel).ConfigureAwait(false);
+                added.Remove(table.Name);
+            }
+            throw;
+        }
+        finally
+        {
+            if (added.Count > 0) Register(path, [.. RegisteredIn(path).Where(each => !added.ContainsKey(each.Key)), .. added]);
+            await CloseIfUnusedAsync(path).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs work on a database's live tables, and returns its result; null if the database has no live tables.</summary>
+    /// <remarks>
+    /// The database need not be registered: an app or an earlier store may have created the tables.
+    /// The path can be a symbolic link, or an address without its password. The work receives the registered spelling, if there is one.
+    /// </remarks>
+    public async Task<string?> WithTablesAsync(string path, Func<string, Task<string>> work, CancellationToken cancel)
+    {
+        static string Normalize(string target) => PostgresAddress.IsAddress(target) ? PostgresAddress.Redact(target) : RealPath.Resolve(target);
+
+        if (Paths.Contains(path)) return await work(path).ConfigureAwait(false);
+        if (Paths.FirstOrDefault(known => Normalize(known) == Normalize(path)) is { } same) return await work(same).ConfigureAwait(false);
+        if (!PostgresAddress.IsAddress(path) && !File.Exists(path)) return null;
+        try
+        {
+            return await Open(path).StatusAsync(cancel).ConfigureAwait(false) is [] ? null : await work(path).ConfigureAwait(false);
+        }
+        finally
+        {
+            await CloseIfUnusedAsync(path).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Drops a table from a database, and unregisters it. Returns false if there is no such table.</summary>
+    public async Task<bool> DropAsync(string path, string table, CancellationToken cancel)
+    {
+        table = RegisteredName(path, table);
+        bool existed = await Open(path).DropAsync(table, cancel).ConfigureAwait(false);
+        Unregister(path, table);
+        await CloseIfUnusedAsync(path).ConfigureAwait(false);
+        return existed;
+    }
+
+    // Closes a database that has no registered tables, so that the user can delete the file without it being recreated.
+    private async Task CloseIfUnusedAsync(string path)
+    {
+        if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) await running.CloseIfUnusedAsync(path).ConfigureAwait(false);
+        else if (!Paths.Contains(path) && _open.TryRemove(path, out var tables)) await tables.Value.CloseAndCleanUpAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Unregisters a table without dropping it from the database. Returns false if the table was not registered.</summary>
+    public bool Unregister(string path, string table)
+    {
+        var registered = RegisteredIn(path);
+        if (!registered.Remove(RegisteredName(path, table))) return false;
+        Register(path, [.. registered]);
+        return true;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_isRunning) Running.Remove(_node.Journal);
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _opening.ConfigureAwait(false);
+        foreach (var tables in _open.Values.Where(each => each.IsValueCreated)) await tables.Value.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private ObjectTables OpenTables(string path)
+    {
+        var tables = NodeTables.Open(_node, path);
+        foreach (var (table, registered) in RegisteredIn(path)) tables.Restore(registered.ToDefinition(table));
+        return _isRunning ? tables.Start() : tables;
+    }
+
+    // Returns the registered spelling of a table's name, because SQL ignores case.
+    private string RegisteredName(string path, string table) =>
+        RegisteredIn(path).Keys.OrderByDescending(name => name == table).FirstOrDefault(name => name.Equals(table, StringComparison.OrdinalIgnoreCase))
+            ?? table;
+
+    private Dictionary<string, RegisteredTable> RegisteredIn(string path) =>
+        _node.Journal.TryGetSetting(StoreKeys.Tables + path, out var registered)
+            ? JsonSerializer.Deserialize<Dictionary<string, RegisteredTable>>(registered.Span)!
+            : [];
+
+    private void Register(string path, IReadOnlyList<KeyValuePair<string, RegisteredTable>> tables)
+    {
+        ReadOnlyMemory<byte>? registered = null;
+        if (tables.Count > 0) registered = JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, RegisteredTable>(tables));
+        _node.Journal.PutSetting(StoreKeys.Tables + path, registered);
+    }
+
+    private sealed record RegisteredTable(string Object, bool IsWritten, string? Part = null, IReadOnlyDictionary<string, string>? Refers = null)
+    {
+        /// <summary>The columns of a typed table, which cannot be recovered from the object; null for other tables.</summary>
+        public IReadOnlyList<TableColumn>? Columns { get; init; }
+
+        public static RegisteredTable Of(TableDefinition table) =>
+            new(table.Object.ToString(), table.IsWritable, table.Member?.ToString(), table.ReferenceTargets) { Columns = table.IsTyped ? table.Columns : null };
+
+        public TableDefinition ToDefinition(string name) => new(name, ContentHash.Parse(Object))
+        {
+            IsWritable = IsWritten, Member = Part is null ? null : ContentHash.Parse(Part), ReferenceTargets = Refers ?? new Dictionary<string, string>(),
+            Columns = Columns ?? [],
+        };
+    }
+
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(1);
+}
