@@ -4,28 +4,36 @@ using Hhs.Model.Types.Text;
 namespace Hhs.Model.Parts;
 
 /// <summary>Computes the edits that turn one list or text into another, by replacing everything between their common prefix and common suffix.</summary>
+/// <remarks>The caller appends each operation before it asks for the next one, because each insert is placed after the previous one.</remarks>
 internal static class RunEdits
 {
     /// <summary>Returns the operations that turn the current list into the items of a snapshot range.</summary>
-    public static IReadOnlyList<Literal.Map> Of(ReplicatedSequence list, SnapshotRange now)
+    public static IEnumerable<Literal.Map> Of(ReplicatedSequence list, SnapshotRange now)
     {
         var view = list.View(list.Scope.Log.FrontierVersion);
         Literal[] old = [.. view.Items()], items = [.. now.Items.Select(item => ((Literal.Array)SnapshotRange.ValueOf(item)).Items[2])];
         var (start, removed, added) = DifferingRange(old.Length, items.Length, (i, j) => old[i].Equals(items[j]));
-        var deletes = removed > 0 ? SequencePayloads.Delete(view, start, removed) : [];
-        var inserts = items[start..(start + added)].Chunk(SequencePayloads.ItemsMax).Reverse().Select(batch => SequencePayloads.Insert(view, start, batch));
-        return [.. deletes, .. inserts];
+        foreach (var delete in removed > 0 ? SequencePayloads.Delete(view, start, removed) : []) yield return delete;
+        foreach (var batch in items[start..(start + added)].Chunk(SequencePayloads.ItemsMax))
+        {
+            yield return SequencePayloads.Insert(list.View(list.Scope.Log.FrontierVersion), start, batch);
+            start += batch.Length;
+        }
     }
 
     /// <summary>Returns the operations that turn the current text into the text of a snapshot range.</summary>
-    public static IReadOnlyList<Literal.Map> Of(ReplicatedText text, SnapshotRange target)
+    public static IEnumerable<Literal.Map> Of(ReplicatedText text, SnapshotRange target)
     {
         var view = text.View(text.Scope.Log.FrontierVersion);
         string old = view.Text, now = string.Concat(target.Items.Select(item => ((Literal.String)((Literal.Array)SnapshotRange.ValueOf(item)).Items[2]).Value));
         var (start, removed, added) = DifferingRange(old, now);
-        var operations = new List<Literal.Map>(removed > 0 ? TextPayloads.Delete(view, start, removed) : []);
-        if (added > 0) operations.Add(TextPayloads.Insert(view, start, now.Substring(start, added)));
-        return operations;
+        foreach (var delete in removed > 0 ? TextPayloads.Delete(view, start, removed) : []) yield return delete;
+        if (added == 0) yield break;
+        foreach (string chunk in TextPayloads.SplitIntoInserts(now.Substring(start, added)))
+        {
+            yield return TextPayloads.Insert(text.View(text.Scope.Log.FrontierVersion), start, chunk);
+            start += chunk.Length;
+        }
     }
 
     /// <summary>Returns the start of the range in which two strings differ, and its length in each string. The range never splits a surrogate pair.</summary>
