@@ -420,7 +420,7 @@ namespace Hhs.Actors.Objects;
             Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"cannot make a partial copy of object {take.Id}: {why}")));
             return;
         }
-        if (_parts.Count >= PartsMax)
+        if (_parts.Count >= PartsMax && !_parts.ContainsKey(take.Id))
         {
             Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"partial copies of {PartsMax} objects are here: drop one of them")));
             return;
