@@ -35,7 +35,7 @@ internal sealed class TrackerStore : IDisposable
         damaged = 0;
         var read = new List<TrackerRegistration>();
         if (!File.Exists(_path)) return read;
-        var lines = File.ReadLines(_path, Encoding.UTF8).GetEnumerator();
+        using var lines = File.ReadLines(_path, Encoding.UTF8).GetEnumerator();
         if (!lines.MoveNext() || lines.Current != Header)
         {
             damaged = 1;
