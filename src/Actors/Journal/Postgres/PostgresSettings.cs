@@ -61,6 +61,6 @@ public sealed partial record PostgresSettings
     // and a refused caller must back off. More connections would not be faster, because reads are short and the server has few processors.
     private const int ConnectionsMax = 12;
 
-    [GeneratedRegex("^[a-z_][a-z0-9_]{0,62}$")]
+    [GeneratedRegex(@"^[a-z_][a-z0-9_]{0,62}\z")]
     private static partial Regex SchemaName();
 }
