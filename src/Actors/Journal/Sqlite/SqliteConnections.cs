@@ -203,7 +203,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         public void Dispose()
         {
             session.EndRead();
-            owner._hasDiskFailed |= session.HasFailed;
+            if (session.HasFailed) owner._hasDiskFailed = true;
             // If the pool has been replaced, the store was reopened, and this connection still has the old files.
             bool isReusable = pool == owner._readers && !session.HasFailed && pool.Count < IdleReadersMax;
             if (isReusable) pool.Push(session);
