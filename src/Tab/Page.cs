@@ -139,6 +139,15 @@ internal static partial class Page
         {
             Tell(number, $"-{refused.Why.Code} {refused.Message}");
         }
+        catch (JournalException failure)
+        {
+            Tell(number, $"-{RejectCode.NotStored} {failure.Message}");
+        }
+        catch (Exception failure)
+        {
+            // Without an answer, the page would wait for the next change forever.
+            Tell(number, $"-Failed {failure.Message}");
+        }
     }
 
     private static async Task TransferAsync(int number, Literal.Map arguments, CancellationToken cancel)
