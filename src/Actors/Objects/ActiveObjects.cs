@@ -78,7 +78,7 @@ internal sealed class ActiveObject
 
     public TimeSpan LastUsed { get; set; }
 
-    /// <summary>Messages queued while the object is being passivated, for its current or its next actor. Null at other times.</summary>
+    /// <summary>Messages queued while the actor is being passivated or replaced, or has failed, for this actor or the next. Null at other times.</summary>
     public Queue<(object Message, IActorRef Sender)>? QueuedMessages { get; set; }
 
     /// <summary>Whether the actor is being stopped on purpose, for example because no peer had the object. Queued messages then go to a new actor.</summary>

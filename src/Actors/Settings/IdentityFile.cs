@@ -24,7 +24,7 @@ namespace Hhs.Actors.Settings;
     /// <exception cref="IdentityFileException">The file is damaged, or everybody can read it.</exception>
     public static SecretKey? TryLoad(string path) => TryLoad(path, passphrase: null);
 
-    /// <summary>Reads an identity, and asks for the passphrase if the file has one. Logs a warning if other users can read the file.</summary>
+    /// <summary>Reads an identity, and asks for the passphrase if the file has one. Warns if other users' access cannot be removed.</summary>
     internal static SecretKey? TryLoad(string path, Func<string?>? passphrase, Action<string>? log = null) =>
         !File.Exists(path) ? null : Read(path, log) switch
         {
@@ -81,7 +81,7 @@ namespace Hhs.Actors.Settings;
     /// <exception cref="IdentityFileException">The file is damaged, or everybody can read it.</exception>
     public static SecretKey LoadOrCreate(string path) => LoadOrCreate(path, passphrase: null);
 
-    /// <summary>Reads or creates an identity, and asks for the passphrase if the file has one. Logs a warning if other users can read the file.</summary>
+    /// <summary>Reads or creates an identity, and asks for the passphrase if the file has one. Warns if other users' access cannot be removed.</summary>
     internal static SecretKey LoadOrCreate(string path, Func<string?>? passphrase, Action<string>? log = null) =>
         TryLoad(path, passphrase, log) ?? Create(path, passphrase);
 

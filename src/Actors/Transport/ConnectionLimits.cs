@@ -43,7 +43,7 @@ public sealed record ConnectionLimits
     /// <summary>The timeout for opening an outbound connection.</summary>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The time in which an inbound connection must complete TLS and request a WebSocket. A slower connection is closed.</summary>
+    /// <summary>The timeout for an inbound connection's TLS handshake, and separately for its WebSocket request. A slower connection is closed.</summary>
     /// <remarks>On <c>tcp://</c>, this is the timeout for the first bytes, and for each 64 KiB of an incomplete frame.</remarks>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -88,7 +88,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     public void MarkHeld(ContentHash hash, PeerId peer) => Holders.Mark(hash, peer);
 
     /// <summary>
-    /// Returns the oldest missing entry that blocks the given entry. Returns null if its payload is already requested or cannot be requested yet.
+    /// Follows the first blocking predecessor of each entry back to an entry that has none, which may be the given entry, and returns it.
+    /// Returns null if its payload is already requested or cannot be requested yet.
     /// </summary>
     public PendingEntry? OldestBlocker(PendingEntry entry)
     {

@@ -46,7 +46,7 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
                 var transaction = new Transaction();
                 var conditions = group.GroupBy(edit => edit.Table).SelectMany(of => tables[of.Key].Write(of, transaction)).Concat(References(group)).ToArray();
                 if (transaction.Operations.Count == 0 || writtenNonces.Contains(name)) continue;
-                // The same limit applies to the number of conditions and to the parts of one condition. So combine conditions if there are too many.
+                // By default, a transaction may have as many conditions as one condition may have parts. So combine conditions if there are more.
                 if (conditions.Length > Limits.ConditionPartsMax)
                     conditions = [.. conditions.Chunk(Limits.ConditionPartsMax - 1).Select(some => Requirement.AllOf(some))];
                 var command = new SpaceMessages.Transact(conditions, transaction.Operations, OnConflict.Review);

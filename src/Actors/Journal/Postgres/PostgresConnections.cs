@@ -237,7 +237,7 @@ internal sealed class PostgresConnections : IDisposable
                 CASE current_setting('synchronous_commit') WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, false)
         """, _settings.Schema, ((long)_settings.LockPatience.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Makes all calls that are waiting for the server fail.</summary>
+    /// <summary>Makes calls that are waiting to retry, and all later calls, fail. A running statement is not cancelled.</summary>
     internal void CancelWaits() => _closing.Set();
 
     public void Dispose()

@@ -76,7 +76,7 @@ namespace Hhs.Actors.Journal.Postgres;
     void IMonitoredJournal.CheckHealth(bool write) =>
         _connections.Read(connection => write ? PostgresConnections.WaitForStandbys(connection) : connection.Execute("SELECT 1"));
 
-    /// <summary>Closes the connections. Calls that are waiting for the server fail.</summary>
+    /// <summary>Closes the connections. Calls that are waiting to retry fail, but a running statement is not cancelled.</summary>
     public void Dispose()
     {
         _connections.CancelWaits();

@@ -17,7 +17,7 @@ internal static class LiveQuery
         cancel);
 
     /// <summary>Runs a query after each notification, and yields each result that differs from the previous one.</summary>
-    /// <param name="notifications">Yields once when it has subscribed, and then after changes.</param>
+    /// <param name="notifications">Yields once at the start, and then after changes. It must not miss a change after its first signal.</param>
     /// <param name="runQuery">Runs the query. It returns null if there is no result yet.</param>
     /// <param name="areSame">Compares two results.</param>
     /// <param name="cancel">Ends the stream.</param>

@@ -11,7 +11,7 @@ namespace Hhs.Actors.Collections;
 /// A query is immutable, and reads its captured variables each time it runs. On your own fake of <see cref="IReplicatedMap{T}"/>, it reads all items.
 /// </para>
 /// <para>
-/// More than 64 conditions and sort keys cause an <see cref="HhsException"/>.
+/// More than 64 conditions and sort keys that the index evaluates cause an <see cref="HhsException"/>.
 /// A condition that compares a sorted string by culture, or ignoring case, causes an <see cref="ArgumentException"/>.
 /// The other exceptions are those of the map. Source: docs/queries.md.
 /// </para>

@@ -8,7 +8,7 @@ internal abstract class QueryRun<T> where T : notnull
 {
     public abstract Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel);
 
-    /// <summary>Yields once when it has subscribed, and then whenever the result may have changed.</summary>
+    /// <summary>Yields once at the start, and then whenever the result may have changed. No change after the first signal is missed.</summary>
     public abstract IAsyncEnumerable<object> NotificationsAsync(CancellationToken cancel);
 
     /// <summary>A query that the map answers from an index as far as possible. The app evaluates the rest.</summary>

@@ -4,7 +4,8 @@ namespace Hhs.Model.Settling;
 /// <remarks>
 /// The result depends only on the version's entries. It is computed from the nearest version that is already settled.
 /// That version's order is reused up to the first position that the new entries affect, and the rest is settled again.
-/// The rest consists of entries after the last seal that are concurrent with the new entries. Not thread-safe. Source: docs/protocol/spaces.md.
+/// A new seal or a change of rights can affect everything after the last seal, and contradicting seals can affect earlier entries too.
+/// Not thread-safe. Source: docs/protocol/spaces.md.
 /// </remarks>
 /// <typeparam name="TState">The immutable state that entries are applied to.</typeparam>
 [EditorBrowsable(Never)] public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class

@@ -63,6 +63,7 @@ internal sealed class LossChecks(
 
     /// <summary>Counts the attachments that several objects refer to, and that no peer of those objects confirms now.</summary>
     /// <remarks><see cref="LocalOnlyAsync"/> misses these attachments, because dropping a single object would not lose them.</remarks>
+    /// <param name="isCovered">Takes an object and an attachment. An attachment is not counted if this returns true for any of its objects.</param>
     public async Task<int> CountSharedLocalOnlyAsync(Func<ContentHash, ContentHash, bool> isCovered)
     {
         await queue.Resume(references.TryScanOwnAsync());
