@@ -7,9 +7,11 @@ namespace Hhs.Model.Json;
 /// </summary>
 internal static class CanonicalBase64
 {
-    /// <summary>
-    /// Returns true if encoding <paramref name="decoded"/> reproduces the text that it was decoded from. Only the length and the last four digits can differ.
-    /// </summary>
+    /// <summary>Returns true if <paramref name="text"/> is exactly what a Base64 encoder writes for <paramref name="decoded"/>.</summary>
+    /// <remarks>
+    /// The bytes must have been decoded from that text.
+    /// Comparing the length and the last four characters is then enough: white space changes the length, and unused bits occur only at the end.
+    /// </remarks>
     public static bool IsCanonical(ReadOnlySpan<byte> text, ReadOnlySpan<byte> decoded)
     {
         if (Base64.GetMaxEncodedToUtf8Length(decoded.Length) != text.Length) return false;

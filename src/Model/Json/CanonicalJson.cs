@@ -25,10 +25,13 @@ public static class CanonicalJson
     /// <summary>Returns the SHA-256 hash of the given form of canonical JSON.</summary>
     internal static ContentHash Hash(Literal literal, Spelling spelling) => ContentHash.Of(WriteToScratch(literal, FormOf(spelling)));
 
-    /// <summary>Returns true if the hash matches the literal in the given form of canonical JSON.</summary>
+    /// <summary>
+    /// Returns true if <paramref name="hash"/> is the hash of the literal's canonical JSON, in the form that <paramref name="spelling"/> selects.
+    /// </summary>
     /// <remarks>
-    /// The two TypeScript forms also accept each other's hash if the literal has escapes.
-    /// Null accepts every form, as for entries that were already validated.
+    /// If <paramref name="spelling"/> is null, a hash in any form matches. That suits entries that were already validated.
+    /// Old and new releases of the TypeScript implementation use different forms.
+    /// If the literal has characters that need escaping, asking for either of those two forms accepts both.
     /// </remarks>
     internal static bool IsHashOf(ContentHash hash, Literal literal, Spelling? spelling = null)
     {
@@ -128,8 +131,9 @@ public static class CanonicalJson
         return items;
     }
 
-    // Returns the next index when indexes are sorted as strings, as the TypeScript version did, so that 10 comes between 1 and 2. This walks
-    // the tree of decimal digits: to the first child (append a 0), else to the next sibling, else to the nearest ancestor's next sibling.
+    // Returns the array index that follows `index` when indexes are sorted as strings: 0, 1, 10, 11, 2, and so on.
+    // Older releases of the TypeScript implementation hashed arrays in this order. Append a 0 if that index exists.
+    // Otherwise drop last digits until the number can be incremented.
     private static int NextInStringOrder(int index, int length)
     {
         if ((long)index * 10 < length) return index * 10;
@@ -140,11 +144,11 @@ public static class CanonicalJson
     /// <summary>The output format: one of the two forms of canonical JSON, or the ordinary JSON that is sent and stored.</summary>
     internal enum Form
     {
-        /// <summary>See <see cref="Spelling.Ours"/>.</summary>
+        /// <summary>The canonical JSON that this library's own data types use. See <see cref="Spelling.Ours"/>.</summary>
         Former,
-        /// <summary>See <see cref="Spelling.Rfc8785"/>.</summary>
+        /// <summary>The canonical JSON of RFC 8785. See <see cref="Spelling.Rfc8785"/>.</summary>
         Rfc8785,
-        /// <summary>See <see cref="JsonText"/>.</summary>
+        /// <summary>Ordinary JSON, as it is sent and stored. See <see cref="JsonText"/>.</summary>
         Stored,
     }
 

@@ -51,7 +51,7 @@ public sealed class JsonBuffer
     /// <summary>Writes the text as UTF-8. A lone surrogate becomes U+FFFD (EF BF BD).</summary>
     public void AddUtf8(ReadOnlySpan<char> text)
     {
-        // Measure long texts exactly, because the worst-case estimate is three times the usual size.
+        // For a long text, count the exact UTF-8 bytes. Reserving the worst case of three bytes per character would waste much memory.
         int bytes = text.Length < JsonText.LongString ? Encoding.UTF8.GetMaxByteCount(text.Length) : Encoding.UTF8.GetByteCount(text) + SpareBytes;
         Length += Encoding.UTF8.GetBytes(text, Room(bytes));
     }

@@ -49,7 +49,8 @@ namespace Hhs.Model.Json;
     }
 
     /// <summary>
-    /// The string length from which vectorized searches are used. That code must first be JIT-compiled, which would slow down a short-lived process.
+    /// Strings of at least this length are searched with vectorized (SIMD) methods, and shorter strings with a plain loop.
+    /// The vectorized methods must be JIT-compiled on first use, which would slow down a short-lived process.
     /// </summary>
     internal const int LongString = 4_096;
 

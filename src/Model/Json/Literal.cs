@@ -70,8 +70,8 @@ public abstract class Literal : IEquatable<Literal>
         public String(string value) => _value = Surrogates.Replace(value ?? throw NullError(nameof(value)));
 
         /// <summary>
-        /// Creates the Base64 string of the bytes without encoding them yet, and takes ownership of the array.
-        /// Used for attachment pieces, whose text is rarely needed.
+        /// Creates a string literal whose value is the Base64 encoding of the bytes, and takes ownership of the array.
+        /// The encoding is put off until the string is read. This saves work for chunks of file attachments, which are rarely needed as text.
         /// </summary>
         internal String(byte[] bytes) => _value = bytes;
 

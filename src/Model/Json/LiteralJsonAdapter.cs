@@ -70,7 +70,8 @@ internal static class LiteralJsonAdapter
         return false;
     }
 
-    // Escapes raw JSON so that it is safe in HTML, as Utf8JsonWriter would. The writer itself cannot be used, because it replaces lone surrogates in keys.
+    // Escapes the characters of a JSON text that are unsafe in HTML, as Utf8JsonWriter would.
+    // This is for maps with a lone surrogate in a key. Utf8JsonWriter cannot write those maps, because it would replace the surrogate.
     private static string EscapeForHtml(byte[] utf8)
     {
         var plain = new StringBuilder(utf8.Length);

@@ -129,7 +129,7 @@ namespace Hhs.Model.Json;
         }
     }
 
-    // RFC 8259 section 6: an optional minus, no leading zeros, an optional fraction and exponent.
+    // Parses a number by the grammar of RFC 8259 section 6: an optional minus, no leading zeros, an optional fraction and exponent.
     private Literal.Number? ReadNumber()
     {
         int start = _offset;
@@ -190,7 +190,9 @@ namespace Hhs.Model.Json;
 
     private static int FindSpecialByteVectorized(ReadOnlySpan<byte> rest)
     {
-        // Search in chunks. Canonical JSON can have many control characters, and each of them would otherwise cause a scan to the next quote.
+        // Search one chunk at a time, to avoid quadratic time.
+        // Each call first looks for a quote or backslash, and then for an earlier control character.
+        // Without chunks, a long string would be scanned to its end once for each control character in it.
         for (int at = 0; at < rest.Length; at += JsonText.LongString)
         {
             var piece = rest.Slice(at, Math.Min(rest.Length - at, JsonText.LongString));

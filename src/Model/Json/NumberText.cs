@@ -57,7 +57,7 @@ internal static class NumberText
     /// <summary>Converts a decimal to the nearest double. Returns true if that double is formatted as the same decimal value.</summary>
     public static bool FitsDouble(decimal value, out double asDouble)
     {
-        // Convert through text, because a cast would round twice.
+        // Convert through text, which gives the nearest double. A cast from decimal rounds in two steps and can miss the nearest double.
         asDouble = double.Parse(value.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
         Span<byte> text = stackalloc byte[BytesMax];
         return decimal.TryParse(text[..Format(asDouble, text)], NumberStyles.Float, CultureInfo.InvariantCulture, out decimal roundTripped)

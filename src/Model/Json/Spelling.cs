@@ -1,24 +1,31 @@
 namespace Hhs.Model.Json;
 
-/// <summary>The forms ("spellings") of canonical JSON. TypeScript releases differ in control characters and in arrays of over ten items.</summary>
+/// <summary>
+/// The variants of canonical JSON, the text over which hashes are computed.
+/// The variants differ in whether control characters are escaped, and in the item order of arrays with more than ten items.
+/// </summary>
 /// <remarks>
-/// Objects shared with the TypeScript version accept control characters in either form, because such a text is never ambiguous.
-/// Long arrays must match the object's form. Otherwise one hash would fit two payloads, and replicas could hold different data.
+/// Old and new releases of the TypeScript implementation use different variants.
+/// An object that is shared with them accepts control characters both escaped and unescaped, because neither text can be mistaken for
+/// another value. Long arrays must use the order of the object's own variant.
+/// Otherwise two differently ordered arrays could have the same hash, and replicas could hold different data.
 /// Source: docs/protocol/canonical-text.md#the-two-spellings.
 /// </remarks>
 internal enum Spelling
 {
     /// <summary>
-    /// The form of the native types. Control characters are not escaped, and array items are ordered by their indexes as strings (0, 1, 10, 2).
+    /// The canonical JSON that this library's own data types use. Control characters are not escaped.
+    /// Array items are sorted by their indexes compared as strings (0, 1, 10, 2).
     /// </summary>
     Ours,
     /// <summary>
-    /// The form of the TypeScript version at commit d3c0937. It is written like <see cref="Ours"/>, but escaped control characters are accepted too.
+    /// The canonical JSON of the TypeScript implementation at commit d3c0937. The text is the same as for <see cref="Ours"/>.
+    /// The difference is that a received hash may also have been computed with escaped control characters.
     /// </summary>
     D3c0937,
     /// <summary>
-    /// RFC 8785, which the TypeScript version writes since commit 08a3cfd. Arrays keep their order.
-    /// Control characters are escaped, but are also accepted unescaped.
+    /// The canonical JSON of RFC 8785, which the TypeScript implementation writes since commit 08a3cfd.
+    /// Arrays keep their order, and control characters are escaped. A received hash may also have been computed with unescaped control characters.
     /// </summary>
     Rfc8785,
 }

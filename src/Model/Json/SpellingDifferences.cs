@@ -1,17 +1,19 @@
 namespace Hhs.Model.Json;
 
-/// <summary>The reasons why the two forms of canonical JSON give different texts for one literal.</summary>
+/// <summary>The reasons why a value's canonical JSON differs between this library's own format and RFC 8785.</summary>
 [Flags]
 internal enum TextDifference
 {
     /// <summary>Both forms give the same text. This is true of most literals.</summary>
     None = 0,
     /// <summary>
-    /// The literal has a control character, or a key with a lone surrogate. Its text cannot be mistaken for another literal in the other form.
+    /// The value has a control character, or a key with a lone surrogate.
+    /// Only RFC 8785 escapes these characters, so the text shows which form of canonical JSON was used.
     /// </summary>
     Escapes = 1,
     /// <summary>
-    /// The literal has an array of over ten items. Without <see cref="Escapes"/>, its text in one form equals another literal's text in the other form.
+    /// The value has an array of more than ten items, which the two forms of canonical JSON write in different orders.
+    /// Unless <see cref="Escapes"/> is set too, the text does not show which form was used, so it could stand for two different values.
     /// </summary>
     Order = 2,
 }

@@ -2,8 +2,9 @@ namespace Hhs.Model.Json;
 
 /// <summary>Finds and replaces lone surrogates, which make a UTF-16 string invalid.</summary>
 /// <remarks>
-/// In string values they become U+FFFD, because the TypeScript version hashes them that way and equal hashes must be stored identically.
-/// In map keys they are preserved, because replacing them could merge two keys and change the map's hash (decision 003).
+/// In JSON string values, a lone surrogate is replaced by U+FFFD.
+/// The TypeScript implementation hashes it as U+FFFD, and values with equal hashes must be stored identically.
+/// In map keys, lone surrogates are preserved, because replacing them could merge two keys and change the map's hash (decision 003).
 /// </remarks>
 internal static class Surrogates
 {

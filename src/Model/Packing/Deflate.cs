@@ -7,7 +7,8 @@ internal static class Deflate
 {
     public static byte[] Compress(ReadOnlySpan<byte> bytes)
     {
-        using var compressed = new MemoryStream(bytes.Length / 8);   // The JSON texts of one log usually compress to a small fraction.
+        // Start with a small capacity, because JSON payloads usually compress to a small fraction of their size.
+        using var compressed = new MemoryStream(bytes.Length / 8);
         using (var deflate = new DeflateStream(compressed, CompressionLevel.Optimal, leaveOpen: true)) deflate.Write(bytes);
         return compressed.ToArray();
     }

@@ -12,10 +12,13 @@ internal enum TextMark : byte
     /// <summary>A hash that occurred earlier. A varint follows that counts back through the earlier hashes, where 0 is the most recent.</summary>
     Known,
 
-    /// <summary>A new hash, which is the next 32 bytes of the raw section.</summary>
+    /// <summary>Stands for a hash that has not occurred before. Its 32 bytes come next in the uncompressed binary section of the packed data.</summary>
     Hash,
 
-    /// <summary>A Base64 string. A varint follows with the number of bytes to take from the raw section.</summary>
+    /// <summary>
+    /// Stands for a Base64 string whose decoded bytes come next in the uncompressed binary section of the packed data.
+    /// The marker is followed by the number of those bytes, as a varint.
+    /// </summary>
     Bytes,
 
     /// <summary>The number of byte values that are reserved for markers, including unused values.</summary>

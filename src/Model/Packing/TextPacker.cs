@@ -15,13 +15,15 @@ internal sealed class TextPacker(int expectedHashes = 0)
 {
     private readonly JsonBuffer _text = new(), _raw = new();
     private readonly Dictionary<ContentHash, int> _lastOccurrence = new(expectedHashes);   // Maps each hash to the sequence number of its latest occurrence.
-    // The latest attachment piece, which follows _raw in the output. Most pieces are packed alone, so this saves copying them into _raw.
+    // The bytes of the last added text, if that text is a chunk of a file attachment. They are output after _raw.
+    // Most chunks are packed alone, so holding the array here avoids copying it into _raw.
     private byte[] _lastPiece = [];
     private int _occurrences;
 
     /// <summary>
-    /// An optional lookup for hashes from before the first text, which the unpacker can find elsewhere.
-    /// It returns how far back the hash is, or a negative number if the hash is unknown.
+    /// An optional lookup for hashes that precede the packed texts and that the reader already knows.
+    /// Such a hash is written as a short back-reference.
+    /// The function returns the number of hashes between the given hash and the first text, or a negative number if the hash is unknown.
     /// </summary>
     public Func<ContentHash, int>? FindEarlier { get; init; }
 
@@ -73,7 +75,9 @@ internal sealed class TextPacker(int expectedHashes = 0)
         return [.. packed.Written, .. _raw.Written, .. _lastPiece];
     }
 
-    // A shortcut for attachment pieces. It must give the same output as packing the piece's text, so it tests the same leading digits as TryMark.
+    // Packs a chunk of a file attachment directly from its bytes, without building its Base64 text.
+    // The output must equal that of the general path.
+    // So this returns false unless the start of the Base64 text looks random, the same test as in TryMark.
     private bool TryAddPiece(byte[] ciphertext)
     {
         Span<byte> first = stackalloc byte[InspectedDigitsMax];
@@ -117,7 +121,9 @@ internal sealed class TextPacker(int expectedHashes = 0)
                 _text.Add((byte)TextMark.Hash);
                 _raw.AddHash(hash);
             }
-            RegisterHash(hash);   // Register the hash again, so that an author who appears in every text always has the same distance, which compresses well.
+            // Make this the most recent hash. References count back to a hash's latest occurrence, so a hash that is in every payload, such
+            // as the author's id, gets the same reference each time. That compresses well.
+            RegisterHash(hash);
             return true;
         }
         if (!LooksRandom(first)) return false;
@@ -134,12 +140,17 @@ internal sealed class TextPacker(int expectedHashes = 0)
     private static bool LooksRandom(ReadOnlySpan<byte> digits) =>
         digits.ContainsAnyInRange((byte)'A', (byte)'Z') && digits.ContainsAnyInRange((byte)'a', (byte)'z') && digits.ContainsAny("+/0123456789"u8);
 
-    /// <summary>The marked text of an attachment piece, before and after the piece's length.</summary>
+    /// <summary>
+    /// The fixed bytes in the packed form of a file attachment's chunk.
+    /// <c>PieceOpening</c> comes before the chunk's length, and <c>PieceClosing</c> after it.
+    /// </summary>
     public static readonly byte[] PieceOpening = [.. PieceJson.Opening, (byte)TextMark.Bytes], PieceClosing = [.. PieceJson.Closing, (byte)TextMark.End];
 
-    private const int InspectedDigitsMax = 64;   // Only this many leading digits are inspected. The Base64 decoder validates the rest.
-    private const int MarkedDigitsMin = 16;   // Shorter strings stay in the text. This is the length of a nonce.
-    private const int DeflateBytesMin = 256;   // The minimum length, in bytes, of a marked text that is deflated.
+    // The number of leading characters that are inspected to guess whether a string is Base64. The decoder validates the rest.
+    private const int InspectedDigitsMax = 64;
+    // The minimum length of a Base64 string that is stored as binary instead of as text. It equals the length of a nonce.
+    private const int MarkedDigitsMin = 16;
+    private const int DeflateBytesMin = 256;   // Text shorter than this many bytes is not compressed with Deflate.
 
     private static readonly SearchValues<byte> Digits = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="u8);
 }

@@ -19,7 +19,8 @@ internal sealed class TextUnpacker
         (Count, _text, _raw, _textBytesMax, _hashes) = (count, text, raw, textBytesMax, new(Math.Min(count, InitialCapacityMax)));
 
     /// <summary>
-    /// The inverse of <see cref="TextPacker.FindEarlier"/>. It returns the hash at a distance before the first text, or null if there is none.
+    /// An optional lookup that resolves back-references to hashes that precede the packed texts.
+    /// It takes the distance that <see cref="TextPacker.FindEarlier"/> gave the packer, and returns the hash, or null if there is none.
     /// </summary>
     public Func<int, ContentHash?>? FindEarlier { get; set; }
 
@@ -37,7 +38,8 @@ internal sealed class TextUnpacker
         why = MalformedError;
         var rest = packed.Span;
         if (!Varint.TryTake(ref rest, out int count) || !Varint.TryTake(ref rest, out int length) || !Varint.TryTake(ref rest, out int deflated)) return false;
-        if (length > (textBytesMax * 2L) + count || count > length)   // Escaping can double each byte, and each text adds one end marker.
+        // Refuse impossible lengths. Before compression, the packed text has one end marker per text, and at most two bytes per original byte.
+        if (length > (textBytesMax * 2L) + count || count > length)
         {
             why = count > length ? MalformedError : TooLong(textBytesMax);
             return false;
@@ -55,7 +57,7 @@ internal sealed class TextUnpacker
         return true;
     }
 
-    /// <summary>Registers a hash. Call it at the same point at which the packer registered that hash.</summary>
+    /// <summary>Adds a hash that later texts may refer back to. Call it between the same two texts as the packer did when it registered that hash.</summary>
     public void RegisterHash(ContentHash hash) => _hashes.Add(hash);
 
     /// <summary>Reads the next text. Returns false if the data is corrupt or over the limit, or if all <see cref="Count"/> texts have been read.</summary>
@@ -91,14 +93,14 @@ internal sealed class TextUnpacker
         _at = _text.Length - text.Length;
         _readCount++;
         if (!piece.IsEmpty) json = piece;
-        // The last text needs no copy, because the buffer is not reused.
+        // Copy the text out of the buffer, which the next read overwrites. The last text needs no copy, because no read follows.
         else json = _readCount == Count ? _json.WrittenMemory : _json.Written.ToArray();
         why = default;
         return true;
     }
 
-    // Returns the next text if it is an attachment piece, and otherwise empty memory.
-    // The bytes are copied, so that a short piece cannot keep a large message alive.
+    // Returns the next text if it is a chunk of a file attachment, and otherwise empty memory. The chunk's bytes are copied.
+    // A slice would keep the whole message from being garbage-collected.
     private ReadOnlyMemory<byte> ReadPiece(ref ReadOnlySpan<byte> text)
     {
         if (!text.StartsWith(TextPacker.PieceOpening)) return default;
@@ -142,7 +144,8 @@ internal sealed class TextUnpacker
         return true;
     }
 
-    // The JSON of a piece of this size is always within the payload limit, so it need not be measured.
+    // The largest attachment chunk that ReadPiece handles.
+    // Even as Base64 in JSON, such a chunk is below the payload size limit, so that limit needs no check.
     private const int PieceBytesMax = Limits.PayloadBytesMax / 2;
     private const int InitialCapacityMax = 1_024;   // Caps the initial capacity, because the declared number of texts is untrusted.
 

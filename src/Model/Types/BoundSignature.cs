@@ -2,7 +2,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>Signs and verifies the payloads of native types. The signature is bound to one object and one set of predecessors.</summary>
+/// <summary>Signs and verifies the payloads of this library's own data types. A signature is valid only for one object and one set of predecessors.</summary>
 /// <remarks>
 /// The signed message is the canonical JSON of a map with the protocol name, the type id, the object's id, the predecessors, and the payload
 /// without its signature. So an operation cannot be replayed in another object, or later in the same object.
@@ -42,12 +42,13 @@ namespace Hhs.Model.Types.Authority;
     internal static bool TryReadSignature(Literal.Map payload, Span<byte> signature) =>
         payload.Text(SignedPayload.Signature) is { } text && IsCanonicalBase64(text, signature);
 
-    // Convert ignores white space and spare bits, so several texts decode to the same bytes. Accept only the text that encoding produces.
+    // Decodes the text into `bytes`, and returns true only if encoding those bytes gives the same text again.
+    // The check is needed because Convert ignores white space and unused bits, so several texts decode to the same bytes.
     internal static bool IsCanonicalBase64(string text, Span<byte> bytes) =>
         text.Length == (bytes.Length + 2) / 3 * 4
         && Convert.TryFromBase64String(text, bytes, out int written) && written == bytes.Length
         && Convert.ToBase64String(bytes) == text;
 
-    /// <summary>The length of a signature, in bytes. Native types accept only Ed25519.</summary>
+    /// <summary>The length of a signature, in bytes. This library's own data types accept only Ed25519 signatures.</summary>
     public const int SignatureBytes = 64;
 }

@@ -14,7 +14,10 @@ public sealed record Conflict(string Subject, IReadOnlyList<ConflictCandidate> C
     /// <summary>The ids of the nested objects that lead to the conflict, outermost first. Empty if the conflict is in the object itself.</summary>
     public IReadOnlyList<ContentHash> Path { get; init; } = [];
 
-    /// <summary>A message that explains why equal values conflict, as when two shops each change a stock from 10 to 9. Null if the values differ.</summary>
+    /// <summary>
+    /// An explanation for the user if the writes conflict although their values are equal.
+    /// For example, two shops each sell one item and change the stock from 10 to 9, so one sale is lost. Null if the values differ.
+    /// </summary>
     public string? Hint { get; init; }
 
     // The generated ToString would print the lists' type names instead of their items.
@@ -31,7 +34,10 @@ public sealed record Conflict(string Subject, IReadOnlyList<ConflictCandidate> C
     internal static IEnumerable<Conflict> OfNested(ReplicatedObject child, DagVersion at, DagVersion from) => child is not IConflictView view ? []
         : view.Conflicts(at, from).Select(conflict => conflict with { Path = [child.Id, .. conflict.Path] });
 
-    /// <summary>Returns the operation that resolves this conflict, for the nested object that is first in <see cref="Path"/>.</summary>
+    /// <summary>
+    /// Returns the operation that resolves this conflict inside a nested object.
+    /// <paramref name="child"/> must be the object whose id is first in <see cref="Path"/>.
+    /// </summary>
     internal Literal.Map ResolveNested(ReplicatedObject child, int choice) => child is IConflictView view
         ? view.Resolve(this with { Path = [.. Path.Skip(1)] }, choice) : throw new ArgumentException("the nested object has no conflicts", nameof(child));
 }

@@ -7,8 +7,8 @@ namespace Hhs.Model.Types;
 public interface IConflictView
 {
     /// <summary>
-    /// Returns the unresolved conflicts at version <paramref name="at"/>, as judged from the later version <paramref name="from"/>.
-    /// The order is deterministic.
+    /// Returns the unresolved conflicts at the version <paramref name="at"/>, in a deterministic order.
+    /// The permissions known at the later version <paramref name="from"/> decide which writes are ignored.
     /// </summary>
     IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from);
 

@@ -4,8 +4,8 @@ namespace Hhs.Model.Types;
 
 /// <summary>Gives an object read access to the other objects that it depends on, such as its permissions object.</summary>
 /// <remarks>
-/// Lookups are synchronous and have no side effects, so the host must hold copies of the objects in <see cref="Replica.References"/>.
-/// A copy may be out of date, but it contains only validated entries.
+/// A lookup is synchronous and loads nothing. The implementation must therefore already hold a copy of each object in
+/// <see cref="Replica.References"/>. A copy may be out of date, but it contains only validated entries.
 /// </remarks>
 public interface IForeignObjects
 {

@@ -9,7 +9,10 @@ public interface IReplicatedType
     /// <summary>True if objects of this type can be nested in another object. Permissions objects, for example, cannot.</summary>
     bool CanBeNested => true;
 
-    /// <summary>The description that commands, web pages, spaces and file formats use. Null for a type that only its own app uses.</summary>
+    /// <summary>
+    /// Describes the type to generic code, such as the command line, the browser client and export formats.
+    /// Null if only the app that defines the type uses it.
+    /// </summary>
     TypeDescription? Description => null;
 
     /// <summary>Validates a create payload. Returns the reason if it is invalid, and null if it is valid.</summary>

@@ -3,8 +3,8 @@ using Hhs.Model.Types.Authority;
 namespace Hhs.Model.Types;
 
 /// <summary>
-/// Base class of the native types, which the TypeScript version does not have.
-/// Their create payloads all have <c>action</c>, <c>type</c>, <c>seed</c> and optional permissions.
+/// Base class of the data types that only this library has, and the TypeScript implementation lacks.
+/// The create payload of each such type has the fields <c>action</c>, <c>type</c> and <c>seed</c>, and optional permissions.
 /// </summary>
 public abstract class NativeType : IReplicatedType
 {
@@ -52,11 +52,13 @@ public abstract class NativeType : IReplicatedType
     /// </summary>
     protected virtual Reject? CheckFields(Literal.Map create, TypeRegistry types) => null;
 
-    /// <summary>The maximum length of a seed, in UTF-16 code units.</summary>
+    /// <summary>
+    /// The maximum length of a seed, in UTF-16 code units. The seed is a text in the create payload that gives otherwise equal objects different ids.
+    /// </summary>
     public const int SeedUnitsMax = 1024;
 }
 
-/// <summary>Builds the common fields of a native type's create payload.</summary>
+/// <summary>Builds the fields that the create payloads of all this library's own data types have.</summary>
 internal static class NativeCreate
 {
     public static Literal.Map Of(string typeId, string seed) =>

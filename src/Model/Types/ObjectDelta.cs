@@ -2,15 +2,16 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Model.Types;
 
-/// <summary>The changes to an object between two versions. Each data type has a subclass that lists its changes.</summary>
+/// <summary>The changes to an object between a start version and an end version. Each data type has a subclass that lists its changes.</summary>
 /// <param name="RevisionBound">
-/// A version whose entries have the same effect at both versions. If the two versions are equal, it covers their whole history.
+/// A version whose entries have the same effect at the start and at the end. Only later entries were compared.
+/// If start and end are equal, the bound includes all their entries.
 /// </param>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind", UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType)]
 public abstract partial record ObjectDelta(DagVersion RevisionBound)
 {
-    /// <summary>A version whose entries have the same effect at both versions, so that only later entries need to be compared.</summary>
-    /// <remarks>It is valid only for the log that created it, so it is not serialized. A deserialized delta has the empty version.</remarks>
+    /// <summary>A version whose entries have the same effect at the delta's start and at its end. Only later entries need to be compared.</summary>
+    /// <remarks>The value is meaningful only in the local log, so it is not serialized. After deserialization it is the empty version.</remarks>
     [JsonIgnore]
     public DagVersion RevisionBound { get; init; } = RevisionBound ?? DagVersion.Empty;
 
@@ -23,11 +24,13 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     public abstract bool IsEmpty { get; }
 
     /// <summary>
-    /// Returns the revision bound for an object that depends on no other object: the history shared by all fork points of the two versions.
+    /// Returns a shared earlier version whose entries have the same effect at <paramref name="start"/> and at <paramref name="end"/>.
+    /// Only later entries need to be compared. Use it for an object that depends on no other object.
     /// </summary>
     /// <remarks>
-    /// An entry in that history is an ancestor of every entry that only one version has. So none of the differing entries is concurrent with it,
-    /// and no barrier (an operation that wins over concurrent operations) among them can cancel it.
+    /// The result is the history common to all points at which the two versions branch apart.
+    /// Every entry that only one version has descends from that whole history.
+    /// Such an entry therefore cannot cancel anything in it, since an entry can cancel only concurrent entries.
     /// </remarks>
     public static DagVersion BoundOf(DagLog log, DagVersion start, DagVersion end)
     {
@@ -41,7 +44,7 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     {
         var fork = log.Fork(start, end);
         if (fork.ForkA.Count + fork.ForkB.Count == 0) return log.MinimalCover(start);
-        // An entry without predecessors is concurrent with everything.
+        // If only one version has an entry without predecessors, that entry is concurrent with all shared entries. The whole history must then be compared.
         foreach (int entry in fork.ForkA.Concat(fork.ForkB))
         {
             if (log.PrevOf(entry).Length == 0) return DagVersion.Empty;
@@ -50,12 +53,13 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
     }
 
     /// <summary>
-    /// Returns the revision bound for objects in which concurrent entries can cancel each other.
-    /// Every other entry of the two versions descends from the whole bound.
+    /// Returns a shared earlier version whose entries have the same effect at <paramref name="start"/> and at <paramref name="end"/>, even
+    /// if concurrent entries can cancel each other. Every later entry of the two versions descends from all entries of the result.
     /// </summary>
     /// <remarks>
-    /// A new entry can cancel an old entry on a side branch, which can in turn restore a still older entry. Such effects stop at a version
-    /// with which no entry is concurrent. If branches stay interleaved for a long time, only the empty version may qualify.
+    /// A new entry can cancel an old concurrent entry. That can bring back a still older entry, which the old entry had cancelled.
+    /// Such a chain stops only at a version with which no entry is concurrent.
+    /// If branches overlap for a long time, the result may be the empty version.
     /// </remarks>
     internal static DagVersion StableBoundOf(DagLog log, DagVersion start, DagVersion end)
     {
@@ -71,10 +75,16 @@ public abstract partial record ObjectDelta(DagVersion RevisionBound)
         return DagVersion.Empty;
     }
 
-    /// <summary>The maximum number of times that a revision bound is lowered. After that, the whole history is compared.</summary>
+    /// <summary>
+    /// The maximum number of steps back in history when searching for the version from which two versions must be compared.
+    /// If the search needs more steps, the whole history is compared.
+    /// </summary>
     internal const int LoweringRounds = 64;
 
-    /// <summary>Returns the entries that are in either version but not in the bound, each after its predecessors.</summary>
+    /// <summary>
+    /// Returns the entries that are in <paramref name="start"/> or <paramref name="end"/> but not in the earlier version
+    /// <paramref name="bound"/>. Each entry comes after its predecessors.
+    /// </summary>
     protected static IEnumerable<int> EntriesAbove(DagLog log, DagVersion bound, DagVersion start, DagVersion end)
     {
         var (before, after) = (log.EntriesBetween(bound, start), log.EntriesBetween(bound, end));

@@ -46,7 +46,8 @@ public sealed class ObjectScope
     public ObjectScope? Parent { get; }
 
     /// <summary>
-    /// The containing native object, whose permissions also apply to this object. Null for a root object, and inside a TypeScript-compatible set.
+    /// The object that contains this object, and whose permissions therefore apply too. Null for a root object.
+    /// Also null if the parent is a set of the type that the TypeScript implementation defines.
     /// </summary>
     public GuardedObject? Container { get; private init; }
 
@@ -56,10 +57,16 @@ public sealed class ObjectScope
     /// <remarks>A filtered-out entry is ignored as if its author lacked permission. See <see cref="SeenThrough"/>.</remarks>
     public Func<int, bool>? IsLive { get; private init; }
 
-    /// <summary>Decides which entries take effect if the object's permissions are in another log. Normally null.</summary>
+    /// <summary>
+    /// Decides which entries are ignored for lack of permission, if this object's permissions are stored in another log.
+    /// Null otherwise, which is the usual case.
+    /// </summary>
     internal IExternalPermissions? ExternalPermissions { get; init; }
 
-    /// <summary>The rule set that the object follows. A nested object inherits it, except that a native object always uses the native rules.</summary>
+    /// <summary>
+    /// The version of the protocol rules that the object follows.
+    /// A nested object follows its parent's rules, unless it has one of this library's own data types. Those always follow <c>RuleSet.Native</c>.
+    /// </summary>
     internal RuleSet Rules
     {
         get => _rules ?? Parent?.Rules ?? RuleSet.Native;
@@ -67,7 +74,8 @@ public sealed class ObjectScope
     }
 
     /// <summary>
-    /// The form of canonical JSON that the entry being validated reveals. Null if the entry reveals no form, or if no entry is being validated.
+    /// While an entry is being validated, the form of canonical JSON in which its author hashed it.
+    /// Null if the entry does not show which form was used, or if no entry is being validated.
     /// </summary>
     internal Spelling? ValidatingSpelling
     {
@@ -75,7 +83,10 @@ public sealed class ObjectScope
         set => _validatingSpelling = value;
     }
 
-    /// <summary>True if an entry or the caller has decided the rule set. False while the rule set is only assumed.</summary>
+    /// <summary>
+    /// True if it is known which version of the protocol rules the object follows, because an entry showed it or the caller chose it.
+    /// False while the version is only assumed.
+    /// </summary>
     internal bool IsRuleSetDecided
     {
         get => _rules is null && Parent is not null ? Parent.IsRuleSetDecided : _isRuleSetDecided;
@@ -85,14 +96,18 @@ public sealed class ObjectScope
     /// <summary>Describes which data a partial copy holds. Null for a full copy.</summary>
     internal IPartialCopyExtent? PartialData { get; init; }
 
-    /// <summary>The current partial copy, if this scope belongs to the synthetic log that compares two of its snapshots. Otherwise null.</summary>
+    /// <summary>
+    /// The real partial copy (a replica that holds only some of the data), if this scope is a stand-in that was built to compare two
+    /// snapshots of that copy. Otherwise null.
+    /// </summary>
     internal ReplicatedObject? ComparedCopy { get; init; }
 
     /// <summary>The signatures that were verified in advance, before their entries are validated.</summary>
     internal VerifiedSignatureCache VerifiedSignatures { get; private init; }
 
     /// <summary>
-    /// Returns an entry's author by entry number, if the payloads do not name authors. For an object in a space, the space supplies the author.
+    /// A function from an entry's number to its author, for objects whose payloads name no author.
+    /// An object in a space (a group of objects that transactions change together) gets this function from the space.
     /// </summary>
     internal Func<int, string?>? Authors { get; init; }
 
@@ -113,8 +128,9 @@ public sealed class ObjectScope
             : throw new InvalidOperationException("a nested object's entries cannot be filtered: call SeenThrough on the root object's scope");
 
     /// <summary>
-    /// Returns a predicate for the entries that take effect as judged from a version, combining the object's and its containers'
-    /// permissions. Null means all entries.
+    /// Returns a predicate that is false for entries that are ignored for lack of permission.
+    /// It uses the permissions known at the version <paramref name="from"/>, of both this object and the objects that contain it.
+    /// Returns null if no entry is ignored.
     /// </summary>
     internal Func<int, bool>? EffectiveEntries(ObjectAuthority? authority, DagVersion from)
     {
@@ -126,7 +142,10 @@ public sealed class ObjectScope
         return entry => outer(entry) && own(entry);
     }
 
-    /// <summary>Returns the revision bound between two versions, lowered for changes in the permissions of the object and its containers.</summary>
+    /// <summary>
+    /// Returns a shared earlier version whose entries have the same effect at <paramref name="start"/> and at <paramref name="end"/>.
+    /// A permission change in this object or a containing object can affect old entries, and then moves the result further back.
+    /// </summary>
     internal DagVersion RevisionBoundOf(ObjectAuthority? authority, DagVersion start, DagVersion end)
     {
         var bound = ExternalPermissions?.BoundOf(start, end) ?? ObjectDelta.BoundOf(Log, start, end);
@@ -139,27 +158,36 @@ public sealed class ObjectScope
     }
 
     /// <summary>
-    /// Returns the latest matching entries of <paramref name="from"/> that are concurrent with <paramref name="to"/>, as the object's rule
-    /// set defines concurrency.
+    /// Returns the latest entries in the version <paramref name="from"/> that pass both filters and are concurrent with the version
+    /// <paramref name="to"/>. The object's protocol rules define when an entry counts as concurrent with a version.
     /// </summary>
     internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate) =>
         Log.ConcurrentCover(from, to, filter, predicate, Rules.IsBesideVersionIfBesideATip);
 
-    /// <summary>Returns true if the entry is concurrent with the version, as the object's rule set defines concurrency.</summary>
+    /// <summary>Returns true if the entry is concurrent with the version. The exact definition depends on which protocol rules the object follows.</summary>
     internal bool IsConcurrent(DagVersion version, int entry) => Log.IsConcurrent(version, entry, Rules.IsBesideVersionIfBesideATip);
 
-    /// <summary>Returns this object's entries with the tag key whose effect can differ between an earlier version and <paramref name="at"/>.</summary>
+    /// <summary>
+    /// Returns this object's entries that may have a different effect at the version <paramref name="at"/> than at the earlier version
+    /// <paramref name="before"/>. Only entries that the log indexes under <paramref name="key"/> are included.
+    /// </summary>
     internal IReadOnlyList<int> EntriesSince(ObjectAuthority? authority, DagVersion before, DagVersion at, string key) =>
         Log.EntriesBetween(RevisionBoundOf(authority, before, at), at, TagFilter.OfKeys(_prefix + key));
 
     /// <summary>Returns the scope of an object that is nested in this object.</summary>
     /// <param name="id">The nested object's id.</param>
-    /// <param name="container">This object if it has a native type, and otherwise null.</param>
+    /// <param name="container">
+    /// The parent object if it has one of this library's own data types, whose permissions also apply to nested objects. Otherwise null.
+    /// </param>
     public ObjectScope Child(ContentHash id, GuardedObject? container = null) =>
         new(id, Log, _payloads, Types, Foreign, _prefix + ChildPrefix(id.ToString()), this) { Container = container, IsLive = IsLive, Nonces = Nonces,
             PartialData = PartialData, ExternalPermissions = ExternalPermissions };
 
-    /// <summary>Returns the scope of a nested object of the given type. A native type gets the native rule set instead of inheriting the parent's.</summary>
+    /// <summary>
+    /// Returns the scope of a nested object of the given type.
+    /// If the TypeScript implementation defines that type, the object follows its parent's protocol rules.
+    /// Otherwise it follows this library's own rules.
+    /// </summary>
     internal ObjectScope Child(ContentHash id, GuardedObject? container, IReplicatedType type)
     {
         var child = Child(id, container);
@@ -168,7 +196,8 @@ public sealed class ObjectScope
     }
 
     /// <summary>
-    /// Returns the scope for a component of a native object. It has the same id and nesting level, and the owner's permissions apply to it.
+    /// Returns the scope for an inner object that <paramref name="owner"/> uses to hold its data.
+    /// The inner object has the owner's id and nesting level, and the owner's permissions apply to it.
     /// </summary>
     internal ObjectScope GovernedBy(GuardedObject owner) =>
         new(Id, Log, _payloads, Types, Foreign, _prefix, Parent)
@@ -177,16 +206,26 @@ public sealed class ObjectScope
             PartialData = PartialData, Rules = Rules, ExternalPermissions = ExternalPermissions,
         };
 
-    /// <summary>Returns a tag with this object's nesting prefix added to the key, as the log stores it.</summary>
+    /// <summary>
+    /// Builds a tag (a key and value under which the log indexes entries).
+    /// A nested object's key gets a prefix, which separates its tags from those of other objects in the log.
+    /// </summary>
     public Tag Tag(string key, ContentHash value) => new(_prefix + key, value);
 
-    /// <summary>Returns a tag with this object's nesting prefix added to the key, as the log stores it.</summary>
+    /// <summary>
+    /// Builds a tag (a key and value under which the log indexes entries).
+    /// A nested object's key gets a prefix, which separates its tags from those of other objects in the log.
+    /// </summary>
     public Tag Tag(string key, string value) => new(_prefix + key, value);
 
-    /// <summary>Returns all distinct tags with the key on this object's entries, in no particular order.</summary>
+    /// <summary>
+    /// Returns the distinct index tags (key-value pairs) that have the given key, from all entries of this object. The order is unspecified.
+    /// </summary>
     public IEnumerable<Tag> TagsWithKey(string key) => Log.TagValues(_prefix + key);
 
-    /// <summary>Returns one entry's tags that have the key at this object's nesting level.</summary>
+    /// <summary>
+    /// Returns the entry's index tags (key-value pairs) that have the given key. Tags that belong to a containing or nested object are left out.
+    /// </summary>
     public IEnumerable<Tag> TagsOf(int entry, string key)
     {
         string full = _prefix + key;
@@ -196,7 +235,7 @@ public sealed class ObjectScope
         }
     }
 
-    /// <summary>Returns true if the entry has a tag of this object or of an object nested in it.</summary>
+    /// <summary>Returns true if the log indexes the entry under a key that belongs to this object or to an object nested in it.</summary>
     internal bool HasTagsOf(int entry) => Log.TagsOf(entry).Any(tag => tag.Key.StartsWith(_prefix, StringComparison.Ordinal));
 
     /// <summary>Returns this object's create payload or operation in an entry. For a nested object, the parents' wrappers are removed.</summary>
@@ -222,13 +261,12 @@ public sealed class ObjectScope
     /// <summary>Returns the result of <see cref="PayloadOf"/> as JSON text.</summary>
     internal ReadOnlyMemory<byte> TextOf(int entry) => Parent is null ? _payloads.TextOf(Log.HashOf(entry)) : JsonText.Write(PayloadOf(entry));
 
-    /// <summary>
-    /// Makes an operation unique by adding a nonce. The operation is unchanged if it already has a nonce, or if the replica generates no nonces.
-    /// </summary>
+    /// <summary>Adds a nonce to an operation, so that it differs from an equal operation by another writer.</summary>
     /// <remarks>
-    /// Equal operations with equal predecessors have the same hash, and would become one entry. Two increments by 1 would then count once.
-    /// Removing Ann's addition would also remove Bob's equal concurrent addition.
-    /// One nonce per entry is enough, so only the outermost native operation gets it. An operation with <see cref="Stamp.Shared"/> is meant to be equal.
+    /// Without a nonce, equal operations with equal predecessors have the same hash and become one entry.
+    /// Two concurrent increments by 1 would then count once. Removing Ann's addition would also remove Bob's equal addition.
+    /// No nonce is added if the operation has one, if this replica generates none, or if a containing object adds the nonce for the whole
+    /// entry. An operation with <see cref="Stamp.Shared"/> gets none either, because it is meant to merge with equal operations.
     /// </remarks>
     internal Literal.Map WithNonce(Literal.Map operation) =>
         Nonces is null || IsInNativeObject || operation.Has(GuardedObject.Nonce) || Stamp.In(operation) == Stamp.Shared
@@ -237,23 +275,30 @@ public sealed class ObjectScope
     /// <summary>Returns an entry's stamp (its time and author name), regardless of which nested object the entry changes. Null if it has no stamp.</summary>
     internal Stamp? StampOf(int entry) => Stamp.In(_payloads.PayloadOf(Log.HashOf(entry)));
 
-    /// <summary>Returns the prefix that a nested object's tag keys get in its parent.</summary>
+    /// <summary>Returns the prefix that is added to a nested object's index keys, to separate them from its parent's keys in the shared log.</summary>
     public static string ChildPrefix(string childId) => $"inner-{childId}-";
 
-    /// <summary>The tag key of entries that can change which operations take effect according to <see cref="ExternalPermissions"/>.</summary>
+    /// <summary>
+    /// The key under which the log indexes entries that can change the permissions in <see cref="ExternalPermissions"/>, and so change
+    /// which operations are ignored.
+    /// </summary>
     internal const string ExternalPermissionsKey = "outside";
 
     private bool IsInNativeObject => Container is not null || Parent is { IsInNativeObject: true };
 }
 
-/// <summary>Decides which entries take effect in an object whose permissions are stored in another log.</summary>
+/// <summary>Decides which of an object's entries are ignored for lack of permission, when the permissions are stored in another log.</summary>
 internal interface IExternalPermissions
 {
-    /// <summary>Returns a predicate for the entries that take effect as judged from a version. Null means all entries.</summary>
+    /// <summary>
+    /// Returns a predicate that is false for entries that are ignored under the permissions known at the version <paramref name="from"/>.
+    /// Returns null if no entry is ignored.
+    /// </summary>
     Func<int, bool>? Counts(DagVersion from);
 
     /// <summary>
-    /// Returns a version whose entries have the same effect whether they are judged from <paramref name="start"/> or from <paramref name="end"/>.
+    /// Returns a shared earlier version whose entries have the same effect under the permissions known at <paramref name="start"/> as under
+    /// those known at <paramref name="end"/>.
     /// </summary>
     DagVersion BoundOf(DagVersion start, DagVersion end);
 }

@@ -53,7 +53,8 @@ public abstract class ReplicatedObject(ObjectScope scope)
     internal virtual Verdict CheckEntry(Entry entry, DagVersion at) => Check(entry.Payload, at);
 
     /// <summary>
-    /// Returns true if the operation can cancel other users' concurrent writes, as a revocation can. Such an operation must be based on all known heads.
+    /// Returns true if the operation can cancel other users' concurrent writes, as revoking a permission can.
+    /// Such an operation must be written after all known entries, so that it does not cancel writes that have already arrived.
     /// </summary>
     internal virtual bool AffectsConcurrentWrites(Literal.Map payload)
     {
@@ -68,16 +69,24 @@ public abstract class ReplicatedObject(ObjectScope scope)
     internal virtual Reject? CheckPermission(Literal.Map payload, DagVersion at) =>
         UnwrapUpdate(payload, out var operation)?.CheckPermission(operation, at);
 
-    /// <summary>Returns the entries that must be in an operation's history, in addition to the entries that its payload refers to.</summary>
+    /// <summary>
+    /// Returns the entries that must be ancestors of a new operation: those that it overwrites, and those that give its author permission.
+    /// Entries that the payload names are not included.
+    /// </summary>
     /// <remarks>
-    /// These are the entries that the operation overwrites, and the entries that give its author permission.
-    /// They matter if a version has more heads than an entry may list, because the operation is then concurrent with the omitted heads.
+    /// An entry may list only a limited number of predecessors.
+    /// If the log has more heads than that, the writer must omit some heads, and uses this result to choose which to keep.
     /// </remarks>
     internal virtual IEnumerable<int> RequiredAncestors(Literal.Map payload, DagVersion at) =>
         UnwrapUpdate(payload, out var operation)?.RequiredAncestors(operation, at) ?? [];
 
-    /// <summary>Returns an operation that can be written before the given operation without changing the outcome, or null if there is none.</summary>
-    /// <remarks>A writer uses such operations to merge heads when a version has more heads than one entry may list.</remarks>
+    /// <summary>
+    /// Returns a harmless extra operation: writing it before the given operation does not change the final data. Returns null if there is none.
+    /// </summary>
+    /// <remarks>
+    /// An entry may list only a limited number of predecessors.
+    /// If the log has more heads than that, the writer first writes such extra operations, each of which joins several heads into one.
+    /// </remarks>
     internal virtual Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author) =>
         UnwrapUpdate(payload, out var operation)?.PreparatoryOperation(operation, at, author) is { } first
             ? payload.With("updatePayload", first)
@@ -103,22 +112,28 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// </remarks>
     internal virtual SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) => null;
 
-    /// <summary>Returns the rule set that an operation reveals, or null if the operation fits several rule sets.</summary>
+    /// <summary>
+    /// Returns the version of the protocol rules under which an operation must have been written. Returns null if the operation fits several versions.
+    /// </summary>
     /// <remarks>
-    /// It is called for <c>hhs/*</c> objects whose rule set is only assumed. Only an author who may decide for the object can cause a non-null result.
+    /// Releases of the TypeScript implementation follow different rules.
+    /// This method is called for their objects (types <c>hhs/*</c>) while the rules are still unknown.
+    /// The result is null unless the operation's author is entitled to decide the object's rules.
     /// </remarks>
     internal virtual RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes) =>
         UnwrapUpdate(payload, out var operation)?.RulesRevealedBy(operation, prevEntryHashes);
 
     /// <summary>
-    /// Returns true if the operation targets an object that only one TypeScript release can share, such as an unsigned set with barrier
-    /// deletes. Its form of canonical JSON then reveals the release.
+    /// Returns true if the operation changes an object that different releases of the TypeScript implementation cannot share, such as an
+    /// unsigned set with remove-wins deletes. All writers of such an object use the same rules.
+    /// The form of canonical JSON in which the operation was hashed then shows which rules those are.
     /// </summary>
     internal virtual bool IsVersionSpecific(Literal.Map payload) =>
         UnwrapUpdate(payload, out var operation)?.IsVersionSpecific(operation) ?? false;
 
     /// <summary>
-    /// The decided or assumed rule set of this object's permissions object. Null if there is no such object, or if it is not available locally.
+    /// The version of the protocol rules that this object's permissions object is known or assumed to follow.
+    /// Null if there is no permissions object, or if it is not available locally.
     /// </summary>
     internal virtual RuleSet? ObservedRules => null;
 
@@ -127,15 +142,21 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// </summary>
     public virtual IReadOnlyList<ContentHash> References => [];
 
-    /// <summary>Returns the tags of the create entry: the type's own tags, and one tag for each id in <see cref="References"/>.</summary>
+    /// <summary>
+    /// Returns the tags (key-value pairs) under which the log indexes the create entry: the type's own tags, and one tag for each id in
+    /// <see cref="References"/>.
+    /// </summary>
     public IEnumerable<Tag> TagsOfCreate() => DescribeCreate().Concat(References.Select(id => new Tag(ObservesKey, id)));
 
-    /// <summary>Returns the type's own tags for the create entry, without any nesting prefix.</summary>
+    /// <summary>
+    /// Returns the tags (key-value pairs) under which this type indexes its create entry.
+    /// If the object is nested, the parent adds a prefix to the keys afterwards.
+    /// </summary>
     protected abstract IEnumerable<Tag> DescribeCreate();
 
     /// <summary>
-    /// Returns the tags under which the log indexes a valid operation, without any nesting prefix.
-    /// <paramref name="entry"/> is the hash of the operation's entry.
+    /// Returns the tags (key-value pairs) under which the log indexes a valid operation.
+    /// If the object is nested, the parent adds a prefix to the keys afterwards. <paramref name="entry"/> is the hash of the operation's entry.
     /// </summary>
     public abstract IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry);
 
@@ -143,7 +164,9 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <exception cref="MissingDependencyException">An object that this object depends on is not available.</exception>
     public abstract ObjectDelta Delta(DagVersion start, DagVersion end);
 
-    /// <summary>Returns the collections that make up the object's snapshot at a version, including those of nested objects.</summary>
+    /// <summary>
+    /// Returns a snapshot of the object's data at a version, as named collections of items. The collections of nested objects are included.
+    /// </summary>
     /// <remarks>
     /// The result must depend only on the type and the version's history. The default is a placeholder for types without snapshots.
     /// Source: docs/protocol/states.md.
@@ -151,10 +174,13 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <exception cref="MissingDependencyException">An object that this object depends on is not available.</exception>
     internal virtual IEnumerable<StateCollection> StateAt(DagVersion at) => [StateCollection.Undescribed];
 
-    /// <summary>Returns the snapshot collections that may have changed since an earlier version, or null if the type does not track that.</summary>
+    /// <summary>
+    /// Returns those collections of the object's snapshot that may have changed since the version <paramref name="before"/>.
+    /// Returns null if the type cannot tell.
+    /// </summary>
     /// <remarks>
-    /// A removed collection is returned empty. A type with many nested objects omits the unchanged objects, because visiting each would
-    /// cost more than the changes.
+    /// A collection that no longer exists is returned without items.
+    /// Unchanged nested objects are left out, so that a small change stays cheap even if there are many nested objects.
     /// </remarks>
     internal virtual IEnumerable<StateCollection>? StateSince(DagVersion before, DagVersion at) => null;
 
@@ -190,7 +216,8 @@ public abstract class ReplicatedObject(ObjectScope scope)
     internal virtual bool SupportsSnapshots => GetType().Assembly == typeof(ReplicatedObject).Assembly;
 
     /// <summary>
-    /// Parses a transaction condition on this object, written on top of a version. Returns null and the reason if the condition is invalid.
+    /// Parses a precondition that a transaction places on this object, such as a minimum for a counter.
+    /// <paramref name="at"/> is the version that the transaction is based on. Returns null and the reason if the condition is invalid.
     /// </summary>
     /// <remarks>The result depends only on the condition and the history of <paramref name="at"/>. Source: docs/protocol/types.md.</remarks>
     public Condition? ReadCondition(Literal condition, DagVersion at, out Reject why)
@@ -218,7 +245,10 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <param name="at">The version that the condition is written on. Later entries must not affect whether the condition is valid.</param>
     protected virtual Condition? ConditionOf(string kind, Literal argument, DagVersion at) => null;
 
-    /// <summary>Returns a waiting or refusing verdict if the object cannot be read at the version, and null if it can be read.</summary>
+    /// <summary>
+    /// Checks that the object can be read at the version. Returns null if it can.
+    /// Otherwise returns a verdict that says either to wait for missing data or to refuse the operation.
+    /// </summary>
     internal virtual Verdict? CheckReadable(DagVersion at) => null;
 
     /// <summary>Parses a condition on a nested object, <c>{"inside": {"object": id, kind: argument}}</c>.</summary>
@@ -231,17 +261,22 @@ public abstract class ReplicatedObject(ObjectScope scope)
         if (argument is not Literal.Map map || !ContentHash.TryParse(map.Text("object"), out var id)) return null;
         bool isCreatedBefore = Scope.Log.TryIndex(id, out int entry) && Scope.Log.Includes(at, entry);
         if (!isCreatedBefore || find(id) is not { } child) return null;
-        // The condition sees only the nested object's operations, because operations on the container do not change the nested object.
+        // Operations on the container do not change the nested object. So ForContainer passes only the nested object's own operations on to the condition.
         return child.ReadOneCondition(map.Without("object"), at)?.ForContainer(id);
     }
 
     private protected static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
 
-    /// <summary>Adds a nested object's prefix to one of its tags, which gives the tag as the parent sees it.</summary>
-    /// <remarks>Tags for <see cref="References"/> get no prefix, so that one query finds the references of all nesting levels.</remarks>
+    /// <summary>
+    /// Converts an index tag (key-value pair) of a nested object into a tag of its parent, by prefixing the key with the nested object's id.
+    /// </summary>
+    /// <remarks>Tags that list <see cref="References"/> get no prefix, so that one query finds the dependencies of all nested objects.</remarks>
     protected static Tag InnerTag(string childId, Tag tag) =>
         tag.Key == ObservesKey ? tag : new(ObjectScope.ChildPrefix(childId) + tag.Key, tag.Value);
 
-    /// <summary>The tag key for the ids in <see cref="References"/>. It is the same at every nesting level.</summary>
+    /// <summary>
+    /// The key under which the log indexes the ids of the objects that this object depends on (<see cref="References"/>).
+    /// Unlike other keys, it gets no prefix in a nested object.
+    /// </summary>
     internal const string ObservesKey = "observes";
 }

@@ -2,16 +2,20 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>A signature to verify before its entry is validated, together with the expected key and the signed context.</summary>
-/// <remarks>A claim is immutable, so any thread can verify it. A valid signature does not imply a valid entry.</remarks>
+/// <summary>
+/// A signature that is waiting to be verified, with everything that verification needs.
+/// Signatures are verified in batches before their entries are validated.
+/// </summary>
+/// <remarks>The record is immutable, so any thread can verify it. A valid signature does not imply a valid entry.</remarks>
 /// <param name="Payload">The signed payload.</param>
 /// <param name="Key">The public key of the author that the payload names.</param>
 /// <param name="Binding">The entry's object, predecessors and signature format.</param>
 internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, SignatureBinding Binding)
 {
-    /// <summary>Returns the claims whose signatures are valid.</summary>
+    /// <summary>Verifies the given signatures, and returns the valid ones.</summary>
     /// <remarks>
-    /// The claims are verified as one batch, and individually only if the batch fails. So an invalid signature costs time, but does not affect other results.
+    /// All signatures are first verified as one batch. If the batch fails, each is verified separately.
+    /// So an invalid signature costs time, but does not affect the other results.
     /// </remarks>
     public static IReadOnlyList<SignatureClaim> Verify(IReadOnlyList<SignatureClaim> claims)
     {
@@ -27,7 +31,10 @@ internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, Signat
     /// <summary>The signed bytes.</summary>
     public byte[] Message => Binding.MessageOf(Payload);
 
-    /// <summary>Returns the decoded signature, or null if it is missing, malformed, or weak under a rule set that refuses weak signatures.</summary>
+    /// <summary>
+    /// Returns the decoded signature, or null if it is missing or malformed.
+    /// Also returns null for a weak Ed25519 signature, such as one with a small-order key, if the object's protocol rules forbid those.
+    /// </summary>
     public byte[]? ReadSignature()
     {
         if (Binding.TypeId is null)
@@ -40,13 +47,19 @@ internal sealed record SignatureClaim(Literal.Map Payload, PublicKey Key, Signat
     }
 }
 
-/// <summary>The context of a signed operation: its object and its predecessors. In most rule sets, the signature covers this context.</summary>
+/// <summary>
+/// The context of a signed operation: its object and its predecessors.
+/// Except under the oldest protocol rules, the signed bytes include this context, which prevents replays.
+/// </summary>
 /// <param name="Scope">The object's scope.</param>
 /// <param name="TypeId">The type id for the format of <see cref="BoundSignature"/>, or null for the format of <see cref="TypeScriptSignature"/>.</param>
 /// <param name="PrevEntryHashes">The entry's predecessors.</param>
 internal sealed record SignatureBinding(ObjectScope Scope, string? TypeId, Position PrevEntryHashes)
 {
-    /// <summary>The rule set that defines the signature format. It is captured because the object's rule set can change while other threads verify.</summary>
+    /// <summary>
+    /// The protocol rules that define the signature format.
+    /// They are copied here, because the rules that are assumed for the object can change while another thread verifies the signature.
+    /// </summary>
     public RuleSet Rules { get; init; } = RuleSet.Native;
 
     /// <summary>Returns the signed bytes for a payload in this context.</summary>

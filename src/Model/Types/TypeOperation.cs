@@ -24,11 +24,17 @@ public sealed class TypeOperation
         _argumentKinds = Takes.Split(["=", ".."], StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>Creates an operation whose payload depends on the object's rule set. If no object is given, the native rules apply.</summary>
+    /// <summary>
+    /// Creates an operation whose payload depends on the protocol rules of the target object.
+    /// <paramref name="make"/> receives that object, or null if none was given. For null, it must use this library's own rules.
+    /// </summary>
     internal static TypeOperation On<T>(string words, Func<Literal[], T?, Literal.Map> make) where T : ReplicatedObject =>
         new(words, (given, on, _) => [make(given, on as T)]);
 
-    /// <summary>Creates an operation that takes indexes into the object's value at a version. It can produce several payloads.</summary>
+    /// <summary>
+    /// Creates an operation whose arguments are positions, such as the index of a list item.
+    /// <paramref name="make"/> receives the object and the version that the positions refer to, and may return several payloads.
+    /// </summary>
     internal static TypeOperation At<T>(string words, Func<Literal[], T, DagVersion, IEnumerable<Literal.Map>> make) where T : ReplicatedObject =>
         new(words, (given, on, at) => make(given, (T)on!, at!)) { TakesIndexes = true };
 
@@ -41,7 +47,7 @@ public sealed class TypeOperation
     /// <summary>The syntax of the arguments, such as <c>FIELD=VALUE</c>. Empty if there are no arguments.</summary>
     public string Takes => Words[Word.Length..].TrimStart();
 
-    /// <summary>True if the operation takes indexes, so that building its payloads requires the object.</summary>
+    /// <summary>True if the arguments are positions, such as the index of a list item. Building the payloads then requires the object's contents.</summary>
     internal bool TakesIndexes { get; private init; }
 
     /// <summary>Returns true if the number and kinds of the arguments match the syntax.</summary>

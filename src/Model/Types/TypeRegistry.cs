@@ -26,18 +26,25 @@ public sealed partial class TypeRegistry
     /// <remarks>Source: docs/protocol/types.md.</remarks>
     public bool RelaysUnknown { get; init; } = true;
 
-    /// <summary>The rule set to assume for an <c>hhs/*</c> object until one of its entries decides the rule set.</summary>
+    /// <summary>
+    /// The protocol rules to assume for an object of a type that the TypeScript implementation defines (<c>hhs/*</c>).
+    /// They apply until one of the object's entries shows which release's rules it follows.
+    /// </summary>
     internal RuleSet AssumedRules { get; init; } = RuleSet.Newest;
 
-    /// <summary>Returns the rule set for a new object.</summary>
+    /// <summary>Returns the version of the protocol rules that a new object will follow.</summary>
     /// <param name="create">The object's create payload.</param>
     /// <param name="chosen">The rule set to use for an <c>hhs/*</c> type, or null for <see cref="AssumedRules"/>.</param>
     internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen = null) =>
         RuleSet.IsTypeScriptType(create.Text("type") ?? "") ? chosen ?? AssumedRules : RuleSet.Native;
 
-    /// <summary>Returns the rule set for a new object, preferring a rule set under which the object already exists locally.</summary>
+    /// <summary>
+    /// Returns the version of the protocol rules for an object that is being created.
+    /// If the same create payload already has a local object under other rules, returns those rules.
+    /// </summary>
     /// <remarks>
-    /// An app finds its object again by passing equal options. That must also work if an earlier release hashed the create payload differently.
+    /// An object's id is the hash of its create entry, so an app reopens its object by creating it again with equal options.
+    /// The hash depends on the rules, and an earlier release may have used other rules.
     /// </remarks>
     internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen, Func<ContentHash, bool> existsLocally)
     {
@@ -47,19 +54,26 @@ public sealed partial class TypeRegistry
         return RuleSet.TypeScriptVersions.FirstOrDefault(other => existsLocally(CreateEntry(create, other).Hash)) ?? rules;
     }
 
-    /// <summary>Returns a new object's create entry. Its hash is the object's id, and can depend on the rule set.</summary>
+    /// <summary>
+    /// Returns a new object's create entry, whose hash is the object's id.
+    /// The hash can depend on the chosen protocol rules, because they select the form of canonical JSON.
+    /// </summary>
     internal Entry CreateEntry(Literal.Map create, RuleSet? chosen = null) => Entry.Make(create, Position.Empty, RulesOf(create, chosen).Spelling);
 
-    /// <summary>Returns the rule set that a create entry reveals, or the assumed rule set if it reveals none.</summary>
+    /// <summary>
+    /// Detects from a create entry's hash which protocol rules the object follows. Returns the assumed rules if the hash does not show that.
+    /// </summary>
     /// <remarks>
-    /// A control character reveals the rule set, because its text is valid in only one form of canonical JSON. A long array does not, because
-    /// one text could stand for two payloads. Both payloads are accepted, since the order of an array has no meaning in a create payload.
+    /// The rules differ in their form of canonical JSON. If the payload has a control character, its hash fits only one form.
+    /// The forms also order long arrays differently, but that proves nothing: the same hash fits a reordered array in the other form.
+    /// Both orders are accepted, since array order has no meaning in a create payload.
     /// </remarks>
     internal RuleSet RulesRevealedBy(Entry create, RuleSet? chosen = null)
     {
         string typeId = (create.Payload as Literal.Map)?.Text("type") ?? "";
         if (!RuleSet.IsTypeScriptType(typeId)) return RuleSet.Native;
-        if (!TryGet(typeId, out _)) return RuleSet.Newest;   // An object of an unknown type is only relayed.
+        // An object of an unknown type is only passed on to peers and never interpreted, so its rules need not be detected.
+        if (!TryGet(typeId, out _)) return RuleSet.Newest;
         var assumed = chosen ?? AssumedRules;
         if (!SpellingDifferences.Of(create.Payload).HasFlag(TextDifference.Escapes)) return assumed;
         return CanonicalJson.Hash(create.Payload, assumed.Spelling) == create.Header.PayloadHash

@@ -2,10 +2,14 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>Signs and verifies operations of the types shared with the TypeScript version, in the format of the object's rule set.</summary>
+/// <summary>
+/// Signs and verifies operations of the data types that the TypeScript implementation also has.
+/// The format depends on which release's protocol rules the object follows.
+/// </summary>
 /// <remarks>
-/// The oldest rule set signs only the payload (see <see cref="SignedPayload"/>). Later rule sets also sign the entry's predecessors
-/// and the path of nested objects. Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
+/// Under the oldest rules, only the payload is signed (see <see cref="SignedPayload"/>).
+/// Later rules also sign the entry's predecessors and the path of nested objects.
+/// Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
 /// </remarks>
 internal static class TypeScriptSignature
 {
@@ -23,7 +27,9 @@ internal static class TypeScriptSignature
         return authored.With(SignedPayload.Signature, Convert.ToBase64String(author.Sign(MessageOf(authored, scope.Rules, scope, prevEntryHashes))));
     }
 
-    /// <summary>Returns true if the payload was signed with the key, in the format of the object's rule set.</summary>
+    /// <summary>
+    /// Returns true if the payload was signed with the key, in the format that the object's rule set (version of the protocol rules) requires.
+    /// </summary>
     /// <remarks>
     /// Errors: those of <see cref="SignedPayload.TryVerify"/>, and <see cref="RejectCode.OtherVersion"/> if the signature is valid under another rule set.
     /// </remarks>
@@ -34,7 +40,8 @@ internal static class TypeScriptSignature
         foreach (var other in RuleSet.TypeScriptVersions)
         {
             if (other.BindsSignatures == scope.Rules.BindsSignatures) continue;
-            // Refuse weak keys, because their signatures fit every message and so do not reveal the rule set.
+            // Check whether the signature is valid under the other release's rules.
+            // Exclude weak keys: their signatures are valid for every message, so a match would prove nothing.
             if (!TryVerify(payload, key, other with { RefusesWeakSignatures = true }, scope, prevEntryHashes, out _)) continue;
             why = new(
                 RejectCode.OtherVersion,
@@ -44,7 +51,7 @@ internal static class TypeScriptSignature
         return false;
     }
 
-    /// <summary>Verifies the signature in the format of the given rule set, which may differ from the object's rule set.</summary>
+    /// <summary>Verifies the signature in the format that the given protocol rules define. These need not be the rules that the object follows.</summary>
     public static bool TryVerify(Literal.Map payload, PublicKey key, RuleSet rules, ObjectScope scope, Position prevEntryHashes, out Reject why)
     {
         why = default;
@@ -54,7 +61,9 @@ internal static class TypeScriptSignature
         return key.TryVerify(MessageOf(payload, rules, scope, prevEntryHashes), signature, rules.RefusesWeakSignatures, out why);
     }
 
-    /// <summary>Returns the rule set under which the signature is valid, trying the object's own rule set first. Null if it is valid under none.</summary>
+    /// <summary>
+    /// Returns the version of the protocol rules under which the signature is valid, or null if there is none. The object's own rules are tried first.
+    /// </summary>
     public static RuleSet? RulesOf(Literal.Map payload, PublicKey key, ObjectScope scope, Position prevEntryHashes) =>
         RuleSet.TypeScriptVersions.Reverse().Prepend(scope.Rules).FirstOrDefault(rules => TryVerify(payload, key, rules, scope, prevEntryHashes, out _));
 

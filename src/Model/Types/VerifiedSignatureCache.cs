@@ -8,14 +8,16 @@ internal sealed class VerifiedSignatureCache
 {
     private Dictionary<Literal.Map, SignatureClaim>? _claims;
 
-    /// <summary>Replaces the cache's content with claims that have been verified.</summary>
+    /// <summary>Replaces the cache's content with the given signatures, which the caller must have verified.</summary>
     public void Set(IReadOnlyList<SignatureClaim> claims)
     {
         _claims = claims.Count == 0 ? null : new(claims.Count, ReferenceEqualityComparer.Instance);
         foreach (var claim in claims) _claims![claim.Payload] = claim;
     }
 
-    /// <summary>Returns true if the payload's signature was already verified for this key and binding.</summary>
+    /// <summary>
+    /// Returns true if the payload's signature was already verified for this key, and for the object and predecessors in <paramref name="binding"/>.
+    /// </summary>
     public bool Contains(Literal.Map payload, PublicKey key, SignatureBinding binding) =>
         _claims is not null && _claims.TryGetValue(payload, out var claim) && claim.Key.Equals(key) && claim.Binding.IsSameAs(binding);
 }

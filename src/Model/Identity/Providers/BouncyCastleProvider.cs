@@ -8,8 +8,10 @@ internal sealed class BouncyCastleProvider : ICurveProvider
 {
     public string Name => "BouncyCastle";
 
-    // If BouncyCastle accepts, ZIP-215 accepts too. It hashes R and A as received, and checks that [v]([S]B - [k]A - R) is zero up to a point
-    // of small order, for some v that is not a multiple of L. ZIP-215's factor 8 removes that point. Further checks only refuse more signatures.
+    // Every signature that BouncyCastle accepts is also valid under ZIP-215, the Ed25519 validation rules that all replicas follow.
+    // BouncyCastle hashes R and A as received. It checks that [v]([S]B - [k]A - R) is a point of small order, for some v that is not a
+    // multiple of the group order L. ZIP-215 multiplies by 8, which turns such a point into zero.
+    // BouncyCastle's other checks only refuse more signatures.
     public bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
         Curve.Verify(signature, publicKey, message);
 

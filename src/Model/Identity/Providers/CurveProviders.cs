@@ -7,8 +7,8 @@ namespace Hhs.Model.Identity.Providers;
 /// </remarks>
 internal static class CurveProviders
 {
-    /// <summary>The provider that this process uses.</summary>
-    /// <remarks>Only tests set it. They validate the same entries in many replicas, and use a provider that caches the results.</remarks>
+    /// <summary>The Ed25519 and X25519 implementation that this process uses.</summary>
+    /// <remarks>Only tests replace it. Tests verify the same signatures in many replicas, so they install a provider that caches the results.</remarks>
     public static ICurveProvider Best { get; set; } = Choose(SodiumProvider.Library);
 
     /// <summary>Returns libsodium if the native library with this name loads, and BouncyCastle otherwise.</summary>

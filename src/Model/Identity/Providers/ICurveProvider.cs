@@ -6,7 +6,12 @@ internal interface ICurveProvider
 {
     string Name { get; }
 
-    /// <summary>Returns true if the library accepts the signature. For S below L, true must imply that ZIP-215 accepts it. False is not conclusive.</summary>
+    /// <summary>Returns true if the crypto library accepts the Ed25519 signature.</summary>
+    /// <remarks>
+    /// Replicas follow the validation rules of ZIP-215.
+    /// A provider may be stricter than those rules, so false does not prove that the signature is invalid.
+    /// A provider must not be more lenient, except where the signature's scalar S is not below the group order L.
+    /// </remarks>
     bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature);
 
     /// <summary>Writes the deterministic signature defined by RFC 8032.</summary>

@@ -36,8 +36,10 @@ internal sealed unsafe class SodiumProvider : ICurveProvider
         return ((delegate* unmanaged<int>)init)() < 0 ? null : new(verify, sign, seedKeyPair, scalarMult);
     }
 
-    // If libsodium accepts, ZIP-215 accepts too. It hashes R and A as received, and compares R with the encoding of [S]B - [k]A, so the
-    // equation holds even without the factor 8. Its further checks (small order, non-canonical A) only refuse more signatures.
+    // Every signature that libsodium accepts is also valid under ZIP-215, the Ed25519 validation rules that all replicas follow.
+    // libsodium hashes R and A as received, and requires R to equal the encoding of [S]B - [k]A.
+    // ZIP-215 requires that equation only after multiplying both sides by 8.
+    // libsodium's other checks (small order, non-canonical A) only refuse more signatures.
     public bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
         fixed (byte* s = signature, m = message, k = publicKey) return _verify(s, m, (ulong)message.Length, k) == 0;
@@ -71,8 +73,8 @@ internal sealed unsafe class SodiumProvider : ICurveProvider
         fixed (byte* s = scalar, p = point, q = product) return _scalarMult(q, s, p) == 0;
     }
 
-    // Searches only where the build puts package files, because the version of a system library is unknown.
-    // An Android app has no such folder, but there the default search finds the library that the app includes.
+    // Loads the library only from the application's folder, because a system-wide libsodium could be an untested version.
+    // Android has no such folder. There the default search is used, which finds the library that is packaged in the app.
     internal static bool TryOpen(string name, out nint library) =>
         NativeLibrary.TryLoad(name, typeof(SodiumProvider).Assembly, OperatingSystem.IsAndroid() ? null : DllImportSearchPath.AssemblyDirectory, out library);
 }

@@ -33,7 +33,7 @@ public sealed class ExactNumberConverter : JsonConverter<BigInteger>
             ? number : throw new JsonException("a whole number was expected, without point or exponent");
     }
 
-    // This is enough for the sum of 2^63 numbers of 64 bits each.
+    // The maximum length of a parsed number, in characters. It is enough for the sum of 2^63 numbers of 64 bits each.
     private const int DigitsMax = 64;
 }
 

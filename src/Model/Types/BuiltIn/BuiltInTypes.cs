@@ -15,7 +15,8 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Types;
 
-// Add each new built-in type to both lists in this file. The lists have their own file, so that the types depend neither on each other nor on the lists.
+// Add each new built-in type to both lists in this file: the BuiltIn registry, and the JsonDerivedType attributes of ObjectDelta.
+// Only this file names all types, so that the types' own files need not refer to each other.
 public sealed partial class TypeRegistry
 {
     /// <summary>A registry of all data types that this library provides.</summary>

@@ -22,7 +22,7 @@ internal static class CounterCollections
         StateItem? Find(string author) =>
             view.Value.ByAuthor.GetValueOrDefault(author) is { IsZero: false } sum ? CollectionItems.Sum(CollectionItems.KeyOf(author), sum) : null;
 
-        // Any addition also changes the total, whose key is the empty string.
+        // Returns the snapshot keys that may have changed: the author of each new addition, and the empty string, which is the key of the total.
         IEnumerable<string> ChangedAuthors(DagVersion before)
         {
             if (counter.Scope.EntriesSince(counter.Authority, before, at, ReplicatedCounter.AmountKey) is not { Count: > 0 } entries) return [];

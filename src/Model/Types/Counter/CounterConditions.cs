@@ -4,10 +4,10 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>Transaction conditions on the total of a counter: <c>atLeast</c> and <c>atMost</c>.</summary>
+/// <summary>The preconditions that a transaction can place on a counter's total: <c>atLeast</c> and <c>atMost</c>.</summary>
 /// <remarks>
-/// Both report the total as a string. A negative addition can make <c>atLeast</c> false, and a positive addition can make <c>atMost</c>
-/// false. Source: docs/protocol/types.md.
+/// Evaluating either condition also returns the actual total, as a string.
+/// A negative addition can make <c>atLeast</c> false, and a positive addition can make <c>atMost</c> false. Source: docs/protocol/types.md.
 /// </remarks>
 internal static class CounterConditions
 {

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>Undo and restore for a counter. The difference between the two versions is added, so later additions by others are preserved.</summary>
+/// <summary>
+/// Computes the operations that undo changes to a counter or restore an earlier total.
+/// They add the opposite of the reverted amounts, so additions that are not reverted still count.
+/// </summary>
 internal static class CounterPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedCounter counter, Patch patch)

@@ -19,12 +19,14 @@ public static class CounterPayloads
     }
 
     /// <summary>
-    /// Returns the reason why an operation is invalid for a counter, or null if it is valid. The operation must have no nonce, author or signature.
+    /// Returns the reason why an operation is invalid for a counter, or null if it is valid.
+    /// The caller must first remove the operation's nonce, author and signature.
     /// </summary>
     internal static Reject? Check(Literal.Map operation) => AddFormat.Accepts(operation) ? null
         : new(RejectCode.InvalidOperation, "a counter takes add, with an amount: a 64-bit integer other than 0 as shortest decimal text");
 
-    // Amounts are strings, because a JSON number is a double. Only the shortest spelling is accepted, so that each amount has exactly one payload.
+    // Parses a non-zero amount. Amounts are strings, because a JSON number cannot hold every 64-bit integer.
+    // Texts such as "+5" or "05" are refused, so that each amount has exactly one encoding.
     internal static bool TryReadAmount(Literal? literal, out long amount)
     {
         amount = 0;
@@ -32,7 +34,8 @@ public static class CounterPayloads
             && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out amount) && amount != 0 && FormatAmount(amount) == text;
     }
 
-    // Accepts any integer in its shortest spelling. The length limit exceeds the digits of any sum of 2^31 amounts.
+    // Parses the limit of an atLeast or atMost condition: an integer as a string, without a plus sign or leading zeros.
+    // BoundUnitsMax allows enough digits for any total, even that of 2^31 additions.
     internal static bool TryReadBound(Literal literal, out BigInteger bound)
     {
         bound = default;

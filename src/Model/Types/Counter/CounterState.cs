@@ -6,11 +6,11 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;
 
-/// <summary>Immutable state of a counter inside a space, where transactions change it.</summary>
+/// <summary>The immutable state of a counter that belongs to a space (a group of objects that transactions change together).</summary>
 /// <param name="Total">The exact sum.</param>
 public sealed class CounterState(BigInteger Total) : MemberState
 {
-    // Authors whose sum is 0 are omitted.
+    // The sum of each author's additions. Authors whose sum is 0 are omitted.
     private ImmutableDictionary<string, BigInteger> _byAuthor = ImmutableDictionary<string, BigInteger>.Empty;
 
     /// <summary>The exact sum.</summary>

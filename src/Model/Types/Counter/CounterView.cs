@@ -14,7 +14,7 @@ public sealed record CounterView(
 /// <summary>The difference of a counter between two versions.</summary>
 /// <param name="Total">The total at the end version minus the total at the start version.</param>
 /// <param name="ByAuthor">The difference for each author whose sum changed.</param>
-/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
+/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
 public sealed record CounterDelta(
     [property: JsonConverter(typeof(ExactNumberConverter))] BigInteger Total,
     [property: JsonConverter(typeof(ExactNumbersConverter))] IReadOnlyDictionary<string, BigInteger> ByAuthor,

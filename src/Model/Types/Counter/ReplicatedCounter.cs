@@ -68,7 +68,8 @@ public sealed class ReplicatedCounter : GuardedObject
         }
         return new(TotalAt(end, after) - TotalAt(start, before), byAuthor, RevisionBoundOf(start, end));
 
-        // The initial value belongs to the create entry, so the total of the empty version is 0.
+        // The empty version does not even contain the create entry, which sets the initial value.
+        // So its total is 0, although a view would include the initial value.
         static BigInteger TotalAt(DagVersion version, CounterView view) => version.Tips.Length == 0 ? 0 : view.Total;
     }
 
@@ -114,7 +115,8 @@ public sealed class ReplicatedCounter : GuardedObject
 
     internal const string AmountKey = "amount";
 
-    // Stores, for each chain, the ascending positions of the additions and the running sum at each position. 128 bits are enough for 2^31 amounts of 64 bits.
+    // Prefix sums of the counter's additions, for each chain (linear run of entries) of the log.
+    // Each addition is stored with its position in the chain and the sum up to there. Int128 cannot overflow, even for 2^31 amounts of 64 bits.
     private sealed class RunningSums
     {
         private readonly Dictionary<int, (IntList Positions, List<Int128> UpTo)> _chains = [];

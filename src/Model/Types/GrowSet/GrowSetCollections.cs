@@ -33,7 +33,7 @@ internal sealed class GrowSetCollections
         {
             if (tag.ValueAsHash is { } element && _view.AddsOf(element) is [var entry, ..]) added.Add((entry, element));
         }
-        // Sort by storage order, so that each payload is read only once.
+        // Sort by entry number. Elements that one entry added are then adjacent, so each entry's payload is read only once.
         added.Sort(static (one, other) => one.Entry.CompareTo(other.Entry));
         return added.Select(each => ItemOf(each.Element, each.Entry, entriesMax: 1));
     }

@@ -15,7 +15,8 @@ public static class GrowSetPayloads
         Literal.Map.Of(("action", "add"), ("elements", new Literal.Array(elements.ToArray())));
 
     /// <summary>
-    /// Returns the reason why an operation is invalid for a grow-only set, or null if it is valid. The operation must have no nonce, author or signature.
+    /// Returns the reason why an operation is invalid for a grow-only set, or null if it is valid.
+    /// The caller must first remove the operation's nonce, author and signature.
     /// </summary>
     internal static Reject? Check(Literal.Map operation) =>
         AddFormat.Accepts(operation) && ((Literal.Array)operation["elements"]!).Items.Length > 0 ? null

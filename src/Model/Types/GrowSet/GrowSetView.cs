@@ -46,7 +46,7 @@ public sealed class GrowSetView
 /// The hashes of the elements that only the start version contains.
 /// This happens if the end version does not include the start version, or if a permission change causes an add to be ignored.
 /// </param>
-/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
+/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
 public sealed record GrowSetDelta(IReadOnlyList<ContentHash> Added, IReadOnlyList<ContentHash> Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

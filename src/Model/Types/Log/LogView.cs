@@ -26,7 +26,7 @@ public sealed class LogView
         for (int i = skip - MissingCount; i < records.Count && i - skip + MissingCount < take; i++) yield return _log.RecordOf(records[i]);
     }
 
-    // The number of leading records that a partial copy lacks. It is 0 for a full copy.
+    // The number of oldest records that are not stored here, because this replica holds only the end of the log. It is 0 for a full copy.
     private int MissingCount => _log.Scope.PartialData?.RecordsBefore ?? 0;
 
     internal DagVersion At { get; }
@@ -41,7 +41,7 @@ public sealed class LogView
         return MissingCount + (at < 0 ? ~at : at);
     }
 
-    // If the view shows the latest version and no entry can be ignored, use the log's own list and avoid a copy.
+    // The entry numbers of this view's records, in order. A view of the latest version that ignores no entries shares the log's own list, to avoid a copy.
     private List<int> Records
     {
         get
@@ -62,7 +62,7 @@ public sealed record LogRecord(ContentHash Entry, string? Author, Literal Value)
 /// <summary>The difference of an append-only log between two versions.</summary>
 /// <param name="Added">The records that only the end version contains, with their indices in that version.</param>
 /// <param name="Removed">The records that only the start version contains, with their indices in that version.</param>
-/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
+/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
 public sealed record LogDelta(
     [property: JsonConverter(typeof(IndexedRecordsConverter))] IReadOnlyList<(int Index, LogRecord Record)> Added,
     [property: JsonConverter(typeof(IndexedRecordsConverter))] IReadOnlyList<(int Index, LogRecord Record)> Removed,

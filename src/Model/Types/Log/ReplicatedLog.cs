@@ -9,8 +9,9 @@ namespace Hhs.Model.Types.Log;
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : GuardedObject(scope, create)
 {
-    private readonly List<int> _ordered = [];   // The entry numbers of all records, sorted by generation and then by hash.
-    private IntList _generations;               // The generation of every entry, indexed by entry number. See GenerationOf.
+    // The entry numbers of all records, sorted by generation (depth in the history graph) and then by hash.
+    private readonly List<int> _ordered = [];
+    private IntList _generations;               // The generation (depth in the history graph) of every entry, indexed by entry number.
     private DagVersion _appliedVersion = DagVersion.Empty;
 
     /// <inheritdoc/>
@@ -50,7 +51,7 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
         ? ListConditions.Length(argument, (at, from) => View(at, from).Count, canShrink: _ => false, canGrow: _ => true)
         : base.ConditionOf(kind, argument, at);
 
-    /// <summary>The entry numbers of all records, in display order. Reading the property first sorts in any new entries.</summary>
+    /// <summary>The entry numbers of all records, in display order. The getter first inserts any entries that have arrived since the last read.</summary>
     internal List<int> Ordered
     {
         get

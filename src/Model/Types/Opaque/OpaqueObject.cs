@@ -26,7 +26,10 @@ namespace Hhs.Model.Types.Opaque;
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => [MarkerTag];
 
-    /// <summary>The tag on the create entry which records that no type's rules have validated the object's entries.</summary>
+    /// <summary>
+    /// The index tag that marks the create entry of an object of unknown type.
+    /// It records that the object's entries were stored without validating their operations.
+    /// </summary>
     internal static readonly Tag MarkerTag = new("opaque", "t");
 }
 

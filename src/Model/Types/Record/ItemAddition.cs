@@ -1,12 +1,14 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>
-/// An addition to a numeric property of a map item.
-/// One <c>set</c> operation writes the item's field <c>pen/</c>, the new number in <c>pen/Stock</c>, and the amount in <c>pen/Stock/+</c>.
-/// </summary>
-/// <remarks>Source: docs/protocol/counters.md.</remarks>
+/// <summary>An amount that is added to a numeric property of an item in a map. The map is stored in the fields of a record.</summary>
+/// <remarks>
+/// For example, adding to the property <c>Stock</c> of the item <c>pen</c> writes three fields in one operation: the item in <c>pen/</c>,
+/// the new total in <c>pen/Stock</c>, and the amount in <c>pen/Stock/+</c>. Source: docs/protocol/counters.md.
+/// </remarks>
 /// <param name="Amount">The positive or negative amount.</param>
-/// <param name="IsExact">True if the new number includes every addition that its writer had seen. A partial copy may not know that sum.</param>
+/// <param name="IsExact">
+/// True if the new total includes every addition that its writer had seen. A writer without the full history may not know that total.
+/// </param>
 internal readonly record struct ItemAddition(decimal Amount, bool IsExact)
 {
     /// <summary>Returns the addition that a <c>set</c> operation makes to a field, or null if it makes none.</summary>
@@ -25,14 +27,22 @@ internal readonly record struct ItemAddition(decimal Amount, bool IsExact)
         };
     }
 
-    /// <summary>Returns the fields of a <c>set</c> operation without its additions, so that writing the result twice is harmless.</summary>
+    /// <summary>
+    /// Returns the fields of a <c>set</c> operation, except those that add an amount to a counter.
+    /// The remaining fields can safely be written twice, whereas an addition would count twice.
+    /// </summary>
     public static Literal.Map RemoveAdditions(Literal.Map fields) =>
         Literal.Map.FromPairs([.. fields.Entries.ToArray().Where(each => TryFind(fields, PropertyFieldOf(each.Key) ?? each.Key) is null)]);
 
-    /// <summary>Returns the name of the field that holds a property's amounts, such as <c>pen/Stock/+</c>.</summary>
+    /// <summary>
+    /// Returns the name of the field that stores the amounts added to a counter property. For <c>pen/Stock</c>, that is <c>pen/Stock/+</c>.
+    /// </summary>
     public static string AmountFieldOf(string field) => field + Suffix;
 
-    /// <summary>Returns <c>pen/Stock</c> for <c>pen/Stock/+</c>. Returns null if the name does not have the form of an amount field.</summary>
+    /// <summary>
+    /// Returns the name of a counter property's field, given the field that stores its added amounts: <c>pen/Stock</c> for
+    /// <c>pen/Stock/+</c>. Returns null if the name does not have that form.
+    /// </summary>
     public static string? PropertyFieldOf(string field) =>
         field.EndsWith(Suffix, StringComparison.Ordinal) && field[..^Suffix.Length] is var propertyField
             && ItemLayout.ParseField(propertyField) is (not null, { Length: > 0 }) ? propertyField : null;

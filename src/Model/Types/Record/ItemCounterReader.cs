@@ -1,15 +1,18 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Computes the counters in map items at one version: sums the additions to a property, and hides the fields that store their amounts.</summary>
+/// <summary>
+/// Computes the values of counter properties in a map's items at one version. It also hides the helper fields that store the added amounts.
+/// </summary>
 /// <remarks>
-/// <para>A "count" is a write of an absolute value. A number is the last count plus every addition that the count had not seen.
-/// Each exact addition stores that sum for its own history.
-/// A reader therefore starts at the latest exact write and adds the concurrent additions.
+/// <para>A write either sets an absolute value or adds an amount.
+/// The counter's value is the latest absolute value, plus every addition that its writer had not seen.
+/// An addition also stores the resulting total, and is called "exact" if that total includes all earlier additions.
+/// So reading starts at the latest exact write and adds only the additions that it had not seen.
 /// The cost depends on the number of concurrent writes, not on the length of the history.</para>
-/// <para>Snapshots and conditions use the fields as they were written, because earlier releases must compute the same results.
-/// Source: docs/protocol/counters.md.</para>
+/// <para>Snapshots and transaction conditions use the stored fields without summing, because earlier releases of this library must compute
+/// the same results. Source: docs/protocol/counters.md.</para>
 /// </remarks>
-/// <param name="record">The record.</param>
+/// <param name="record">The record that stores the map.</param>
 /// <param name="at">The version to read.</param>
 /// <param name="isEffective">Returns false for an ignored entry. Null if no entry is ignored.</param>
 internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, Func<int, bool>? isEffective)
@@ -18,8 +21,11 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
 
     private bool IsPartialCopy => record.Scope.PartialData is not null;
 
-    /// <summary>Returns the values that compete for a field, given its latest writes. Returns null if those writes apply unchanged.</summary>
-    /// <remarks>For a counter, the candidates are the conflicting absolute writes, each plus the later and concurrent additions.</remarks>
+    /// <summary>
+    /// Returns a field's concurrent values with counter additions summed.
+    /// Returns null if nothing needs summing, so that the caller can use <paramref name="latestWrites"/> as they are.
+    /// </summary>
+    /// <remarks>A counter has one value for each conflicting write of an absolute number: that number plus all later and concurrent additions.</remarks>
     public IReadOnlyList<ConflictCandidate>? Candidates(string field, IReadOnlyList<int> latestWrites)
     {
         if (latestWrites.Count == 0 || field[^1] == '/' || !field.Contains('/', StringComparison.Ordinal)) return null;
@@ -28,28 +34,37 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
         if (IsPartialCopy && Log.IsOfBase(latestWrites[0])) return CandidatesInSnapshot(field, latestWrites);
         var sums = SumsOf(field, latestWrites);
         int winner = sums[ConflictWinner.Index].Start;
-        // As for any property, a write that has seen two conflicting writes resolves their conflict.
+        // Drop a losing value if a later write had seen both that value and the winner.
+        // Such a write resolves the conflict, for counters as for other properties.
         var unresolved = sums.Where(sum => sum.Start == winner || !latestWrites.Any(write => Log.Precedes(sum.Start, write) && Log.Precedes(winner, write)));
         return [.. unresolved.Select(sum => sum.AddedTo(record.CandidateOf(sum.Start, field)))];
     }
 
-    /// <summary>Returns the field writes that add <paramref name="amount"/> at this version, given the resulting number.</summary>
+    /// <summary>
+    /// Returns the field writes that add <paramref name="amount"/> to a counter property. <paramref name="number"/> is the counter's new total.
+    /// </summary>
     public (string Field, Literal Value)[] FieldsForAddition(string field, decimal amount, decimal number)
     {
-        // A snapshot contains only the latest writes. So a partial copy knows the true sum only if there is no such write, or a single exact one.
+        // The new total is exact if it includes all earlier additions.
+        // A partial copy (a replica that starts from a snapshot instead of the full history) has only the latest writes.
+        // It can be sure of the total only if the field has no write, or a single write that is itself exact.
         bool isExact = !IsPartialCopy || LatestWrites(field, null) switch { [] => true, [var only] => IsExact(only, field), _ => false };
         return new ItemAddition(amount, isExact).FieldsFor(field, number);
     }
 
-    /// <summary>A write of a number, and the sum of the additions that the write had not seen.</summary>
+    /// <summary>
+    /// A counter's value in two parts: the entry <c>Start</c>, which wrote a total, and the sum of the additions that this total does not include.
+    /// </summary>
     /// <remarks>
-    /// Whole parts and fractions are summed separately. A single decimal would round a long sum, and the result would depend on the order of arrival.
+    /// Whole parts and fractions are summed separately.
+    /// A single decimal could run out of digits and round, and the result would then depend on the order of the additions.
     /// </remarks>
     internal readonly record struct Sum(int Start, int Terms = 0, decimal Whole = 0, decimal Fraction = 0)
     {
         public Sum Plus(decimal amount) => new(Start, Terms + 1, Whole + decimal.Truncate(amount), Fraction + (amount - decimal.Truncate(amount)));
 
-        // A missing property starts at 0. Any other value that is not a number stays unchanged.
+        // Returns the write with the summed additions added to its value. A missing value counts as 0.
+        // Any other value that is not a number is returned unchanged.
         public ConflictCandidate AddedTo(ConflictCandidate write)
         {
             bool isMissing = write.Child is null && (write.Value ?? ItemLayout.Absent).Equals(ItemLayout.Absent);
@@ -58,7 +73,8 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
         }
     }
 
-    // Returns one sum for each competing write, in ascending order of the writes' hashes.
+    // Returns the counter's possible values: one for each conflicting write, with the additions that this write had not seen.
+    // They are sorted by the writes' hashes.
     private Sum[] SumsOf(string field, IReadOnlyList<int> latestWrites)
     {
         var additionsByEntry = new Dictionary<int, ItemAddition?>();
@@ -77,12 +93,14 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
             additionsByEntry.TryGetValue(entry, out var known) ? known : additionsByEntry[entry] = record.AdditionIn(entry, field);
     }
 
-    // Continues a cached sum, or returns null if that is impossible. While only partial copies add, no write stores the sum.
-    // Without the cache, each change would read all earlier additions again.
+    // Updates the cached sums of a counter with the additions made since, or returns null if the cache cannot be used.
+    // The cache matters when all additions come from replicas without the full history, which may not know the exact total.
+    // No entry then stores that total, so each read would have to sum all earlier additions again.
     private Sum[]? TryContinueCachedSums(string field, Func<int, ItemAddition?> additionOf)
     {
         if (isEffective is not null || !record.CachedSums.TryGetValue(field, out var known) || !Log.Includes(at, known.At)) return null;
-        record.CachedSums.Remove(field);   // The sum is cached again below, unless a newer write stores the exact number.
+        // Remove the cached sums. They are stored again below, unless a newer write has the exact total and makes them unnecessary.
+        record.CachedSums.Remove(field);
         var sums = known.Sums;
         foreach (int entry in WritesSince(known.At, field))
         {
@@ -99,7 +117,9 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
         record.CachedSums[field] = (at, sums);
     }
 
-    // A snapshot has no history, so one of the written totals is shown. Additions do not appear as conflicts.
+    // Returns a counter's values when its latest writes come from a snapshot.
+    // A snapshot has no history from which to sum concurrent additions, so the total that the winning write stored is shown.
+    // Concurrent additions are not reported as a conflict.
     private ConflictCandidate[] CandidatesInSnapshot(string field, IReadOnlyList<int> latestWrites)
     {
         int winner = latestWrites[ConflictWinner.Index];
@@ -108,8 +128,8 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
             : [winner]);
     }
 
-    // Keys can contain slashes, so "pen/Stock/+" may also be the property "+" of an item "pen/Stock".
-    // Returns the writes of that property, without the amounts.
+    // Handles a field name with two meanings. "pen/Stock/+" normally holds the amounts added to the property "Stock" of the item "pen".
+    // Keys can contain slashes, so it may also be the property "+" of an item "pen/Stock". Returns only the writes with the second meaning.
     private ConflictCandidate[]? CandidatesWithoutAmounts(string field, string propertyField) =>
         record.WasWritten(propertyField) ? ReadCandidates(field, LatestWrites(field, entry => record.AdditionIn(entry, propertyField) is null)) : null;
 
@@ -127,7 +147,8 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
         return isEffective is null ? entries : entries.Where(isEffective);
     }
 
-    private const int RivalsMax = 64;   // Limits the conflicting writes, because each one costs a pass over the additions.
+    // The maximum number of conflicting writes of one counter that are evaluated. Each costs a pass over the additions.
+    private const int RivalsMax = 64;
     private const int CacheThreshold = 16;
     private const int RememberedMax = 1024;
 }

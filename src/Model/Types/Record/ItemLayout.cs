@@ -1,16 +1,25 @@
 namespace Hhs.Model.Types.Record;
 
 /// <summary>
-/// The layout of a map inside a record. The field <c>KEY/</c> holds an item as it was added, and <c>KEY/PROPERTY</c> holds a property that was changed later.
+/// Defines how a map's items are stored in the fields of a record. The field <c>KEY/</c> holds an item as it was added.
+/// The field <c>KEY/PROPERTY</c> holds a property that was changed later.
 /// </summary>
-/// <remarks>A typed list is such a map, with the list of its keys in the field <see cref="Order"/>. Source: docs/types/collections.md.</remarks>
+/// <remarks>
+/// A typed list (a list of an app's objects) is stored as such a map, plus an ordered list of the keys in the field <see cref="Order"/>.
+/// Source: docs/types/collections.md.
+/// </remarks>
 internal static class ItemLayout
 {
     /// <summary>Returns the name of the field for an item's property. An empty property name gives the field of the item itself.</summary>
     public static string Field(string key, string property) => $"{key}/{property}";
 
-    /// <summary>Splits a field name into an item's key and a property name. The key is null if the field belongs to no item.</summary>
-    /// <remarks>A name with a lone surrogate belongs to no item, because the index holds a different name for it after a restart.</remarks>
+    /// <summary>
+    /// Splits a field name of the form <c>KEY/PROPERTY</c> into a map item's key and a property name. The key is null if the name has another form.
+    /// </summary>
+    /// <remarks>
+    /// The key is also null if the name has a lone surrogate.
+    /// Storing the log's index alters such a name, so lookups would give different results after a restart.
+    /// </remarks>
     public static (string? Key, string Property) ParseField(string field)
     {
         int slash = field.LastIndexOf('/');
@@ -18,8 +27,11 @@ internal static class ItemLayout
         return (field[..slash], field[(slash + 1)..]);
     }
 
-    /// <summary>Returns the value of an item's own field, given that field's concurrent writes. Returns null if the item does not exist.</summary>
-    /// <remarks>The winner is the last write that is not a removal. A change wins over a concurrent removal, so no written data is lost.</remarks>
+    /// <summary>
+    /// Returns a map item as it was added, without later property changes.
+    /// <paramref name="candidates"/> are the concurrent writes of the item's field <c>KEY/</c>. Returns null if the item does not exist.
+    /// </summary>
+    /// <remarks>The last write that is not a removal wins. So an item survives if it is edited and removed concurrently.</remarks>
     public static Literal? AddedValueOf(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
     /// <summary>
@@ -29,12 +41,21 @@ internal static class ItemLayout
     public static Literal ValueOf(Literal? added, string name, IReadOnlyList<ConflictCandidate> writes) =>
         (ConflictWinner.Among(writes) is { } winner ? winner.Value : (added as Literal.Map)?[name]) ?? Absent;
 
-    /// <summary>Returns the item without its properties: the literal <c>true</c> if the item is a JSON object, otherwise the item's value.</summary>
+    /// <summary>
+    /// Returns the value by which map items are compared when their properties are disregarded.
+    /// It is the literal <c>true</c> for every JSON object, and the value itself for anything else.
+    /// </summary>
     public static Literal WithoutProperties(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;
 
-    /// <summary>The marker value of a removed property. It is needed because one operation cannot both write and remove fields.</summary>
+    /// <summary>
+    /// The value that is written to a property's field to mark the property as removed.
+    /// A real removal would need a second operation, because one operation cannot both write and remove fields.
+    /// </summary>
     public static readonly Literal Absent = Literal.Map.Of(("absent", true));
 
-    /// <summary>The name of the field that holds a typed list's keys. It is also the seed of the nested list in that field.</summary>
+    /// <summary>
+    /// The name of the record field that holds the order of a typed list (a list of an app's objects), as a nested list of item keys.
+    /// The same text is the <c>seed</c> in that nested list's create payload.
+    /// </summary>
     public const string Order = "order";
 }

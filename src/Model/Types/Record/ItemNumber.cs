@@ -39,9 +39,10 @@ internal static class ItemNumber
     /// <summary>Returns true if the number has at most 15 digits before the point and 9 after it.</summary>
     public static bool Fits(decimal number) => Math.Abs(number) < MagnitudeLimit && decimal.Round(number, DecimalsMax) == number;
 
-    /// <summary>Returns the JSON value that stores a sum.</summary>
+    /// <summary>Returns the JSON value for a counter's total: a number if a double prints the same digits, and otherwise a string.</summary>
     /// <remarks>
-    /// Trailing zeros of the fraction are removed. Otherwise 0.25 + 0.25 would become the string "0.50", which a web page cannot use as a number.
+    /// Trailing zeros of the fraction are removed first.
+    /// Otherwise 0.25 + 0.25 would be stored as the string "0.50", which JavaScript clients cannot use as a number.
     /// </remarks>
     public static Literal ToLiteral(decimal number)
     {
@@ -56,7 +57,8 @@ internal static class ItemNumber
 
     private static bool IsDigits(ReadOnlySpan<char> text) => text.Length > 0 && !text.ContainsAnyExceptInRange('0', '9');
 
-    // Use decimal.TryParse directly, because the text of a double below one millionth has an exponent.
+    // Converts a JSON number to a decimal. This class's own TryParse cannot be used: it refuses exponents, and a double below one millionth
+    // is printed with an exponent.
     private static bool TryRead(Literal.Number written, out decimal number)
     {
         bool isRead = decimal.TryParse(written.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out number);

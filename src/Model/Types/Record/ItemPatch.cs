@@ -1,25 +1,28 @@
 namespace Hhs.Model.Types.Record;
 
 /// <summary>
-/// Undo and restore for the items of a map. An item is removed if it is unchanged since the patch's <c>from</c> version, and is added back
-/// if it is missing. Properties are patched one by one.
+/// Computes the writes that undo changes to a map's items or restore an earlier version.
+/// Undoing an add removes the item, unless it was changed since. Undoing a removal adds the item back if it is still missing.
+/// Properties are reverted one by one.
 /// </summary>
 /// <remarks>
-/// Patching the record's fields directly would be wrong, because a property without its own field is stored in the item's field.
-/// See <see cref="ItemLayout"/>.
+/// The record that stores the map cannot simply be reverted field by field. A property gets its own field only when it is first changed.
+/// Before that, its value is inside the field of the whole item. See <see cref="ItemLayout"/>.
 /// </remarks>
 internal sealed class ItemPatch
 {
     private readonly ReplicatedRecord _record;
     private readonly Patch _patch;
     private readonly PatchVersion _from, _to, _now;
-    private readonly ILookup<string?, string> _changedProperties;   // For each item key, the properties whose fields differ between the three versions.
-    private readonly Dictionary<string, bool> _existsAfterPatch = new(StringComparer.Ordinal);   // For each patched item, whether it exists after the patch.
+    // For each item key, the properties that were written by the reverted changes or by later changes.
+    private readonly ILookup<string?, string> _changedProperties;
+    // For each item that the undo or restore affects, whether the item exists afterwards.
+    private readonly Dictionary<string, bool> _existsAfterPatch = new(StringComparer.Ordinal);
 
-    /// <summary>Plans the patch and adds the resulting writes to <paramref name="writes"/>.</summary>
+    /// <summary>Computes the writes for an undo or restore of a map, and adds them to <paramref name="writes"/>.</summary>
     /// <param name="record">The record that stores the map.</param>
-    /// <param name="patch">The versions to patch between.</param>
-    /// <param name="changed">The item fields that differ between <c>from</c> and <c>to</c>, in the order of their arrival.</param>
+    /// <param name="patch">The undo or restore to perform.</param>
+    /// <param name="changed">The item fields that the reverted changes wrote, in the order of their arrival.</param>
     /// <param name="writes">Receives the field writes and removals.</param>
     public ItemPatch(ReplicatedRecord record, Patch patch, IReadOnlyList<string> changed, FieldWrites writes)
     {
@@ -29,7 +32,7 @@ internal sealed class ItemPatch
         _changedProperties = changed.Union(later, StringComparer.Ordinal).Select(ItemLayout.ParseField).Where(field => field.Property.Length > 0)
             .ToLookup(field => field.Key, field => field.Property, StringComparer.Ordinal);
         string[] keys = [.. changed.Select(field => ItemLayout.ParseField(field).Key!).Distinct(StringComparer.Ordinal)];
-        // Read one version at a time. Items that were added together share a payload, which is then read only once.
+        // Read all items of one version before the next version. Items that were added together share a payload, and only the last payload read is cached.
         Item?[] from = Read(_from), to = Read(_to), now = Read(_now);
         for (int i = 0; i < keys.Length; i++) _existsAfterPatch[keys[i]] = Plan(from[i], to[i], now[i], writes);
 
@@ -48,10 +51,12 @@ internal sealed class ItemPatch
         bool IsItemValue(Literal? added) => added is not null && (property.Length == 0 || ItemLayout.WithoutProperties(added).Equals(Literal.Boolean.True));
     }
 
-    /// <summary>Returns true if the item exists after the patch.</summary>
+    /// <summary>Returns true if the item exists once the undo or restore is applied.</summary>
     public bool ExistsAfterPatch(string key) => _existsAfterPatch.TryGetValue(key, out bool exists) ? exists : ItemIn(_now, key) is not null;
 
-    /// <summary>Returns true if the item still exists after the patch, although an undone entry added it.</summary>
+    /// <summary>
+    /// Returns true if the undo covers the entry that added the item, but the item remains, for example because someone has edited it since.
+    /// </summary>
     public bool SurvivesUndoneAdd(string key)
     {
         var log = _record.Scope.Log;
@@ -95,8 +100,8 @@ internal sealed class ItemPatch
         return true;
     }
 
-    // Returns the value to write for a property, or null if the property was overwritten since.
-    // Later additions do not block the undo: they are added to the old number.
+    // Returns the value that reverts a property, or null if the property has been overwritten since and must be left alone.
+    // Later counter additions do not count as overwriting. Their amounts are added to the restored number.
     private Literal? PatchedValue(Item from, Item to, Item now, string name)
     {
         var (fromValue, toValue, currentValue) = (ValueOf(from, name), ValueOf(to, name), ValueOf(now, name));
@@ -108,17 +113,17 @@ internal sealed class ItemPatch
         return ItemNumber.TryRead(toValue, out decimal old) && ItemNumber.Fits(old + sum - count) ? ItemNumber.ToLiteral(old + sum - count) : null;
     }
 
-    // Returns true if all undone writes of the property are additions.
-    // Always false for a restore, which writes the absolute number: if two people restore the same version offline, the difference must not
-    // be applied twice.
+    // Returns true if every undone write of the property is a counter addition, which is undone by subtracting its amount.
+    // Always false when restoring an earlier version, which writes the old total instead.
+    // Otherwise two people who restore the same version offline would subtract twice.
     private bool AreUndoneWritesAdditions(string key, string name)
     {
         string field = ItemLayout.Field(key, name);
         return UndoneIn(field) is [_, ..] undone && undone.All(entry => _record.AdditionIn(entry, field) is not null);
     }
 
-    // Undoes additions by adding the opposite amount, regardless of later additions by others.
-    // An addition that an undone absolute write had seen is handled together with that write.
+    // Undoes counter additions by adding the opposite amount, even if others have added more since.
+    // An addition is skipped if a later write replaced the total and that write is undone too, because undoing that write accounts for the addition.
     private void UndoAdditions(Item now, string[] overwritten, FieldWrites writes)
     {
         foreach (string name in _changedProperties[now.Key].Except(overwritten, StringComparer.Ordinal))
@@ -134,22 +139,26 @@ internal sealed class ItemPatch
         }
     }
 
-    // Returns the undone writes of a counter field. Returns none for a restore, or if the field never had an addition.
+    // Returns the entries that wrote a counter field and are being undone.
+    // Returns none when restoring an earlier version, or if nothing was ever added to the field.
     private int[] UndoneIn(string field) => _patch.IsRestore || !_record.HasAmounts(field) ? [] : [.. Undone[field]];
 
     private ILookup<string, int> Undone => field ??= _patch.ChangedEntries(_record.Scope, _record.Authority, ReplicatedRecord.FieldKey)
         .SelectMany(entry => _record.FieldsOf([entry]).Select(name => (Field: name, Entry: entry)))
         .ToLookup(write => write.Field, write => write.Entry, StringComparer.Ordinal);
 
-    // Returns true if the winning write of the property is not undone and must stay. In the item's own field, a removal never wins.
+    // Returns true if the property's value comes from a write that is not being undone, so the value must stay.
+    // An empty name means the item itself. Removals are then skipped, because they lose against concurrent writes.
     private bool IsWinnerPreserved(Item from, string name) =>
         _patch.Preserves(_record.CandidatesIn(_from, ItemLayout.Field(from.Key, name)).LastOrDefault(write => name.Length > 0 || write.Value is not null));
 
-    // Writes the item and its differing properties. Property fields outlive a removed item, and may have been written since.
+    // Writes an earlier state of an item back. This includes each property whose field now holds another value.
+    // Removing an item does not remove its property fields, so their values would otherwise reappear.
     private void WriteItem(Item item, FieldWrites writes) =>
         writes.Set([.. PropertiesOf(item, DifferingProperties(item, item with { Sight = _now })), (ItemLayout.Field(item.Key, ""), item.Added)]);
 
-    // Like every change, this also writes the item's own field, so that the change wins over a concurrent removal.
+    // Writes the given properties of an item. It also rewrites the field that holds the item itself, so that the item survives if someone
+    // removes it concurrently.
     private static void Write(Item now, List<(string Name, Literal Value)> properties, FieldWrites writes)
     {
         if (properties.Count == 0) return;

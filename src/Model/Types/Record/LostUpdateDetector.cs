@@ -1,13 +1,17 @@
 namespace Hhs.Model.Types.Record;
 
 /// <summary>
-/// Detects lost updates of a number in a map item. Example: two shops each change a stock from 10 to 9, and the equal values hide that only 8 are left.
+/// Detects lost updates of a number in a map item.
+/// For example, two shops each sell one unit and concurrently change the stock from 10 to 9. The writes agree, but the true stock is 8.
 /// </summary>
-/// <remarks>The result is only shown to readers, so different releases need not agree on it. Source: docs/conflicts.md.</remarks>
+/// <remarks>
+/// The result is only displayed and never affects the data, so releases of this library may differ in what they detect. Source: docs/conflicts.md.
+/// </remarks>
 internal static class LostUpdateDetector
 {
     /// <summary>
-    /// Returns true if concurrent writes each replaced a number with the same new number, and at least one of the writes did more than resolve a conflict.
+    /// Returns true if concurrent writes changed a number to the same new value, which suggests a lost update.
+    /// At least one write must have really changed the number, rather than just picked a value to resolve an earlier conflict.
     /// </summary>
     /// <param name="record">The record.</param>
     /// <param name="view">The view of the record in which the conflict is checked.</param>
@@ -15,7 +19,7 @@ internal static class LostUpdateDetector
     /// <param name="candidates">The field's concurrent writes in that view, whose values are equal. If there are several, none is an addition.</param>
     public static bool IsLostUpdate(ReplicatedRecord record, RecordView view, string field, IReadOnlyList<ConflictCandidate> candidates)
     {
-        // A partial copy lacks the history that shows which value a write replaced.
+        // Report nothing in a partial copy. Such a replica starts from a snapshot, so it cannot tell which value a write replaced.
         if (candidates.Count < 2 || record.Scope.PartialData is not null || !IsNumber(candidates[0].Value)) return false;
         if (ItemLayout.ParseField(field) is not ({ } key, var property) || ValuesOf(view, key, property) is []) return false;
         var log = record.Scope.Log;
@@ -24,7 +28,8 @@ internal static class LostUpdateDetector
         {
             log.TryIndex(candidate.Entry, out int entry);
             var writerView = view.AtEarlierVersion(log.VersionOf(log.PrevOf(entry)));
-            // If the property is used as a counter, its changes are additions. Equal absolute writes then simply agree.
+            // Skip this write if the property was already used as a counter.
+            // Increments are then written as additions, so a plain write deliberately sets the total, and no increment is lost.
             if (record.HasAmounts(field) && writerView.LatestWrites(ItemAddition.AmountFieldOf(field)).Count > 0) continue;
             var replaced = ValuesOf(writerView, key, property);
             if (replaced.Length == 0 || !replaced.All(IsNumber)) continue;
@@ -43,7 +48,9 @@ internal static class LostUpdateDetector
         return writes.Count > 0 ? [.. writes.Select(write => write.Value)] : [ItemLayout.ValueOf(added, property, writes)];
     }
 
-    // An app's number is stored as a string only if a double would print other digits, as for 9.50. So the string "9" is real text and not a number.
+    // Returns true for a JSON number, and for a string that stands for a decimal.
+    // A decimal is stored as a string only if a double would print different digits, as for "9.50".
+    // The number 9 is never stored as "9", so that string is ordinary text.
     private static bool IsNumber(Literal? value) => value switch
     {
         Literal.Number => true,
@@ -57,5 +64,5 @@ internal static class LostUpdateDetector
     public const string Hint = "Concurrent writes changed this number to the same value. If each added or subtracted, only one of them counts: "
         + "write the right number. With a counter, all additions count (docs/counters.md).";
 
-    private const int WritesMax = 64;   // Limits the work, because each checked write needs a query of the history.
+    private const int WritesMax = 64;   // The maximum number of concurrent writes that are checked. Each needs a query of the history.
 }

@@ -2,8 +2,9 @@ namespace Hhs.Model.Types.Record;
 
 /// <summary>Index of the entries that assigned a nested object to a field of a record, across all versions.</summary>
 /// <remarks>
-/// An <c>add</c> operation can be recognized by its tags, but a <c>keep</c> operation only by its payload.
-/// So the index reads the payload of each possible <c>keep</c> once. It reads no payloads if the record never had a nested object.
+/// Two operations do that: <c>add</c> assigns a new object, and <c>keep</c> an existing object.
+/// The log's own index identifies an <c>add</c>, but a <c>keep</c> looks like any write of one field.
+/// So this class reads the payload of each such write once. It reads no payloads if the record never had a nested object.
 /// </remarks>
 internal sealed class NestedObjectIndex(ReplicatedRecord record)
 {
@@ -37,7 +38,8 @@ internal sealed class NestedObjectIndex(ReplicatedRecord record)
         {
             if (scope.TagsOf(entry, ReplicatedRecord.FieldKey).Take(2).ToArray() is not [var field]) continue;
             if (scope.TagsOf(entry, ReplicatedRecord.CreatedKey).Any()) Add(entry, scope.Log.HashOf(entry), field.Value);
-            // A keep operation refers to an earlier nested object, so no payload is read before the first one exists.
+            // A `keep` operation assigns an existing nested object to a field.
+            // It cannot occur before the first nested object is created, so earlier payloads need not be read.
             else if (_assignmentsByChild.Count > 0 && scope.PayloadOf(entry) is var payload && payload.Text("action") == "keep")
                 Add(entry, ContentHash.Parse(payload.Text("elementHash")!), field.Value);
         }

@@ -23,7 +23,7 @@ internal sealed class RecordCollections
         IEnumerable<StateCollection> OfChild(ContentHash id) => record.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : [];
     }
 
-    /// <summary>Returns the collections that may have changed since the version <paramref name="before"/>.</summary>
+    /// <summary>Returns the parts of the record's snapshot that may have changed since the version <paramref name="before"/>.</summary>
     public static IEnumerable<StateCollection> Since(ReplicatedRecord record, DagVersion before, DagVersion at)
     {
         RecordCollections now = new(record, at), earlier = new(record, before);
@@ -47,7 +47,7 @@ internal sealed class RecordCollections
         {
             if (_view.LatestWrites(field) is { Count: > 0 } entries && CollectionItems.IsKey(field)) fields.Add((entries[0], entries.Count == 1, field));
         }
-        // Read payloads in storage order. In any other order, each payload costs as much to read as all its stored neighbours together.
+        // Read the payloads in the order in which they are stored. They are compressed in blocks, so in random order each read could unpack a whole block.
         fields.Sort(static (one, other) => one.Entry.CompareTo(other.Entry));
         return fields.Select(field => field.IsOnly ? ItemOfSingleWrite(field.Entry, field.Name) : ItemOf(field.Name)).OfType<StateItem>();
 
@@ -74,7 +74,8 @@ internal sealed class RecordCollections
     private bool HoldsChild(ContentHash child) =>
         _record.ChildIndex.AssignmentsOf(child).Any(assignment => EntriesOf(assignment.Field).Contains(assignment.Entry));
 
-    // Caches a field's latest writes. Otherwise 1000 concurrent writes of one field would each repeat the search for all 1000.
+    // Returns the latest concurrent writes of a field, from a cache.
+    // The caller asks once per write, so without the cache 1000 concurrent writes would cause 1000 identical searches.
     private HashSet<int> EntriesOf(string field)
     {
         if (_latestWritesByField.TryGetValue(field, out var known)) return known;

@@ -24,7 +24,8 @@ internal static class RecordConditions
         _ => null,
     };
 
-    // The condition reports the first field that differs, or all fields if none differs.
+    // Builds the condition that all given fields have the given values.
+    // Evaluating it also returns what was found: the first field that differs, or all the fields if none differs.
     private static ConditionRule<CandidatesOf>? AllEqual(Literal.Map fields)
     {
         KeyValuePair<string, Literal>[] expected = fields.Entries.ToArray();
@@ -55,7 +56,8 @@ internal static class RecordConditions
 
     private static bool HasValueOrChild(ConflictCandidate candidate) => candidate is { Value: not null } or { Child: not null };
 
-    // Returns true if the operation writes or removes the field. Add and keep name one field, while set and remove name several.
+    // Returns true if the operation writes or removes the field. The operations `add` and `keep` name one field in "field".
+    // The operations `set` and `remove` list their fields in "fields".
     private static bool Writes(Literal.Map operation, string field) => operation.Text("field") == field || operation["fields"] switch
     {
         Literal.Map written => written.Has(field),

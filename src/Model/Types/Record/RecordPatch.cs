@@ -3,17 +3,17 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Model.Types.Record;
 
 /// <summary>
-/// Undo and restore for a record. A field is written only if it still has its value from the patch's <c>from</c> version.
-/// The nested objects in the fields are then patched too.
+/// Computes the operations that undo changes to a record or restore an earlier version.
+/// An undo leaves a field alone if a later change gave it another value. Changes inside nested objects are reverted too.
 /// </summary>
-/// <remarks>A removed nested object retains its contents, so restoring the object also restores them.</remarks>
+/// <remarks>A removed nested object retains its contents, so putting the object back in its field also brings its contents back.</remarks>
 internal sealed class RecordPatch
 {
     private readonly ReplicatedRecord _record;
     private readonly Patch _patch;
     private readonly PatchVersion _from, _to, _now;
     private readonly FieldWrites _writes = new();
-    // For each field that the patch writes, the nested object that it will hold, or null for none.
+    // For each field that the undo or restore writes, the nested object that the field will hold, or null for none.
     private readonly Dictionary<string, ContentHash?> _childAfterPatch = new(StringComparer.Ordinal);
 
     private RecordPatch(ReplicatedRecord record, Patch patch)
@@ -36,8 +36,9 @@ internal sealed class RecordPatch
             .SelectMany(childEntries => NestedOperations(childEntries.Key, childEntries, items))
             .ToLookup(update => ((Literal.Map)update["updatePayload"]!).Text("action") == "delete");
         var keeps = _childAfterPatch.Where(each => each.Value is not null).Select(each => RecordPayloads.Keep(each.Key, each.Value!.Value));
-        // Order the operations so that an item of a typed list always has a position: list inserts first, list deletes last.
-        // Otherwise a peer with only some of these entries would show the item at the end.
+        // A list of app objects stores its items in fields, and their order in a nested list of keys.
+        // Insert keys before writing the items, and delete keys last.
+        // Otherwise a peer that has only some of these entries could have an item without a key, and would show it at the end.
         return [.. nested[false], .. keeps, .. _writes.Operations(), .. nested[true]];
     }
 
@@ -52,8 +53,9 @@ internal sealed class RecordPatch
         else if (toWinner?.Child is null) _writes.Remove(field);
     }
 
-    // Returns true if a nested object must stay in its field: either it has edits that are not undone, or it holds the order that all items
-    // of a typed list share.
+    // Returns true if an undo or restore must leave a nested object in its field.
+    // That is the case if the object has edits that are not being undone.
+    // It is also the case for the nested list that stores the order of a list's items, because other items still need it.
     private bool MustStayInField(ContentHash id, ContentHash assignedBy, bool isReplaced)
     {
         var (log, child) = (_record.Scope.Log, _record.FindNested(id)!);
@@ -76,7 +78,7 @@ internal sealed class RecordPatch
         static bool IsKey(Literal key, Func<string, bool> predicate) => key is Literal.String text && predicate(text.Value);
     }
 
-    // Returns true if a field holds the nested object after the patch.
+    // Returns true if some field will hold the nested object after the undo or restore.
     // The field in which the object was created is checked first, because finding other fields needs a scan of all entries.
     private bool IsInFieldAfterPatch(ContentHash id)
     {

@@ -46,7 +46,7 @@ public static class RecordPayloads
 
     /// <summary>
     /// Returns the reason why a <c>set</c> operation is malformed or violates the schema, or null if it is valid.
-    /// The operation must have no nonce, author or signature.
+    /// The caller must first remove the operation's nonce, author and signature.
     /// </summary>
     internal static Reject? CheckSet(Literal.Map operation, RecordSchema? schema)
     {
@@ -61,7 +61,7 @@ public static class RecordPayloads
 
     /// <summary>
     /// Returns the reason why a <c>remove</c> operation is malformed or violates the schema, or null if it is valid.
-    /// The operation must have no nonce, author or signature.
+    /// The caller must first remove the operation's nonce, author and signature.
     /// </summary>
     internal static Reject? CheckRemove(Literal.Map operation, RecordSchema? schema)
     {

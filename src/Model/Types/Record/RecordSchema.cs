@@ -27,7 +27,9 @@ public sealed class RecordSchema
         Format.Accepts(literal) && ((Literal.Map)((Literal.Map)literal)["fields"]!).Entries.ToArray().All(e => FieldRule.IsValid(e.Key, (Literal.Map)e.Value))
             ? new((Literal.Map)literal) : null;
 
-    /// <summary>Tests whether a value is a valid schema. Error messages can ask this check which limit was exceeded.</summary>
+    /// <summary>
+    /// A delegate that returns true for a valid schema. Its target is a <c>PayloadBound</c>, which can name an exceeded size limit for the error message.
+    /// </summary>
     internal static readonly Func<Literal, bool> Check = new SchemaCheck().Accepts;
 
     private sealed class SchemaCheck : PayloadBound

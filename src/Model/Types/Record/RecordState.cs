@@ -4,7 +4,9 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Record;
 
-/// <summary>Immutable state of a record inside a space, where transactions change it. Such a record has no nested objects.</summary>
+/// <summary>
+/// The immutable state of a record that belongs to a space (a group of objects that transactions change together). Such a record has no nested objects.
+/// </summary>
 [EditorBrowsable(Never)] public sealed class RecordState : MemberState
 {
     private readonly RecordSchema? _schema;

@@ -1,6 +1,9 @@
 namespace Hhs.Model.Types.Record;
 
-/// <summary>The fields of a record at one version. The permissions known at that or a later version decide which changes are ignored.</summary>
+/// <summary>
+/// The fields of a record at one version. Changes whose author lacked permission are ignored.
+/// Permissions are taken from that version, or from a later version that the caller chooses.
+/// </summary>
 public sealed class RecordView
 {
     private readonly ReplicatedRecord _record;
@@ -30,7 +33,9 @@ public sealed class RecordView
     public IReadOnlyList<ConflictCandidate> Candidates(string field) =>
         ObjectScope.ReadEach(LatestWrites(field), entry => _record.CandidateOf(entry, field));
 
-    /// <summary>Returns the candidates of a field as readers see them, with counter additions summed. See <see cref="ItemCounterReader"/>.</summary>
+    /// <summary>
+    /// Returns the concurrent values of a field. For a counter, each value includes all amounts that were added to it. See <see cref="ItemCounterReader"/>.
+    /// </summary>
     internal IReadOnlyList<ConflictCandidate> SummedCandidates(string field)
     {
         var latestWrites = LatestWrites(field);
@@ -41,7 +46,9 @@ public sealed class RecordView
     internal Conflict? ConflictIn(string field) =>
         LatestWrites(field).Count > 1 && !IsOfRemovedItem(field) ? ConflictAmong(field, SummedCandidates(field)) : null;
 
-    /// <summary>Returns the conflict among the candidates that <see cref="SummedCandidates"/> returned, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the conflict among a field's concurrent values, or null if there is none. The values must come from <see cref="SummedCandidates"/>.
+    /// </summary>
     internal Conflict? ConflictAmong(string field, IReadOnlyList<ConflictCandidate> candidates)
     {
         if (Conflict.IsAmong(candidates)) return new(field, candidates);
@@ -71,7 +78,8 @@ public sealed class RecordView
         return _record.Scope.Log.Cover(_at, TagFilter.Of(tag), _isEffective);
     }
 
-    // A removed item's properties stay stored, in case an edit brings the item back. Until then they are hidden.
+    // Returns true if the field belongs to a map item that was removed.
+    // The item's property fields stay stored, because a concurrent edit can bring the item back. Until then they are hidden.
     private bool IsOfRemovedItem(string field)
     {
         if (ItemLayout.ParseField(field).Key is not { } key) return false;
@@ -92,7 +100,7 @@ public sealed class RecordView
 /// <summary>The difference of a record between two versions.</summary>
 /// <param name="Fields">The names of the fields whose latest writes differ, in ordinal order.</param>
 /// <param name="Children">The changes in nested objects, by object id.</param>
-/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
+/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
 public sealed record RecordDelta(
     IReadOnlyList<string> Fields, IReadOnlyDictionary<ContentHash, ObjectDelta> Children, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {

@@ -227,11 +227,17 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         };
     }
 
-    /// <summary>Cache of counter sums that needed many additions, by field name. Each sum has the version at which it was last read.</summary>
+    /// <summary>
+    /// Caches, by field name, the totals of counters that were expensive to compute because many additions had to be summed.
+    /// <c>At</c> is the version for which the totals are valid.
+    /// </summary>
     internal Dictionary<string, (DagVersion At, ItemCounterReader.Sum[] Sums)> CachedSums => field ??= new(StringComparer.Ordinal);
 
-    /// <summary>Returns true if the field only stores the amounts added to an item's property, and is therefore hidden from readers.</summary>
-    /// <remarks>The name alone is not enough, because a key can contain slashes and a property can be named "+".</remarks>
+    /// <summary>
+    /// Returns true for a helper field such as <c>pen/Stock/+</c>, which stores the amounts added to a counter property of a map item.
+    /// Such fields are hidden from the app.
+    /// </summary>
+    /// <remarks>The name alone does not decide this, because it could also mean the property "+" of an item with the key "pen/Stock".</remarks>
     internal bool IsAmountField(string field) =>
         ItemAddition.PropertyFieldOf(field) is { } propertyField
         && WasWritten(propertyField)
@@ -277,7 +283,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
         bool HasOtherWrites(string field) => !before.LatestWrites(field).SequenceEqual(after.LatestWrites(field));
 
-        // The sum can change although the latest writes are the same, because an earlier addition may now be ignored.
+        // A counter's total can change even if the field's latest writes are the same. A permission change may have caused an earlier addition to be ignored.
         bool HasOtherSum(string field) => HasAmounts(field) && !before.SummedCandidates(field).SequenceEqual(after.SummedCandidates(field));
     }
 
@@ -325,12 +331,13 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         return child.Check(operation["updatePayload"]!, at);
     }
 
-    // A partial copy has no nested objects, so it cannot validate operations on them and leaves them pending.
-    // Full copies validate them, and the next snapshot includes the result.
+    // The verdict that leaves an operation on a nested object pending.
+    // A partial copy (a replica that starts from a snapshot instead of the full history) has no nested objects, so it cannot validate the
+    // operation. It gets the result with the next snapshot from a replica that has all data.
     private Verdict.Waiting WaitForFullCopy => new(Dependency.OnEntry(Id));
 
-    // Returns true if the nested object is already a candidate of the field.
-    // That proves to a partial copy that the object is in the history and is allowed in the field.
+    // Returns true if the nested object that a `keep` operation assigns to a field is already one of that field's concurrent values.
+    // This proves that the object exists and is allowed in the field. A replica without the full history has no other way to validate the operation.
     private bool IsCandidateOfField(Literal.Map keep, DagVersion at)
     {
         string field = keep.Text("field")!;

@@ -3,9 +3,12 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Register;
 
 /// <summary>
-/// Transaction conditions on a register. A condition must hold for all concurrent writes, so that it stays true however their conflict is resolved.
+/// The preconditions that a transaction can place on a register: <c>equals</c>, <c>present</c> and <c>absent</c>.
+/// A condition must hold for all concurrent writes, so that it stays true however their conflict is resolved.
 /// </summary>
-/// <remarks>All three conditions report the concurrent writes in the format of <see cref="CandidateList"/>. Source: docs/protocol/types.md.</remarks>
+/// <remarks>
+/// Evaluating a condition also returns the concurrent writes that were found, in the format of <see cref="CandidateList"/>. Source: docs/protocol/types.md.
+/// </remarks>
 internal static class RegisterConditions
 {
     /// <summary>Returns the condition of the given kind, or null if the kind is unknown or the argument is invalid.</summary>

@@ -1,6 +1,9 @@
 namespace Hhs.Model.Types.Register;
 
-/// <summary>Undo and restore for a register. The register is written only if it still has its value from the patch's <c>from</c> version.</summary>
+/// <summary>
+/// Computes the operation that undoes changes to a register or restores an earlier value.
+/// An undo leaves the register alone if a later change gave it another value.
+/// </summary>
 internal static class RegisterPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedRegister register, Patch patch)

@@ -13,7 +13,8 @@ public static class RegisterPayloads
     public static readonly Literal.Map Clear = Literal.Map.Of(("action", "clear"));
 
     /// <summary>
-    /// Returns the reason why an operation is invalid for a register, or null if it is valid. The operation must have no nonce, author or signature.
+    /// Returns the reason why an operation is invalid for a register, or null if it is valid.
+    /// The caller must first remove the operation's nonce, author and signature.
     /// </summary>
     internal static Reject? Check(Literal.Map operation) => ClearFormat.Accepts(operation) || SetFormat.Accepts(operation) ? null
         : new(RejectCode.InvalidOperation, $"a register takes set, with a value of at most {PayloadValue.BytesMaxText} bytes, and clear");

@@ -13,7 +13,7 @@ public sealed record RegisterView(IReadOnlyList<ConflictCandidate> Candidates)
 /// <summary>The difference of a register between two versions.</summary>
 /// <param name="Before">The register at the start version.</param>
 /// <param name="After">The register at the end version.</param>
-/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
+/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
 public sealed record RegisterDelta(RegisterView Before, RegisterView After, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

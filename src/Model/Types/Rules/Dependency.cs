@@ -12,10 +12,10 @@ public readonly record struct Dependency(ContentHash? Object, ContentHash? Entry
     public static Dependency OnObject(ContentHash id, ContentHash? entry = null) => new(id, entry);
 }
 
-/// <summary>Thrown when a view depends on another object, and that object or one of its entries is not available locally.</summary>
+/// <summary>Thrown when reading an object requires another object, and that other object or one of its entries is not available locally.</summary>
 /// <remarks>
-/// An entry is admitted only after its dependencies have arrived. So this exception means that the other object's copy was lost
-/// or is not loaded yet. Load that object and try again.
+/// An entry is accepted into a log only after everything that it depends on has arrived.
+/// So the other object was present once, and has been lost or is not loaded yet. Load it and try again.
 /// </remarks>
 public sealed class MissingDependencyException(Dependency missing) : InvalidOperationException($"object {missing.Object} is not here, or lacks an entry")
 {

@@ -2,20 +2,22 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types;
 
-/// <summary>The releases of the TypeScript version with which objects can be shared. Each release is named after its commit.</summary>
+/// <summary>The releases of the TypeScript implementation with which this library can share objects. Each release is named after its commit.</summary>
 /// <remarks>Releases with the same rules share the name of the earliest of them. Source: docs/protocol/rule-sets.md.</remarks>
 public static class OriginalVersion
 {
     /// <summary>An alias for the newest release that this library supports.</summary>
     public const string Newest = "newest";
 
-    /// <summary>The release from before autumn 2026.</summary>
+    /// <summary>The release of the TypeScript implementation from before autumn 2026.</summary>
     public const string D3c0937 = "d3c0937";
 
     /// <summary>The names of all supported releases, oldest first.</summary>
     public static IReadOnlyList<string> Known { get; } = [.. RuleSet.TypeScriptVersions.Select(rules => rules.Name)];
 
-    /// <summary>Finds the rule set of a release. Returns false and a message if the release is not supported.</summary>
+    /// <summary>
+    /// Finds the protocol rules of a release of the TypeScript implementation. Returns false and a message if the release is not supported.
+    /// </summary>
     internal static bool TryFind(string version, [NotNullWhen(true)] out RuleSet? rules, out string why)
     {
         rules = version == Newest ? RuleSet.Newest : RuleSet.Find(version);
@@ -24,7 +26,7 @@ public static class OriginalVersion
         return rules is not null;
     }
 
-    /// <summary>Returns the rule set of a release.</summary>
+    /// <summary>Returns the protocol rules of a release of the TypeScript implementation.</summary>
     /// <exception cref="ArgumentException">The release is not supported.</exception>
     internal static RuleSet Find(string version) => TryFind(version, out var rules, out string why) ? rules : throw new ArgumentException(why, nameof(version));
 }

@@ -2,8 +2,11 @@ using System.Globalization;
 
 namespace Hhs.Model.Types;
 
-/// <summary>A check of a literal that can also name the limit which the literal exceeds, for error messages.</summary>
-/// <remarks>A <see cref="PayloadFormat"/> takes its checks as delegates. If a delegate is a method of this class, its target supplies the limit.</remarks>
+/// <summary>A validator for JSON values that can also say which size limit a value exceeds, for error messages.</summary>
+/// <remarks>
+/// A <see cref="PayloadFormat"/> takes its field checks as delegates.
+/// If a delegate's <c>Target</c> is an instance of this class, the format asks that instance for the exceeded limit.
+/// </remarks>
 internal abstract class PayloadBound
 {
     /// <summary>Returns true if the literal is valid.</summary>

@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Limits and checks for the values in the payloads of native types.</summary>
+/// <summary>Limits and checks for the values in the payloads of this library's own data types.</summary>
 [EditorBrowsable(Never)] public static class PayloadValue
 {
     /// <summary>The maximum length of one value's canonical JSON, in bytes. An operation with a longer value is refused.</summary>
     public const int BytesMax = 65_536;
 
-    /// <see cref="BytesMax"/> formatted for messages.
+    /// <summary>The value of <see cref="BytesMax"/> with thousands separators, for error messages.</summary>
     internal static string BytesMaxText => BytesMax.ToString("N0", CultureInfo.InvariantCulture);
 
     /// <summary>Returns true if the value's canonical JSON is at most <see cref="BytesMax"/> bytes long.</summary>
@@ -20,7 +20,9 @@ namespace Hhs.Model.Types;
         _ => CanonicalJson.Write(value).Length <= BytesMax,
     };
 
-    /// <see cref="IsWithinLimit"/> as a field check whose error message names the limit.
+    /// <summary>
+    /// A delegate that does the same check as <see cref="IsWithinLimit"/>. When a payload format uses it, the error message names the size limit.
+    /// </summary>
     internal static readonly Func<Literal, bool> WithinLimit = new SizeBound().Accepts;
 
     private sealed class SizeBound : PayloadBound

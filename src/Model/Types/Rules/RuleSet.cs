@@ -2,9 +2,9 @@ namespace Hhs.Model.Types;
 
 /// <summary>The protocol rules of an object: how its entries are hashed and signed, which entries are valid, and which take effect.</summary>
 /// <remarks>
-/// An object never changes its decided rule set, because its replicas would disagree. All native types share one rule set. Each TypeScript release
-/// that changed the rules has its own. <see cref="RuleSetResolver"/> finds out which rule set an object follows.
-/// Source: docs/protocol/rule-sets.md.
+/// This library's own data types all share one rule set. Each release of the TypeScript implementation that changed the rules has another.
+/// <see cref="RuleSetResolver"/> finds out which rule set an object follows.
+/// Once that is known it never changes, because replicas would otherwise disagree. Source: docs/protocol/rule-sets.md.
 /// </remarks>
 internal sealed record RuleSet(string Name)
 {
@@ -20,14 +20,21 @@ internal sealed record RuleSet(string Name)
     /// <summary>True if a signature also covers the entry's predecessors and the path to the nested object.</summary>
     public bool BindsSignatures { get; init; }
 
-    /// <summary>True if keys of small order and non-canonical point encodings are refused, although ZIP-215 accepts them.</summary>
+    /// <summary>
+    /// True if Ed25519 keys of small order and non-canonical point encodings are refused. The default validation rules (ZIP-215) accept them.
+    /// </summary>
     public bool RefusesWeakSignatures { get; init; }
 
-    /// <summary>True if an entry is concurrent with a version when its history lacks any of the version's heads. False if it must lack all of them.</summary>
+    /// <summary>
+    /// Selects when an entry outside a version counts as concurrent with that version.
+    /// If true, it is enough that one of the version's heads is not an ancestor of the entry. If false, none of the heads may be an ancestor.
+    /// </summary>
     public bool IsBesideVersionIfBesideATip { get; init; }
 
     /// <summary>
-    /// True if a set applies barrier (remove-wins) deletes that are concurrent with the version being read. False if it compares them with each add.
+    /// Selects how a set applies barrier (remove-wins) deletes.
+    /// If true, such a delete hides its element in every version that is concurrent with the delete.
+    /// If false, it cancels only the adds that are concurrent with it.
     /// </summary>
     /// <remarks>If true, a set that supports barrier deletes accepts no other deletes.</remarks>
     public bool JudgesBarrierDeletesByVersion { get; init; }
@@ -37,17 +44,21 @@ internal sealed record RuleSet(string Name)
     public bool HasCapabilitySlots { get; init; }
 
     /// <summary>
-    /// True if a ref-advance, which applies a newer version of the permissions object, can be ignored for lack of permission like any other operation.
+    /// True if a ref-advance (an operation that switches an object to a newer version of its permissions) is ignored when its own author
+    /// turns out to lack permission.
     /// </summary>
     public bool JudgesRefAdvances { get; init; }
 
-    /// <summary>The rule set of the native types.</summary>
+    /// <summary>The protocol rules of this library's own data types, which the TypeScript implementation does not have.</summary>
     public static readonly RuleSet Native = new("hhs-actors");
 
-    /// <summary>The rule set of the TypeScript version at commit d3c0937. It also applies to all <c>hhs/*</c> objects that earlier releases stored.</summary>
+    /// <summary>
+    /// The protocol rules of the TypeScript implementation at commit d3c0937.
+    /// They also apply to all objects of the <c>hhs/*</c> types that earlier releases of this library stored.
+    /// </summary>
     public static readonly RuleSet D3c0937 = new("d3c0937") { Spelling = Spelling.D3c0937 };
 
-    /// <summary>The rule set of the TypeScript version since autumn 2026, as of commit 662b96b.</summary>
+    /// <summary>The protocol rules of the TypeScript implementation since autumn 2026, as of commit 662b96b.</summary>
     public static readonly RuleSet Of662b96b = new("662b96b")
     {
         Spelling = Spelling.Rfc8785, DepthMax = Limits.TypeScriptDepthMax, RefusesLoneSurrogates = true,
@@ -64,6 +75,6 @@ internal sealed record RuleSet(string Name)
     /// <summary>Returns the TypeScript rule set with the given name, or null if it is not supported.</summary>
     public static RuleSet? Find(string name) => TypeScriptVersions.FirstOrDefault(rules => rules.Name == name);
 
-    /// <summary>Returns true for the <c>hhs/*</c> types, which the TypeScript version defines.</summary>
+    /// <summary>Returns true if the type id starts with <c>hhs/</c>, which marks the types that the TypeScript implementation defines.</summary>
     public static bool IsTypeScriptType(string typeId) => typeId.StartsWith("hhs/", StringComparison.Ordinal);
 }

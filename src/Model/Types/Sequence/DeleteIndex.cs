@@ -4,16 +4,17 @@ namespace Hhs.Model.Types.Sequence;
 
 /// <summary>Index from the elements of a list or text to the entries that delete them.</summary>
 /// <remarks>
-/// Undo and restore ask whether single elements are deleted at a past version. Without this index, they would need a
-/// view of that version, which costs a pass over all places. <see cref="RunState"/> fills the index on first use.
+/// Undo and restore need to know whether a single element was deleted at a past version.
+/// Without this index, they would have to build the whole list at that version. <see cref="RunState"/> fills the index on first use.
 /// </remarks>
 internal sealed class DeleteIndex(FugueTree tree)
 {
     private int[] _firstDelete = [];   // For each element, the first entry that deleted it. 0 means none, because entry 0 is the create entry.
-    // For each run, the deleted ranges that overlap an earlier delete.
+    // The deletes that cover an element which was already deleted, as ranges of element numbers. The key identifies the insert that created the elements.
     private readonly Dictionary<int, List<(int From, int To, int Entry)>> _overlappingByRun = [];
     private readonly RangeSet _allOverlapping = new();
-    // For each version and run, the ranges of _deletedAgain that the version contains. The cache lives as long as the Sight.
+    // A cache that holds, for each version, the merged ranges of _overlappingByRun whose deletes are in that version.
+    // A version's ranges are freed together with its PatchVersion object.
     private ConditionalWeakTable<PatchVersion, Dictionary<int, RangeSet>>? _overlappingByVersion;
 
     /// <summary>The number of delete entries that have been added.</summary>
@@ -21,7 +22,7 @@ internal sealed class DeleteIndex(FugueTree tree)
 
     /// <summary>Adds the next delete entry, in the order of the log.</summary>
     /// <param name="entry">The entry's index in the log.</param>
-    /// <param name="ranges">The first place and the exclusive end of each deleted range, in pairs.</param>
+    /// <param name="ranges">The deleted ranges of element numbers, as pairs of start and exclusive end.</param>
     public void Add(int entry, ReadOnlySpan<int> ranges)
     {
         if (tree.Count > _firstDelete.Length) Array.Resize(ref _firstDelete, tree.Count + (tree.Count / 4));
@@ -32,7 +33,9 @@ internal sealed class DeleteIndex(FugueTree tree)
     /// <summary>Returns the first entry in the local log that deletes the element, or 0 if no entry does.</summary>
     public int FirstDeleteOf(int element) => element < _firstDelete.Length ? _firstDelete[element] : 0;
 
-    /// <summary>Returns true if the version contains a delete of the element that is not ignored.</summary>
+    /// <summary>
+    /// Returns true if the element is deleted at the version <paramref name="sight"/>. Deletes that are ignored for lack of permission do not count.
+    /// </summary>
     public bool IsDeletedIn(PatchVersion sight, int element)
     {
         int first = FirstDeleteOf(element);

@@ -38,7 +38,7 @@ public readonly record struct ElementId(ContentHash Entry, int Offset)
     }
 }
 
-/// <summary>The side of its parent on which a position is attached in the tree of a list or text.</summary>
+/// <summary>A list or text orders its elements in a tree. This value says whether an element is a left or a right child of its parent.</summary>
 [JsonConverter(typeof(NamedEnumConverter<TreeSide>))]
 public enum TreeSide
 {

@@ -2,12 +2,15 @@ using System.Collections;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>The visible elements of a list or text at any version, as a flat array. Building the array visits every place in the tree.</summary>
+/// <summary>
+/// The visible elements of a list or text at any version, as a flat array.
+/// Building the array visits every element that was ever inserted, including deleted elements.
+/// </summary>
 internal sealed class FlatSnapshot : RunSnapshot
 {
     private readonly BitArray _visible;
-    private readonly int[] _ranks;    // For each place, the number of visible places before it.
-    private readonly int[] _places;   // The visible places, in order.
+    private readonly int[] _ranks;    // For each place (a numbered slot that an insert or move created), the number of visible elements before it.
+    private readonly int[] _places;   // The places (numbered slots that inserts and moves created) that are visible, in list order.
 
     public FlatSnapshot(FugueTree tree, BitArray visible)
     {

@@ -16,47 +16,52 @@ namespace Hhs.Model.Types.Sequence;
 /// </remarks>
 internal sealed class FugueTree(DagLog log)
 {
-    private IntList _runEntry, _runFirst;   // The entry and the first place of each run. Both ascend, because runs are added in log order.
-    // The left and right children of each place, encoded as AddChild describes. The root's children are in _ofRoot.
+    // For each run (the consecutive slots that one insert or move created), the entry that created it and the number of its first slot.
+    // Both lists ascend, because runs are added in log order.
+    private IntList _runEntry, _runFirst;
+    // The left and right children of each tree node, encoded as AddChild describes. The root's children are in _rootSlot.
     private int[] _left = new int[16], _right = new int[16];
     private readonly List<List<int>> _siblings = [];
     private int _rootSlot;
 
-    /// <summary>The order of all places, and which of them are visible.</summary>
+    /// <summary>All tree nodes in list order, and which of them are visible.</summary>
     public SpanTree Order { get; } = new();
 
-    /// <summary>Number of places.</summary>
+    /// <summary>The number of tree nodes: one for each element that was ever inserted, and one for each move.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Number of runs.</summary>
+    /// <summary>The number of runs. A run is the consecutive tree nodes that one insert or move created.</summary>
     public int RunCount => _runEntry.Count;
 
-    /// <summary>Returns the number of the entry that created the run.</summary>
+    /// <summary>Returns the number of the insert or move entry that created the given run of tree nodes.</summary>
     public int EntryOfRun(int run) => _runEntry[run];
 
-    /// <summary>Returns the first place of the run.</summary>
+    /// <summary>Returns the number of the first tree node in a run (the nodes that one insert or move created).</summary>
     public int FirstOfRun(int run) => _runFirst[run];
 
-    /// <summary>Returns true if a place, or the root (-1), has a right child that another entry created.</summary>
+    /// <summary>Returns true if a later entry attached a right child to the given tree node. Pass -1 for the root.</summary>
     public bool HasRightChild(int place) => place < 0 ? _rootSlot != 0 : _right[place] != 0;
 
-    /// <summary>Returns the first places of the runs that are right children of a place, or of the root (-1).</summary>
+    /// <summary>Returns the right children that later entries attached to the given tree node. Pass -1 for the root.</summary>
     public int[] RightChildren(int place) => ChildrenIn(place < 0 ? _rootSlot : _right[place]).ToArray();
 
-    /// <summary>Returns the exclusive end of the run: its last place plus one.</summary>
+    /// <summary>Returns the number of the last tree node in a run (the nodes that one insert or move created), plus one.</summary>
     public int EndOfRun(int run) => run + 1 < _runFirst.Count ? _runFirst[run + 1] : Count;
 
-    /// <summary>Returns the run that contains the place.</summary>
+    /// <summary>Returns the index of the run (the nodes that one insert or move created) that contains the given tree node.</summary>
     public int RunOf(int place) => _runFirst.CountBelow(place + 1) - 1;
 
-    /// <summary>Finds the run that an entry created. Returns false if the entry created none.</summary>
+    /// <summary>Finds the run of tree nodes that an insert or move entry created. Returns false if the entry created no nodes.</summary>
     public bool TryFindRun(int entry, out int run)
     {
         run = _runEntry.CountBelow(entry);
         return run < _runEntry.Count && _runEntry[run] == entry;
     }
 
-    /// <summary>Adds an entry's run as a child of a place, or of the root (-1). Returns the run's first place.</summary>
+    /// <summary>
+    /// Adds the <paramref name="length"/> tree nodes of an insert or move below the node <paramref name="parent"/>, which is -1 for the
+    /// root. Returns the number of the first new node.
+    /// </summary>
     public int Add(int entry, int length, int parent, TreeSide side)
     {
         int first = Count;
@@ -74,7 +79,8 @@ internal sealed class FugueTree(DagLog log)
         int at = InsertionIndex(siblings, entry);
         if (side == TreeSide.Right)
         {
-            // The first right child directly follows its parent, because only the last place of a run can take a right child.
+            // Put the new nodes after the subtree of their previous sibling, or directly after the parent if there is no such sibling.
+            // The parent is always the last node of its own insert, so no other node of that insert can come in between.
             if (at > 0) Order.AddAfter(RightEdge(siblings[at - 1]), first, length);
             else if (parent >= 0) Order.AddAfter(parent, first, length);
             else Order.AddFirst(first, length);
@@ -87,7 +93,7 @@ internal sealed class FugueTree(DagLog log)
         return first;
     }
 
-    /// <summary>Serializes the tree for the stored index.</summary>
+    /// <summary>Serializes the tree, so that it can be cached on disk and need not be rebuilt from the log.</summary>
     public void WriteTo(JsonBuffer to)
     {
         RunIndex.Write(Count, to);
@@ -122,7 +128,7 @@ internal sealed class FugueTree(DagLog log)
         return Order.TryTake(ref from, count);
     }
 
-    // Writes only the occupied slots, because most places have no child from another entry.
+    // Writes the child links of the tree nodes. Only non-zero links are written, because most nodes have no child that another entry attached.
     private static void Write(ReadOnlySpan<int> slots, JsonBuffer to)
     {
         int[] occupied = [.. Enumerable.Range(0, slots.Length).Zip(slots.ToArray()).Where(slot => slot.Second != 0).Select(slot => slot.First)];
@@ -158,8 +164,9 @@ internal sealed class FugueTree(DagLog log)
         return slot > 0 ? new ReadOnlySpan<int>([slot - 1]) : CollectionsMarshal.AsSpan(_siblings[~slot]);
     }
 
-    // A slot is 0 for no child, and the place + 1 for a single child, which is the common case.
-    // For several children it is the bitwise complement of an index into _siblings.
+    // Adds the node `first` to the children that `slot` encodes. The slot is 0 for no child.
+    // For a single child, the common case, it is the child's number + 1.
+    // For several children, it is the bitwise complement of an index into _siblings.
     private void AddChild(ref int slot, int at, int first)
     {
         if (slot == 0)

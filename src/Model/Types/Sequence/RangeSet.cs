@@ -1,9 +1,12 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>An interval set of places. Overlapping or adjacent ranges are merged, so adding a range again costs the same regardless of its length.</summary>
+/// <summary>
+/// A set of integers that is stored as ranges. Overlapping or adjacent ranges are merged, so the cost of adding a range does not depend on its length.
+/// </summary>
 internal sealed class RangeSet
 {
-    // Treats overlapping ranges as equal. The stored ranges are disjoint, so a search finds a range that overlaps.
+    // Compares two ranges as equal if they overlap. A lookup in the sorted set then finds a stored range that overlaps the given range.
+    // The order stays consistent, because stored ranges never overlap each other.
     private static readonly Comparer<(int From, int To)> OverlapComparer =
         Comparer<(int From, int To)>.Create((x, y) => x.To <= y.From ? -1 : y.To <= x.From ? 1 : 0);
 
@@ -12,7 +15,7 @@ internal sealed class RangeSet
     public bool Contains(int place) => _ranges.Contains((place, place + 1));
 
     /// <summary>
-    /// Adds the places from <paramref name="from"/> up to, but excluding, <paramref name="to"/>.
+    /// Adds the integers from <paramref name="from"/> up to, but excluding, <paramref name="to"/>.
     /// Returns the ranges that were not yet in the set, in ascending order.
     /// </summary>
     public List<(int From, int To)> Add(int from, int to)

@@ -1,17 +1,23 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>The visible elements of a list or text at a recent version, stored as a few corrections to the current order.</summary>
-/// <remarks>Each typed character needs a view of the version before it. Building a flat snapshot for that would visit the whole text.</remarks>
+/// <summary>The visible elements of a list or text at a recent version, stored as a few differences from the latest version.</summary>
+/// <remarks>
+/// To report what a keystroke changed, the text is compared with the version just before that keystroke.
+/// Building a <c>FlatSnapshot</c> of that version would visit the whole text each time.
+/// </remarks>
 internal sealed class RecentSnapshot : RunSnapshot
 {
     private readonly RunState _state;
     private readonly SpanTree _currentOrder;
     private readonly DagVersion _applied;
-    private readonly int[] _places;   // The places whose visibility differs from the current order, in list order.
+    // The places (numbered slots that inserts and moves created) that are visible either in this snapshot or at the latest version, but not
+    // in both. They are in list order.
+    private readonly int[] _places;
     private readonly HashSet<int> _differing;
-    private IntList _ranks;           // For each differing place, the number of visible and hidden places before it.
-    private IntList _indices;         // For each differing place, the number of places before it that are visible in this snapshot.
-    // For each differing place and for the end, how many more places before it are visible in this snapshot than in the current order.
+    private IntList _ranks;           // For each element slot in _places, the number of slots before it in the list, whether visible or hidden.
+    private IntList _indices;         // For each element slot in _places, the number of elements before it that are visible in this snapshot.
+    // The offsets that convert an index at the latest version into an index in this snapshot.
+    // _shifts[i] applies just before _places[i], and the last offset applies at the end of the list.
     private IntList _shifts;
 
     private RecentSnapshot(RunState state, IEnumerable<int> places)
@@ -30,7 +36,9 @@ internal sealed class RecentSnapshot : RunSnapshot
         _shifts.Add(shift);
     }
 
-    /// <summary>Returns the snapshot for a view. Returns null if too many elements have changed since its version, or if permissions have changed.</summary>
+    /// <summary>
+    /// Returns a snapshot of the view's version. Returns null if too many elements have changed since that version, or if permissions have changed.
+    /// </summary>
     public static RecentSnapshot? TryCreate(RunView view)
     {
         var (state, log) = (view.Runs.State, view.Runs.Scope.Log);

@@ -7,7 +7,8 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>
-/// Base class of replicated lists and texts. Each insert adds a run of consecutive elements to a Fugue tree. Elements can later be deleted or moved.
+/// Base class of replicated lists and texts. It uses the Fugue list CRDT, which keeps the elements in a tree.
+/// Each insert adds one or more consecutive elements, which can later be deleted or moved.
 /// </summary>
 /// <remarks>
 /// An operation is validated from its own payload and the payloads of the entries that it refers to.
@@ -47,7 +48,7 @@ public abstract class ReplicatedRuns : GuardedObject
         _ => base.PreparatoryOperation(payload, at, author),
     };
 
-    // Returns only those ranges of a delete operation whose elements were inserted in the history of the version.
+    // Filters the element ranges of a delete operation. Only the elements that had already been inserted at the version `at` remain.
     private Literal.Map RangesKnownAt(DagVersion at, Literal.Map elements) =>
         Literal.Map.FromPairs([.. elements.Entries.ToArray().Where(each => RunCreatedBy(ContentHash.Parse(each.Key), at) is not null)]);
 
@@ -71,7 +72,8 @@ public abstract class ReplicatedRuns : GuardedObject
         _ => base.ConditionOf(kind, argument, at),
     };
 
-    // Returns the condition that the value is at the given index. Any operation may shift elements and make it false.
+    // Builds the transaction precondition that the element at `index` equals `value`.
+    // Every operation counts as able to make it false, because inserts, deletes and moves all shift indexes.
     internal abstract Condition? ElementAt(int index, Literal value);
 
     private static Func<Literal.Map, bool> HasAction(string action) => operation => operation.Text("action") == action;
@@ -87,13 +89,14 @@ public abstract class ReplicatedRuns : GuardedObject
 
     internal abstract int LengthOf(Literal.Map insert);
 
-    // Returns true if the inserted run may be split before the offset. A text may not be split inside a surrogate pair.
+    // Returns true if an edit may separate the element at `offset` of this insert from the element before it.
+    // In a text, that is forbidden inside a surrogate pair.
     internal abstract bool CanSplitAt(Literal.Map insert, int offset);
 
-    // Returns true if a run may be split before the element at the given place.
+    // Returns true if an edit may separate the element with this number from the element before it. In a text, that is forbidden inside a surrogate pair.
     internal abstract bool CanSplitAt(int place);
 
-    // Stores the elements of an insert under the next place numbers, and returns their count.
+    // Appends the elements of an insert operation to the storage of all elements ever inserted, and returns how many there are.
     internal abstract int StoreElements(Literal.Map insert);
 
     internal abstract void StoreMovePlaceholder();
@@ -102,8 +105,8 @@ public abstract class ReplicatedRuns : GuardedObject
 
     internal DagVersion BoundOf(DagVersion start, DagVersion end) => RevisionBoundOf(start, end);
 
-    // Returns the tag filters for entries that can change which operations are ignored, such as entries that apply new permissions
-    // (ref-advances) to this object or its containers.
+    // Returns filters that find the entries which change permissions, for this object and the objects that contain it.
+    // Such entries can change which operations are ignored.
     internal IEnumerable<TagFilter> AuthorityFilters()
     {
         if (Scope.ExternalPermissions is not null) yield return TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey);
@@ -118,7 +121,8 @@ public abstract class ReplicatedRuns : GuardedObject
     /// <inheritdoc/>
     internal sealed override byte[]? SaveIndex(int minNewEntries)
     {
-        // Store no index if entries can be ignored, because different entries may be ignored when the object is next opened.
+        // Do not cache the state on disk if permissions can cause entries to be ignored.
+        // The permissions may change before the object is next opened, and the cached state would then be wrong.
         if (_state is null || Counts(Scope.Log.FrontierVersion) is not null) return null;
         _state.CatchUp();
         if (_state.NewlyAppliedCount < minNewEntries) return null;
@@ -137,7 +141,7 @@ public abstract class ReplicatedRuns : GuardedObject
         if (state.TryTake(ref saved, version) && TryTakeElements(saved, state.Tree.Count)) _state = state;
     }
 
-    // Serializes the elements for the stored index, in the order of their place numbers.
+    // Serializes all elements ever inserted, in the order of their arrival, for the cache of this object's state on disk.
     internal abstract void WriteElements(JsonBuffer to);
 
     internal abstract bool TryTakeElements(ReadOnlySpan<byte> from, int count);
@@ -201,8 +205,8 @@ public abstract class ReplicatedRuns : GuardedObject
     private bool CanSplitAt(CreatedRun insert, int offset) =>
         insert.Payload is { } payload ? CanSplitAt(payload, offset) : offset == insert.Length || CanSplitAt(insert.First + offset);
 
-    // Describes the places that an insert or move created. Returns null if the entry is neither, or is not in the history.
-    // Uses the in-memory state if it has the entry, and otherwise reads the payload.
+    // Describes the insert or move entry with the given hash. Returns null if the entry is neither, or is not in the history of `at`.
+    // Uses the in-memory state if that already has the entry, and otherwise reads the payload.
     private CreatedRun? RunCreatedBy(ContentHash hash, DagVersion at)
     {
         if (!Scope.Log.TryIndex(hash, out int entry) || !Scope.Log.Includes(at, entry)) return null;
@@ -217,7 +221,8 @@ public abstract class ReplicatedRuns : GuardedObject
         return null;
     }
 
-    // Describes an insert or move. First is valid if it came from the in-memory state; otherwise Payload is set.
+    // Describes an insert or move. If it was found in the in-memory state, `First` is the number of its first tree node and `Payload` is
+    // null. Otherwise `Payload` is set and `First` is unused.
     private readonly record struct CreatedRun(bool IsMove, int Length, int First, Literal.Map? Payload);
 
     internal const string OperationKey = "op";

@@ -9,7 +9,8 @@ namespace Hhs.Model.Types.Sequence;
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : ReplicatedRuns(scope, create), IConflictView
 {
-    private readonly List<Literal?> _items = [];   // The item at each place. The destination of a move holds null.
+    // All items ever inserted, indexed by tree node number. A node that a move created as its destination holds null.
+    private readonly List<Literal?> _items = [];
 
     /// <inheritdoc/>
     public override string TypeId => SequenceType.Id;
@@ -88,7 +89,7 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
         return items.Length;
     }
 
-    // The destination of a move has no item, and is written as zero bytes.
+    // Writes each item with a length prefix. A slot that a move created as its destination has no item, and is written with length 0.
     internal override void WriteElements(JsonBuffer to)
     {
         foreach (var item in _items)

@@ -1,22 +1,26 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Finds the elements of a list or text that are copies, inserted by an undo or restore to bring deleted elements back.</summary>
+/// <summary>Recognizes copies in a list or text: elements that an undo or restore inserted to bring deleted elements back.</summary>
 /// <remarks>
-/// No operation reverses a delete, so a patch inserts equal elements directly after the deleted ones.
-/// Ordinary inserts and moves never go there, because they follow a visible element.
-/// So a run is a copy if, as its writer saw the list, it directly follows hidden places with the same contents.
+/// A deleted element can never become visible again, so an undo inserts an equal element directly after its tombstone.
+/// Ordinary inserts and moves always go directly after a visible element.
+/// So an insert is a copy if, in the list that its writer saw, it directly follows tombstones with the same contents.
 /// </remarks>
 /// <param name="state">The state of the list or text.</param>
-/// <param name="now">The version that is patched.</param>
+/// <param name="now">The version on which the undo or restore is written.</param>
 /// <param name="areEqual">Returns true if two elements have the same contents.</param>
 internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int, int, bool> areEqual)
 {
     private readonly FugueTree _tree = state.Tree;
-    private readonly Dictionary<int, int[]?> _sources = [];   // For each run, the places that it copies, or null if the run is not a copy.
-    private readonly Dictionary<int, List<int>> _copies = [];   // For each element, its copies in the runs that have been scanned so far.
+    // For each insert that was examined, the deleted elements that it brings back as copies. Null for an ordinary insert.
+    private readonly Dictionary<int, int[]?> _sources = [];
+    // For each deleted element, the copies that an undo or restore inserted to bring it back. It covers only the inserts that were scanned so far.
+    private readonly Dictionary<int, List<int>> _copies = [];
     private int _firstScannedRun = state.Tree.RunCount;
 
-    /// <summary>Returns the place that the given place is a copy of, or -1 if it is not a copy.</summary>
+    /// <summary>
+    /// If an undo or restore inserted the given element as a copy of a deleted element, returns the deleted element's position number. Otherwise returns -1.
+    /// </summary>
     public int SourceOf(int place)
     {
         int run = _tree.RunOf(place);
@@ -24,10 +28,12 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
         return sources is null ? -1 : sources[place - _tree.FirstOfRun(run)];
     }
 
-    /// <summary>Returns true if two places are the same, or are copies of the same original place.</summary>
+    /// <summary>Returns true if two position numbers are equal, or lead back to the same original through the copies that undo and restore insert.</summary>
     public bool HaveSameOrigin(int place, int other) => OriginalPlaceOf(place) == OriginalPlaceOf(other);
 
-    /// <summary>Returns the place of the latest copy of a place, or the place itself if it has no copy.</summary>
+    /// <summary>
+    /// Returns the position number of the newest copy that an undo or restore inserted for the given position. Returns the given number if there is no copy.
+    /// </summary>
     public int LatestCopyOf(int place)
     {
         ScanForCopies(OriginalOf(state.ElementAt(place)));
@@ -40,21 +46,27 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
         return place;
     }
 
-    /// <summary>Returns the element, then the element that it copies, and so on back to the original.</summary>
+    /// <summary>Returns the element, then the deleted element of which it is a restored copy, and so on back to the original.</summary>
     public IEnumerable<int> Ancestry(int element)
     {
         yield return element;
         while (SourceOf(element) is var source and >= 0) yield return element = state.ElementAt(source);
     }
 
-    /// <summary>Returns the original element of a chain of copies, or the element itself if it is not a copy.</summary>
+    /// <summary>
+    /// Undo brings a deleted element back by inserting a copy.
+    /// This follows such copies back and returns the original, or the element itself if it is not a copy.
+    /// </summary>
     public int OriginalOf(int element)
     {
         while (SourceOf(element) is var source and >= 0) element = state.ElementAt(source);
         return element;
     }
 
-    /// <summary>Returns the other elements that have the same original, including that original.</summary>
+    /// <summary>
+    /// Undo brings a deleted element back by inserting a copy.
+    /// This returns the element's original and all copies of that original, except the element itself.
+    /// </summary>
     public IReadOnlyList<int> RelativesOf(int element)
     {
         int original = OriginalOf(element);
@@ -72,8 +84,9 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
         return place;
     }
 
-    // Scans the runs that could be copies of the original. A copy is newer than the original's deletion.
-    // An original that was never deleted may be hidden because its entry is ignored, so the scan then starts at that entry.
+    // Scans the inserts that could be restored copies of the element `original`.
+    // A copy is made only after the original is deleted, so older inserts are skipped.
+    // An original that was never deleted may still be hidden for lack of permission. In that case, all inserts after the original are scanned.
     private void ScanForCopies(int original)
     {
         int since = state.FirstDeleteOf(original) is var delete and > 0 ? delete : state.EntryOf(original);
@@ -108,7 +121,8 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
 
     private bool HasSameContents(int source, int place) => source >= 0 && areEqual(state.ElementAt(source), state.ElementAt(place));
 
-    // Returns the nearest preceding place that the entry's writer knew, or -1 if there is none within UnseenRunsMax runs.
+    // Returns the nearest position before `place` that already existed for the writer of `entry`.
+    // Returns -1 if there is none, or after skipping UnseenRunsMax inserts that the writer had not seen.
     private int PreviousKnownPlace(int place, int entry)
     {
         for (int skipped = 0; skipped < UnseenRunsMax && (place = _tree.Order.Previous(place)) >= 0; skipped++)
@@ -126,7 +140,8 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
         return state.SpotIn(now with { At = now.Log.VersionOf(now.Log.PrevOf(entry)) }, state.ElementAt(place)) == place;
     }
 
-    // Only concurrent inserts can separate a copy from its source. A run after more of them than this limit is treated as new.
-    // Without the limit, a list that grows at its start would cost O(n²).
+    // The maximum number of inserts that are skipped when searching backwards from a restored copy for its deleted original.
+    // Only inserts that the copy's writer had not seen can lie between the two.
+    // Beyond the limit, the element counts as new rather than as a copy. Without a limit, a list that grows at its start would cost O(n²).
     private const int UnseenRunsMax = 256;
 }

@@ -1,6 +1,9 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>One change to a list or text: at an index of the old version, <c>Removed</c> elements are replaced by the elements at <c>Places</c>.</summary>
+/// <summary>
+/// One change to a list or text. At <c>Index</c> in the old version, <c>Removed</c> elements are taken out and new elements are put in.
+/// <c>Places</c> has the tree node numbers of the new elements.
+/// </summary>
 internal sealed record RunSplice(int Index, int Removed, IReadOnlyList<int> Places);
 
 /// <summary>Computes the difference between two views of a list or text from the entries between their versions.</summary>

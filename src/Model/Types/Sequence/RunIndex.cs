@@ -20,7 +20,10 @@ internal static class RunIndex
         Write(log.FrontierVersion.Tips, to);
     }
 
-    /// <summary>Reads the header and returns the version of the index. Returns null if the header is damaged or does not match the log.</summary>
+    /// <summary>
+    /// Reads the header of a list's cached state, and returns the version at which that state was saved.
+    /// Returns null if the header is damaged or does not match the log.
+    /// </summary>
     public static DagVersion? TryTakeLog(DagLog log, ref ReadOnlySpan<byte> from)
     {
         if (!Varint.TryTake(ref from, out int count) || count > log.Count || from.Length < sizeof(ulong)) return null;

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>A parsed operation on a list or text. Its element ids are not yet resolved to places.</summary>
+/// <summary>A parsed operation on a list or text. It names elements by their ids, which have not yet been looked up in the list.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 internal abstract record RunOperation
 {
@@ -83,7 +83,7 @@ internal abstract record RunOperation
     /// <summary>The maximum number of insert entries that one delete can refer to.</summary>
     public const int DeletedEntriesMax = 1024;
 
-    /// <summary>The maximum number of ranges for one insert entry in one delete.</summary>
+    /// <summary>The maximum number of separate ranges that one delete operation can remove from the elements of a single insert.</summary>
     public const int RangesOfEntryMax = 64;
 
     /// <summary>The maximum number of elements in one insert, for both lists and texts.</summary>

@@ -3,10 +3,12 @@ using Hhs.Model.Types.Authority;
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>
-/// Undo and restore for a list or text. Inserted elements are deleted if they are still visible.
-/// Deleted elements are inserted again after their tombstones. Moved elements move back, unless they were moved again.
+/// Computes the operations that undo changes to a list or text, or restore an earlier version.
+/// An insert is reverted by deleting its elements if they are still visible.
+/// A delete is reverted by inserting copies of the elements after their tombstones.
+/// A move is reverted by moving the element back, unless it was moved again.
 /// </summary>
-/// <remarks>A copy from an earlier undo or restore can represent its original element. See <see cref="RestoredCopies"/>.</remarks>
+/// <remarks>If an earlier undo replaced an element with such a copy, the copy is treated as that element. See <see cref="RestoredCopies"/>.</remarks>
 internal abstract class RunPatch
 {
     private readonly RunView _view;
@@ -24,15 +26,16 @@ internal abstract class RunPatch
         _copies = new(_state, _now, AreEqual);
     }
 
-    /// <summary>An element that must appear after a given place once the patch is applied.</summary>
+    /// <summary>An element that an undo or restore must bring back or move, and its destination.</summary>
     /// <param name="Element">The element.</param>
-    /// <param name="Place">The place that the element must follow.</param>
+    /// <param name="Place">The number of the tree node after which the element must appear.</param>
     /// <param name="Reusable">
-    /// The element itself or a copy, which is visible now at a place that it must leave and can be reused. It is -1 if there is none.
+    /// A visible element that would otherwise be deleted and can be used instead of inserting a new copy.
+    /// It is the element itself or an earlier copy of it. It is -1 if there is none.
     /// </param>
     protected readonly record struct Placement(int Element, int Place, int Reusable);
 
-    /// <summary>The elements to delete, each with its place.</summary>
+    /// <summary>The elements to delete. Each maps to the number of the tree node at which it is now shown.</summary>
     protected Dictionary<int, int> ToDelete { get; } = [];
 
     /// <summary>The elements to insert again, in order.</summary>
@@ -70,11 +73,12 @@ internal abstract class RunPatch
         if (!_patch.IsRestore) SkipRetyped();
     }
 
-    /// <summary>Returns the planned operations: first inserts, then moves, then deletes.</summary>
+    /// <summary>Returns the operations of the undo or restore: first inserts, then moves, then deletes.</summary>
     /// <remarks>
-    /// Two devices may restore the same elements concurrently.
-    /// If operations are unsigned, both use a shared nonce, so their inserts become the same entries and are not duplicated.
-    /// An operation with the writer's own nonce must follow. If the plan has no move or delete, a deleted element is deleted again for that purpose.
+    /// Two devices may restore the same elements concurrently. If operations are unsigned, the inserts get a fixed nonce.
+    /// Both devices then produce identical entries, so the elements are not duplicated.
+    /// The inserts must be followed by an operation with the writer's own nonce.
+    /// If no move or delete is planned, an already deleted element is deleted again to provide that operation.
     /// </remarks>
     protected IEnumerable<Literal.Map> Operations()
     {
@@ -101,7 +105,8 @@ internal abstract class RunPatch
 
     private Placement? PlanMoveBack(int element, int oldPlace, int targetPlace)
     {
-        if (!_patch.IsRestore && _to.Has(_state.EntryOf(oldPlace))) return null;   // A move that is not undone has won, so leave the element where it is.
+        // The element's position comes from a move that is not being undone, so leave the element where it is.
+        if (!_patch.IsRestore && _to.Has(_state.EntryOf(oldPlace))) return null;
         int visible = VisibleElementOrCopy(element, _from), place = visible < 0 ? -1 : _state.SpotIn(_now, visible);
         if (visible < 0 || !_copies.HaveSameOrigin(place, oldPlace)) return null;
         ToDelete[visible] = place;
@@ -109,8 +114,8 @@ internal abstract class RunPatch
         return new(element, targetPlace, visible);
     }
 
-    // Returns the element if it is visible now, otherwise a visible copy, or -1 if there is neither.
-    // If the given version showed two copies at once, neither represents the other.
+    // Returns the element if it is visible now. Otherwise returns a visible copy that an earlier undo inserted for it, or -1 if there is
+    // none. A copy is not used if the version `sight` already showed it as a separate element.
     private int VisibleElementOrCopy(int element, PatchVersion sight)
     {
         if (IsAvailable(element)) return element;
@@ -125,9 +130,9 @@ internal abstract class RunPatch
         bool IsAvailable(int each) => _state.SpotIn(_now, each) >= 0 && !ToDelete.ContainsKey(each);
     }
 
-    // Avoids needless operations if the resulting order is still correct: a reusable element stays where it is, and a deleted element
-    // returns to the place of its latest copy.
-    // The decision is made separately for each gap between two elements that stay in any case.
+    // Chooses the final position of each element that is brought back or moved.
+    // To save operations, it prefers to leave a visible element where it is, and to put a deleted element where its newest restored copy
+    // was. These positions are used only if they give the right order. That is checked separately for each gap between two untouched elements.
     private void Place(List<Placement> placements)
     {
         int[] deletedRanks = [.. ToDelete.Values.Select(RankOf).Order()];
@@ -145,7 +150,9 @@ internal abstract class RunPatch
         }
     }
 
-    // An undo also reverses a move that did not change the order, because undoing the move before it expects the item at the earlier place.
+    // Returns the preferred position for an element that is brought back or moved.
+    // When restoring a version, a visible element may stay where it is.
+    // An undo moves it back even if the order stays the same, because a further undo of an earlier move expects to find the element there.
     private int LatestPlaceOf(Placement placement)
     {
         if (placement.Reusable >= 0)
@@ -163,7 +170,7 @@ internal abstract class RunPatch
         else ToInsert.Add(placement);
     }
 
-    // Skips restoring elements if a user has already typed exactly the same elements at that position.
+    // Does not bring deleted elements back if a user has since typed exactly the same elements at that position. They would otherwise appear twice.
     private void SkipRetyped()
     {
         var retyped = ToInsert.GroupBy(placement => _view.VisibleBefore(placement.Place)).Where(IsTypedBefore).SelectMany(gap => gap).ToHashSet();
@@ -181,8 +188,9 @@ internal abstract class RunPatch
         int VisibleElementAt(int index) => _state.ElementAt(_view.PlaceAt(index));
     }
 
-    // An insert ends wherever another place lies between two elements, even a hidden place.
-    // That place may be restored later, and must then appear between the two.
+    // Groups the elements to bring back into insert operations.
+    // Two elements share an insert only if nothing lay between them, not even a deleted element.
+    // That deleted element may be restored later, and must then appear between the two.
     private IEnumerable<Literal.Map> Inserts()
     {
         var run = new List<int>();

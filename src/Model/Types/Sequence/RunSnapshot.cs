@@ -1,6 +1,9 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>The visible elements of a list or text at an earlier version. Callers must not ask about places that were created after the snapshot.</summary>
+/// <summary>
+/// The visible elements of a list or text at an earlier version.
+/// Callers must not ask about elements that were inserted or moved after this snapshot was built.
+/// </summary>
 internal abstract class RunSnapshot
 {
     public abstract int Count { get; }

@@ -19,11 +19,12 @@ internal sealed class RunState
     private readonly DagLog _log;
     private readonly DeleteIndex _deleteIndex;
     private IntList _deleteEntry, _deleteEnd;   // For each delete, its entry number (ascending) and the end of its ranges in _ranges.
-    private IntList _ranges;                    // The first place and the exclusive end of each deleted range, in pairs.
+    private IntList _ranges;                    // The element numbers that the deletes cover, as pairs of start and exclusive end.
     private readonly Dictionary<int, int> _elementOf = [];   // Maps the destination of each move to the moved element.
     private readonly Dictionary<int, List<int>> _spotsOf = [];   // Maps each moved element to the destinations of all its moves.
-    private readonly Dictionary<int, int> _currentSpot = [];   // Maps each moved element to its place at the latest version.
-    private readonly BitArray _hidden = new(0);   // Marks the elements that are deleted or ignored at the latest version.
+    private readonly Dictionary<int, int> _currentSpot = [];   // Maps each moved element to the tree node at which it appears at the latest version.
+    // One bit per element. It is set if, at the latest version, the element is deleted or its insert is ignored for lack of permission.
+    private readonly BitArray _hidden = new(0);
 
     public RunState(ReplicatedRuns runs)
     {
@@ -32,7 +33,7 @@ internal sealed class RunState
         _deleteIndex = new(Tree);
     }
 
-    /// <summary>All places in order, with their visibility at the version <see cref="Applied"/>.</summary>
+    /// <summary>The tree that orders all elements ever inserted, and records which are visible at the version <see cref="Applied"/>.</summary>
     public FugueTree Tree { get; }
 
     /// <summary>The version up to which entries have been applied.</summary>
@@ -62,7 +63,9 @@ internal sealed class RunState
     public bool HavePermissionsChanged(DagVersion before, DagVersion after) =>
         _runs.AuthorityFilters().Any(filter => _log.EntriesBetween(before, after, filter).Count > 0);
 
-    /// <summary>Returns a bit for each place, which is set if the place is visible at the version.</summary>
+    /// <summary>
+    /// Returns a bit for each place (a numbered slot that an insert or move created). The bit is set if that slot shows an element at the version.
+    /// </summary>
     public BitArray VisibleAt(DagVersion at, Func<int, bool>? isEffective)
     {
         var hidden = new BitArray(Tree.Count);
@@ -77,10 +80,16 @@ internal sealed class RunState
         return shown;
     }
 
-    /// <summary>Returns the element that belongs to a place: the place's own element, or the moved element if the place is a move's destination.</summary>
+    /// <summary>
+    /// Returns the element that a tree node shows. That is normally the node's own number.
+    /// For a node that a move created as its destination, it is the moved element.
+    /// </summary>
     public int ElementAt(int place) => _elementOf.GetValueOrDefault(place, place);
 
-    /// <summary>Returns the place of an element at a version, after its moves. Does not check whether the element is visible.</summary>
+    /// <summary>
+    /// Returns the tree node at which an element appears at a version: the destination of its winning move, or its own node if it was not
+    /// moved. Does not check whether the element is deleted.
+    /// </summary>
     public int SpotOf(int element, DagVersion at, Func<int, bool>? isEffective)
     {
         if (!_spotsOf.ContainsKey(element)) return element;
@@ -94,14 +103,16 @@ internal sealed class RunState
     public IReadOnlyList<int> LatestMoves(int element, DagVersion at, Func<int, bool>? isEffective) =>
         _log.Cover(at, TagFilter.Of(_runs.MoveTag(IdOf(element))), isEffective);
 
-    /// <summary>Returns the stable id of a place, which is the same on every replica.</summary>
+    /// <summary>Converts the local number of a tree node into its id, which is the same on every replica.</summary>
     public ElementId IdOf(int place)
     {
         int run = Tree.RunOf(place);
         return new(_log.HashOf(Tree.EntryOfRun(run)), place - Tree.FirstOfRun(run));
     }
 
-    /// <summary>Finds the places that an entry created. Returns false if the entry created none or has not been applied yet.</summary>
+    /// <summary>
+    /// Finds the range of tree nodes that an insert or move entry created. Returns false if the entry created none or has not been applied yet.
+    /// </summary>
     public bool TryGetCreatedRun(int entry, out int first, out int length, out bool isMove)
     {
         (first, length, isMove) = (0, 0, false);
@@ -111,16 +122,20 @@ internal sealed class RunState
         return true;
     }
 
-    /// <summary>Finds the place with the given id. Returns false if there is none.</summary>
+    /// <summary>Converts an element id into the local number of its tree node. Returns false if the id is unknown.</summary>
     public bool TryFindPlace(ElementId id, out int place)
     {
         place = -1;
         if (!_log.TryIndex(id.Entry, out int entry) || !Tree.TryFindRun(entry, out int run)) return false;
         place = Tree.FirstOfRun(run) + id.Offset;
-        return id.Offset >= 0 && id.Offset < Tree.EndOfRun(run) - Tree.FirstOfRun(run);   // Check the offset, because the sum may have overflowed.
+        // Check the offset rather than `place`, because a huge offset makes the addition above overflow.
+        return id.Offset >= 0 && id.Offset < Tree.EndOfRun(run) - Tree.FirstOfRun(run);
     }
 
-    /// <summary>Returns the places whose visibility may differ between two versions.</summary>
+    /// <summary>
+    /// Returns the numbers of the tree nodes that may be visible in only one of the two versions.
+    /// Only entries after the shared version <paramref name="bound"/> are examined.
+    /// </summary>
     public SortedSet<int> AffectedPlaces(DagVersion start, DagVersion end, DagVersion bound)
     {
         var places = new SortedSet<int>();
@@ -129,12 +144,12 @@ internal sealed class RunState
         return places;
     }
 
-    /// <summary>Returns the number of the entry that created the place.</summary>
+    /// <summary>Returns the number of the insert or move entry that created the given tree node.</summary>
     public int EntryOf(int place) => Tree.EntryOfRun(Tree.RunOf(place));
 
     /// <summary>
-    /// Returns the elements that the entries insert, move or delete, each once.
-    /// Ranges are merged, because many small entries can refer to the same long range.
+    /// Returns the elements that the entries insert, move or delete, each only once.
+    /// Duplicates are removed range by range, which stays fast even if many entries delete the same long range.
     /// </summary>
     public IEnumerable<int> ElementsOf(IEnumerable<int> entries)
     {
@@ -148,7 +163,9 @@ internal sealed class RunState
     /// <summary>Returns the first entry in the local log that deletes the element, or 0 if no entry does.</summary>
     public int FirstDeleteOf(int element) => UpdatedDeleteIndex().FirstDeleteOf(element);
 
-    /// <summary>Returns the place at which a version shows the element, or -1 if the element is not visible in that version.</summary>
+    /// <summary>
+    /// Returns the tree node at which the version <paramref name="sight"/> shows the element, or -1 if the element is not visible in that version.
+    /// </summary>
     public int SpotIn(PatchVersion sight, int element)
     {
         if (!sight.Has(EntryOf(element)) || UpdatedDeleteIndex().IsDeletedIn(sight, element)) return -1;
@@ -157,10 +174,15 @@ internal sealed class RunState
         return moves.Count > 0 && Tree.TryFindRun(moves[ConflictWinner.Index], out int run) ? Tree.FirstOfRun(run) : element;
     }
 
-    /// <summary>Returns true if the place was never involved in a delete or move, so that it is visible in every version that contains it.</summary>
+    /// <summary>
+    /// Returns true if no delete or move ever affected the given tree node. Such a node is visible in every version that contains its insert.
+    /// </summary>
     public bool IsUntouched(int place) => FirstDeleteOf(place) == 0 && !_elementOf.ContainsKey(place) && !_spotsOf.ContainsKey(place);
 
-    /// <summary>Serializes the state for <see cref="TryTake"/>. Call it only if no entry can be ignored.</summary>
+    /// <summary>
+    /// Serializes the state for <see cref="TryTake"/>.
+    /// Call it only if permissions cannot cause entries to be ignored, because the format does not record ignored entries.
+    /// </summary>
     public void WriteTo(JsonBuffer to)
     {
         Tree.WriteTo(to);
@@ -205,7 +227,7 @@ internal sealed class RunState
         return true;
     }
 
-    // Recomputes the visibility of all places at the latest version, after permissions have changed.
+    // Recomputes which elements are visible at the latest version, after permissions have changed.
     private void RecomputeVisibility(Func<int, bool>? isEffective)
     {
         _currentSpot.Clear();

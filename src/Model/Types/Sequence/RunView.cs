@@ -1,9 +1,12 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>The contents of a list or text at one version. The permissions known at that or a later version decide which changes are ignored.</summary>
+/// <summary>
+/// The contents of a list or text at one version. Changes whose author lacked permission are ignored.
+/// Permissions are taken from that version, or from a later version that the caller chooses.
+/// </summary>
 /// <remarks>
-/// A view of the latest version reads the current order directly. Other views use a <see cref="RunSnapshot"/>.
-/// A view stays valid when the log grows, because it then builds a snapshot. Source: docs/protocol/types.md.
+/// A view of the latest version reads the object's live state, and other views read a <see cref="RunSnapshot"/>.
+/// When the log grows, a view switches to a snapshot, so it keeps showing its own version. Source: docs/protocol/types.md.
 /// </remarks>
 public abstract class RunView
 {
@@ -14,7 +17,8 @@ public abstract class RunView
 
     internal RunView(ReplicatedRuns runs, DagVersion at, DagVersion from)
     {
-        // Replace an equal version with the log's own instance, so that the view can read the current order directly.
+        // If `at` equals the latest version, use the log's own instance of that version.
+        // IsCurrent compares by reference, and a current view needs no snapshot.
         var frontier = runs.Scope.Log.FrontierVersion;
         (_runs, At, From) = (runs, at.Tips.SequenceEqual(frontier.Tips) ? frontier : at, from);
         _state = runs.State;
@@ -66,7 +70,7 @@ public abstract class RunView
         return VisibleBefore(spot) + (cursor.Side == TreeSide.Right && IsVisible(spot) ? 1 : 0);
     }
 
-    /// <summary>Returns the tree anchor for an insert between the elements at <paramref name="index"/> - 1 and <paramref name="index"/>.</summary>
+    /// <summary>Returns where in the list's tree a new element must be attached, so that it appears at <paramref name="index"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such index.</exception>
     public TreeAnchor AnchorAt(int index)
     {
@@ -75,11 +79,16 @@ public abstract class RunView
         return AnchorAfter(index == 0 ? -1 : PlaceAt(index - 1));
     }
 
-    /// <summary>Returns the tree anchor for an insert directly after a visible or hidden place. Pass -1 to insert at the start.</summary>
+    /// <summary>
+    /// Returns where in the list's tree a new element must be attached, so that it directly follows the tree node <paramref name="left"/>.
+    /// That node may be hidden. Pass -1 to insert at the start.
+    /// </summary>
     internal TreeAnchor AnchorAfter(int left)
     {
         int next = NextKnown(left);
-        // Fugue's rule: attach to the right of the left neighbour if it has no right child in this version. Otherwise attach to the left of the next place.
+        // This is the insert rule of the Fugue list CRDT.
+        // If the left neighbour has no right child in this version, the new element becomes its right child.
+        // Otherwise the new element becomes the left child of the next node.
         if (next >= 0 && HasRightChild(left)) return new(_state.IdOf(next), TreeSide.Left);
         return new(left < 0 ? null : _state.IdOf(left), TreeSide.Right);
     }
@@ -133,7 +142,7 @@ public abstract class RunView
 
     internal int VisibleBefore(int place) => Snapshot is { } s ? s.VisibleBefore(place) : _state.Tree.Order.VisibleBefore(place);
 
-    // Returns the visible places in order, as ranges of consecutive place numbers.
+    // Returns the visible tree nodes in list order, as ranges of consecutive node numbers.
     internal IEnumerable<(int First, int Length)> VisibleRanges()
     {
         if (Snapshot is { } s) return (s as FlatSnapshot ?? _runs.FlatSnapshotOf(this)).VisibleRanges();
@@ -152,7 +161,7 @@ public abstract class RunView
         return true;
     }
 
-    // Returns true if the place was created in the history of this view's version.
+    // Returns true if the given tree node already existed at this view's version, whether or not it is visible.
     internal bool ContainsPlace(int place) =>
         Snapshot is null || _runs.Scope.Log.Includes(At, _state.Tree.EntryOfRun(_state.Tree.RunOf(place)));
 
@@ -164,7 +173,8 @@ public abstract class RunView
         return place;
     }
 
-    // Returns true if the place has a right child in this version: either the rest of its own run, or another run attached to it.
+    // Returns true if the tree node has a right child in this version.
+    // That child is either the next element of the same insert, or was attached by a later entry.
     private bool HasRightChild(int place)
     {
         var tree = _state.Tree;

@@ -10,7 +10,9 @@ internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : 
         return plan.Operations();
     }
 
-    /// <summary>Returns the patch operations for the key list of a typed list, in which each key must appear only once.</summary>
+    /// <summary>
+    /// Computes an undo or restore for the list of item keys that stores the order of an app's list of objects. Each key must appear in that list only once.
+    /// </summary>
     /// <param name="list">The list of keys.</param>
     /// <param name="patch">The versions to patch between.</param>
     /// <param name="mustStay">Returns true if a key must stay in the list.</param>
@@ -32,7 +34,7 @@ internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : 
 
     protected override int SizeMax => Patch.OperationBytesMax;
 
-    // A short item is given a minimum size, so that the size limit also enforces the limit on items per insert.
+    // Returns the item's size in bytes, but at least SizeMax / ItemsMax. An insert that stays within SizeMax then also has at most ItemsMax items.
     protected override int SizeOf(int element) => Math.Max(JsonText.Write(sequence.ItemAt(element)).Length + 1, SizeMax / SequencePayloads.ItemsMax);
 
     protected override bool AreEqual(int element, int other) => sequence.ItemAt(element).Equals(sequence.ItemAt(other));

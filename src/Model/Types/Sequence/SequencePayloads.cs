@@ -19,7 +19,9 @@ public static class SequencePayloads
     }
 
     /// <summary>Returns the operation that inserts items directly after an element, whatever its current index is.</summary>
-    /// <remarks>The element must be the last of its insert. Otherwise the operation is rejected when it is written.</remarks>
+    /// <remarks>
+    /// If the element was inserted together with others, it must be the last of them. Otherwise the returned operation is rejected when it is written.
+    /// </remarks>
     /// <exception cref="ArgumentException">There are no items or too many.</exception>
     public static Literal.Map InsertBehind(ElementId element, params ReadOnlySpan<Literal> items)
     {
@@ -83,7 +85,7 @@ public static class SequencePayloads
     /// </summary>
     public static Literal.Map Move(SequenceView view, int from, int before) => Move(view.ElementAt(from), view.AnchorAt(before));
 
-    /// <summary>Returns the operation that moves an element to a tree anchor.</summary>
+    /// <summary>Returns the operation that moves an element to the given position in the list's tree.</summary>
     public static Literal.Map Move(ElementId element, TreeAnchor to) =>
         Anchored(to, ("action", "move"), ("element", element.ToLiteral()));
 

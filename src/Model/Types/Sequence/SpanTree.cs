@@ -2,12 +2,15 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>An order-statistics tree (AVL) over spans of visible and hidden positions.</summary>
+/// <summary>
+/// A balanced tree (AVL) that keeps the element positions of a list or text in order.
+/// It converts between a position's fixed number and its current index in O(log n).
+/// </summary>
 /// <remarks>
-/// <para>A span is a range of consecutive position numbers that are also adjacent in the order and have the same visibility.
-/// Each tree node holds one span and the counts of its subtree, so converting between a position and its index costs O(log spans).</para>
-/// <para>Spans are split and extended, but never removed. Each position stores its span.
-/// A split relabels the smaller half, so a position is relabelled at most log n times.
+/// <para>Each tree node holds one span: positions that have consecutive numbers, are adjacent in the list, and are all visible or all
+/// hidden. The node also counts the positions in its subtree.</para>
+/// <para>Spans are split and extended, but never removed. An array maps each position to its span.
+/// A split gives the new node the smaller half, so a position's array item is rewritten at most log n times.
 /// After visibility changes, the counts are updated at the next query, in one pass if many spans changed.</para>
 /// </remarks>
 internal sealed class SpanTree
@@ -40,7 +43,7 @@ internal sealed class SpanTree
         }
     }
 
-    /// <summary>Number of spans.</summary>
+    /// <summary>The number of tree nodes. Each node holds one span: a range of adjacent positions with the same visibility.</summary>
     public int SpanCount => _nodeCount - 1;
 
     /// <summary>The first position in the order, or -1 if the tree is empty.</summary>
@@ -126,7 +129,8 @@ internal sealed class SpanTree
     }
 
     /// <summary>
-    /// Returns the exclusive end of the span that contains the position. Up to that number, positions are adjacent and have the same visibility.
+    /// Returns the first position number after the span that contains <paramref name="position"/>.
+    /// A span is a range of consecutive numbers that are adjacent in the list and have the same visibility.
     /// </summary>
     public int EndOfSpan(int position) => _nodes[_spanOf[position]].First + _nodes[_spanOf[position]].Length;
 
@@ -213,7 +217,7 @@ internal sealed class SpanTree
         return total == count;
     }
 
-    // Builds a balanced subtree from nodes that are numbered in span order, and returns its root, which is the middle node.
+    // Links the nodes numbered `from` to `to`, which must already be in list order, into a balanced subtree. Returns its root, the middle node.
     private int BuildBalanced(int from, int to)
     {
         if (from > to) return 0;

@@ -3,12 +3,13 @@ namespace Hhs.Model.Types.Sequence;
 /// <summary>A range of elements that one entry inserted consecutively and that are still adjacent in a view.</summary>
 /// <param name="Entry">The number of the insert entry.</param>
 /// <param name="Offset">The first element's offset within the insert.</param>
-/// <param name="First">The first element's place in the tree.</param>
+/// <param name="First">The number of the first element's tree node.</param>
 /// <param name="Length">The number of elements.</param>
 internal readonly record struct VisibleRun(int Entry, int Offset, int First, int Length)
 {
     /// <summary>
-    /// Returns the visible elements of a view in order, in as few runs as possible. A moved element appears under the id of its original insert.
+    /// Returns the visible elements of a view in order, grouped into as few ranges as possible. Each range comes from one insert.
+    /// A moved element is identified by the entry that inserted it, not by the move.
     /// </summary>
     public static IEnumerable<VisibleRun> Of(RunView view)
     {
@@ -20,11 +21,13 @@ internal readonly record struct VisibleRun(int Entry, int Offset, int First, int
             for (int place = first, count; place < first + length; place += count)
             {
                 int element = view.State.ElementAt(place);
-                // Adjacent elements were usually inserted one after another, so try the next run before searching.
+                // Find the insert that created this element.
+                // Neighbouring elements usually come from consecutive inserts, so try the next insert before doing a binary search.
                 if (run + 1 < tree.RunCount && tree.FirstOfRun(run + 1) == element) run++;
                 else run = tree.RunOf(element);
                 count = element == place ? Math.Min(first + length, tree.EndOfRun(run)) - place : 1;
-                // Join ranges of the same insert. A range is split wherever something was inserted, even if that was deleted later.
+                // Extend the current range if this element continues the same insert.
+                // VisibleRanges splits an insert wherever something else was put inside it, even if that has been deleted since.
                 if (current.Length > 0 && element == current.First + current.Length && element > tree.FirstOfRun(run))
                 {
                     current = current with { Length = current.Length + count };

@@ -6,7 +6,8 @@ using Hhs.Model.Types.Conditions;
 namespace Hhs.Model.Types.Set;
 
 /// <summary>
-/// A replicated set of the type <c>hhs-actors/set_v1</c>. Membership follows the rules of the TypeScript version's set.
+/// A replicated set of the type <c>hhs-actors/set_v1</c>.
+/// Concurrent adds and deletes are merged as in the set of the TypeScript implementation.
 /// Signatures and permissions work as in the other types of this library.
 /// </summary>
 /// <remarks>Source: docs/protocol/sets.md.</remarks>
@@ -19,7 +20,8 @@ namespace Hhs.Model.Types.Set;
     public override string TypeId => NativeSetType.Id;
 
     /// <summary>
-    /// The set's contents: its views, options and nested objects. Its operations are unsigned, so sign them with this <see cref="NativeSet"/> before writing.
+    /// The inner set that holds the elements, options and nested objects.
+    /// The operations that it builds are unsigned, so sign them with this <see cref="NativeSet"/> before writing them.
     /// </summary>
     public ReplicatedSet Elements { get; }
 

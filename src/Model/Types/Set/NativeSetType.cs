@@ -4,8 +4,9 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Set;
 
 /// <summary>
-/// The set data type of this library, <c>hhs-actors/set_v1</c>.
-/// Unlike in the TypeScript version's set, equal operations by different writers stay separate entries.
+/// This library's own set data type, <c>hhs-actors/set_v1</c>.
+/// If two writers concurrently make the same operation, the log gets two entries.
+/// In the set type of the TypeScript implementation, they would merge into one entry.
 /// </summary>
 /// <remarks>Source: docs/protocol/sets.md.</remarks>
 public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "delete", "update"],
@@ -21,7 +22,10 @@ public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "dele
     /// <inheritdoc/>
     public override TypeDescription Description => SharedDescription;
 
-    /// <summary>The description that both set types share. They differ only in whether the TypeScript version can read them.</summary>
+    /// <summary>
+    /// The description that the set types <c>hhs/set_v1</c> and <c>hhs-actors/set_v1</c> share. Tools present both as one type.
+    /// Only the first can be read by the TypeScript implementation.
+    /// </summary>
     internal static readonly TypeDescription SharedDescription = new("set", "a set")
     {
         Create = made => SetPayloads.Create(new SetOptions

@@ -19,8 +19,8 @@ namespace Hhs.Model.Types.Set;
     private readonly NativeSet? _owner;
 
     /// <summary>
-    /// Opens a set of the TypeScript version's type, or the contents of a <see cref="NativeSet"/>.
-    /// In the second case, <paramref name="owner"/> checks the permissions.
+    /// Opens a set of the type <c>hhs/set_v1</c>, or the inner set that holds the elements of a <see cref="NativeSet"/>.
+    /// In the second case, <paramref name="owner"/> is that outer object, and checks the permissions.
     /// </summary>
     internal ReplicatedSet(ObjectScope scope, SetCreate create, NativeSet? owner = null) : base(scope)
     {
@@ -28,7 +28,7 @@ namespace Hhs.Model.Types.Set;
         if (owner is null && create.Authority is { } rules) Authority = new(this, rules, isBound: false);
     }
 
-    /// <summary>Returns the set behind an object of either set type, or null if the object is not a set.</summary>
+    /// <summary>Returns the object itself if it is a <c>ReplicatedSet</c>, its inner set if it is a <c>NativeSet</c>, and otherwise null.</summary>
     public static ReplicatedSet? In(ReplicatedObject? obj) => obj as ReplicatedSet ?? (obj as NativeSet)?.Elements;
 
     /// <inheritdoc/>
@@ -38,18 +38,19 @@ namespace Hhs.Model.Types.Set;
     public SetCreate Create { get; }
 
     /// <summary>
-    /// The set's permissions, or null if this class checks no signatures or permissions.
-    /// As in the TypeScript version, updates of nested objects need no permission.
+    /// The set's permissions. Null if anyone may write, or if an enclosing <c>NativeSet</c> checks the permissions instead.
+    /// As in the TypeScript implementation, updates of nested objects need no permission.
     /// </summary>
     public ObjectAuthority? Authority { get; }
 
     /// <inheritdoc/>
     public override IReadOnlyList<ContentHash> References => Authority?.References ?? [];
 
-    /// <summary>Returns the hash that identifies an element in this set: the hash of its canonical JSON under the set's rules.</summary>
+    /// <summary>Returns the hash that identifies an element in this set, which is the hash of the element's canonical JSON.</summary>
     /// <remarks>
-    /// Releases of the TypeScript version escape control characters differently.
-    /// If all of them can write to the set, an element may be present under either hash, and that hash is returned.
+    /// Old and new releases of the TypeScript implementation escape control characters differently.
+    /// In a set that both can write, an element with such characters has two possible hashes.
+    /// If the set contains the element under one of them, that hash is returned.
     /// </remarks>
     public ContentHash HashOf(Literal element)
     {
@@ -59,7 +60,11 @@ namespace Hhs.Model.Types.Set;
         return hashes.Where(name => IsInLocalCopy(name.ToString()) && now.HasByHash(name)).DefaultIfEmpty(hashes[0]).First();
     }
 
-    /// <summary>Returns the hashes that an element can have in this set. The hash under the set's own rules comes first.</summary>
+    /// <summary>
+    /// Returns the hashes that an element can have in this set.
+    /// There are two if releases of the TypeScript implementation would hash the element differently.
+    /// The hash under the set's own protocol rules comes first.
+    /// </summary>
     internal IReadOnlyList<ContentHash> PossibleHashesOf(Literal element)
     {
         if (!IsSharedByAllReleases || !SpellingDifferences.Of(element).HasFlag(TextDifference.Escapes)) return [CanonicalHashOf(element)];
@@ -67,11 +72,15 @@ namespace Hhs.Model.Types.Set;
         return [CanonicalHashOf(element), CanonicalJson.Hash(element, other)];
     }
 
-    // While an entry is validated, hash the element in that entry's own JSON spelling. All replicas then compute the same hash, whichever rules they assume.
+    // Hashes an element. While an entry is being validated, this uses the form of canonical JSON that the entry's author used.
+    // All replicas then get the same hash, even if they assume different protocol rules for the set.
     private ContentHash CanonicalHashOf(Literal element) =>
         CanonicalJson.Hash(element, IsSharedByAllReleases && Scope.ValidatingSpelling is { } judged ? judged : Scope.Rules.Spelling);
 
-    /// <summary>True if all releases of the TypeScript version can share the set, because they differ for it only in how they escape strings.</summary>
+    /// <summary>
+    /// True if old and new releases of the TypeScript implementation can all write to this set.
+    /// That holds for their set type if it has no permissions and no remove-wins deletes. The releases then differ only in how they escape strings.
+    /// </summary>
     internal bool IsSharedByAllReleases => Authority is null && !Create.SupportBarrierDelete && Scope.Rules != RuleSet.Native;
 
     /// <summary>True if every delete must be a barrier, which wins over concurrent adds.</summary>
@@ -79,7 +88,8 @@ namespace Hhs.Model.Types.Set;
 
     /// <summary>
     /// Returns a delete operation that this set accepts.
-    /// If the set supports barrier deletes and its rule set is not yet known, the delete is a barrier, because every rule set accepts that.
+    /// If the set supports barrier (remove-wins) deletes, newer protocol rules allow no other kind.
+    /// So while the set's rules are still unknown, the delete is made a barrier, which all rules accept.
     /// </summary>
     internal Literal.Map CreateDelete(ContentHash element, bool barrier = false)
     {
@@ -145,7 +155,8 @@ namespace Hhs.Model.Types.Set;
     {
         if (payload.Text("action") == "update") return base.RulesRevealedBy(payload, prevEntryHashes);
         if (Authority is not null) return Authority.DetectRules(payload, prevEntryHashes);
-        // Only the TypeScript version at commit d3c0937 wrote plain deletes in a set that supports barrier deletes.
+        // If the set supports barrier (remove-wins) deletes, newer rules forbid plain deletes.
+        // So a plain delete proves that the set follows the old rules of commit d3c0937.
         bool isPlainDelete = payload.Text("action") == "delete" && payload["barrier"] != Literal.Boolean.True;
         return Create.SupportBarrierDelete && isPlainDelete ? RuleSet.D3c0937 : null;
     }
@@ -188,8 +199,9 @@ namespace Hhs.Model.Types.Set;
         return Authority?.Check(payload, at) ?? Verdict.Valid;
     }
 
-    // The TypeScript version accepts any nested create payload and fails later, while applying it.
-    // An invalid payload therefore never appears in an honest log, and can be rejected here.
+    // Validates the create payload of a nested object.
+    // The TypeScript implementation skips this check, but then fails when it applies an invalid payload.
+    // So no honest peer has such an entry in its log, and refusing it here is compatible.
     private Reject? CheckNestedCreate(string contentType, Literal element)
     {
         if (!Scope.Types.TryGet(contentType, out var type)) return new(RejectCode.Unsupported, $"unknown content type '{Reject.Excerpt(contentType)}'");
@@ -216,7 +228,8 @@ namespace Hhs.Model.Types.Set;
         if (!UpdateFormat.Accepts(payload)) return Invalid(UpdateFormat.ErrorMessage(payload, "an update has a field missing, unknown or out of bounds"));
         if (Create.ContentType is null) return Invalid("an update needs a set of nested objects");
         string elementHash = payload.Text("elementHash")!;
-        if (Scope.PartialData is not null) return new Verdict.Waiting(Dependency.OnEntry(Id));   // A partial copy has no nested objects.
+        // A partial copy (a replica that starts from a snapshot instead of the full history) has no nested objects, so it cannot validate this update.
+        if (Scope.PartialData is not null) return new Verdict.Waiting(Dependency.OnEntry(Id));
         if (!Create.AcceptUpdateForDeleted && !View(at).HasByTagValue(elementHash))
             return Invalid($"element '{Reject.Excerpt(elementHash)}' does not exist in the set");
         if (!ContentHash.TryParse(elementHash, out var id)) return Invalid($"'{Reject.Excerpt(elementHash)}' is not the id of a nested object");
@@ -226,15 +239,16 @@ namespace Hhs.Model.Types.Set;
             return inner is Verdict.Refused(var why) ? why with { Detail = $"nested element update rejected: {why.Detail}" } : inner;
         }
 
-        // This point is reached only with acceptUpdateForDeleted. A concurrent entry that has not arrived yet may create the nested object.
-        // The TypeScript version changes its verdict when that entry arrives, so wait for it.
+        // The nested object is unknown, which gets this far only if the set has the option acceptUpdateForDeleted.
+        // The entry that creates the object may be concurrent and still on its way.
+        // The TypeScript implementation accepts the update once that entry arrives, so wait for it instead of refusing.
         return Scope.Log.Contains(id)
             ? Invalid($"'{Reject.Excerpt(elementHash)}' is not a nested object of this set")
             : new Verdict.Waiting(Dependency.OnEntry(id));
     }
 
-    // Returns false if the element is outside a partial copy's range.
-    // Full copies validate operations on such an element, and the next snapshot includes the result.
+    // Returns false if this replica holds only a range of the set, and the element is outside that range.
+    // The replica then cannot validate operations on the element. It gets their result with the next snapshot from a replica that has all data.
     private bool IsInLocalCopy(string element) => Scope.PartialData?.Has(Scope.Tag(ElementsKey, element)) ?? true;
 
     /// <summary>Gets the nested object with the given id. Returns false if no entry of this set created it.</summary>
@@ -255,15 +269,18 @@ namespace Hhs.Model.Types.Set;
     protected override IEnumerable<Tag> DescribeCreate() =>
         Create.InitialElements.Select(CanonicalHashOf).Distinct().Select(element => new Tag(ElementsKey, element));
 
-    // Returns the same index tags as the TypeScript version, plus `deletes`.
-    // That tag marks the entries that remove an element, so that a view need not read any payload.
+    // Returns the tags (key-value pairs) under which the log indexes an operation.
+    // They are the same as in the TypeScript implementation, plus a `deletes` tag on each delete.
+    // With that tag, a reader can tell deletes from adds without loading their payloads.
     /// <inheritdoc/>
     public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) =>
         // Fast path for plain adds, which are most entries of a long history. An iterator would cost more than the tag itself.
         Authority is null && Create.ContentType is null && payload.Text("action") == "add" && !payload.Has("barrier")
             ? new Tag[] { ElementTag(payload, entry) } : DescribeAny(payload, entry);
 
-    // An entry that a partial copy rebuilt from its snapshot uses the element's hash as its own hash.
+    // Returns the index tag that names the element of an add.
+    // A replica that starts from a snapshot has a made-up add entry for each element.
+    // The hash of such an entry is the element's hash, and is used as it is.
     private Tag ElementTag(Literal.Map add, ContentHash entry)
     {
         if (Create.ContentType is not null) return new(ElementsKey, entry);
@@ -317,7 +334,8 @@ namespace Hhs.Model.Types.Set;
         ? operation.Text("action") == "delete" && operation.Text("elementHash") == CanonicalJson.Hash(element, spelling).ToString()
         : operation.Text("action") == "add" && element.Equals(operation["element"]);
 
-    // An add's payload does not reveal the id of the nested object that it creates, so any add may make "lacks" false.
+    // Builds the transaction precondition that the set has, or lacks, the nested object with a given id.
+    // That id is the hash of the add entry, and cannot be seen in the payload. So every add is treated as able to make "lacks" false.
     private Condition? ChildCondition(bool mustBePresent, Literal argument)
     {
         if (argument is not Literal.String text || !ContentHash.TryParse(text.Value, out var id)) return null;

@@ -23,7 +23,7 @@ internal sealed class SetCollections
         IEnumerable<StateCollection> OfChild(ContentHash id) => set.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : [];
     }
 
-    /// <summary>Returns the collections that may have changed since the version <paramref name="before"/>.</summary>
+    /// <summary>Returns the parts of the set's snapshot that may have changed since the version <paramref name="before"/>.</summary>
     public static IEnumerable<StateCollection> Since(ReplicatedSet set, DagVersion before, DagVersion at)
     {
         SetCollections now = new(set, at), earlier = new(set, before);
@@ -48,8 +48,8 @@ internal sealed class SetCollections
         }
     }
 
-    // Returns the elements in the storage order of their payloads.
-    // In any other order, each payload costs as much to read as all its stored neighbours together.
+    // Returns the set's elements, sorted in the order in which their add entries are stored.
+    // Payloads are compressed in blocks, so in random order each read could unpack a whole block.
     private List<(int Entry, ContentHash Element)> PresentElements()
     {
         var present = new List<(int Entry, ContentHash Element)>();
@@ -69,7 +69,8 @@ internal sealed class SetCollections
 
     private StateItem? Find(ContentHash element) => _view.AddOf(element) is { } entry ? ItemOf(element, entry) : null;
 
-    // Only an entry after the revision bound can change membership. See SetDelta.Between.
+    // Returns the elements or nested objects that may have changed since the version `before`.
+    // Only entries whose effect can differ between the two versions are examined. See SetDelta.Between.
     private IEnumerable<ContentHash> Touched(DagVersion before, string key) => _set.Scope.EntriesSince(_set.Authority, before, _at, key)
         .SelectMany(entry => _set.Scope.TagsOf(entry, key)).Select(tag => tag.ValueAsHash).OfType<ContentHash>().Distinct();
 }

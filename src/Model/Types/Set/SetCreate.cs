@@ -36,13 +36,15 @@ namespace Hhs.Model.Types.Set;
     /// <summary>True if a nested object may be updated while it is not in the set. The default is false.</summary>
     public bool AcceptUpdateForDeleted { get; }
 
-    /// <summary>True if an add can be a barrier, which makes its element present in every concurrent version.</summary>
+    /// <summary>
+    /// True if an add may be marked as a barrier. The element of such an add also counts as present in every version that is concurrent with the add.
+    /// </summary>
     public bool SupportBarrierAdd { get; }
 
     /// <summary>True if a delete can be a barrier, which cancels every concurrent add.</summary>
     public bool SupportBarrierDelete { get; }
 
-    /// <summary>The set's initial elements. The TypeScript version's set allows only strings.</summary>
+    /// <summary>The set's initial elements. In a set of the type <c>hhs/set_v1</c>, they must be strings.</summary>
     public IReadOnlyList<Literal> InitialElements { get; }
 
     /// <summary>Reads the create payload of an <c>hhs/set_v1</c> set. Returns null and sets <paramref name="why"/> if the payload is invalid.</summary>
@@ -83,8 +85,9 @@ namespace Hhs.Model.Types.Set;
         return IsTrue(map, "supportBarrierAdd") && IsTrue(map, "supportBarrierDelete") ? "supportBarrierAdd and supportBarrierDelete exclude each other" : null;
     }
 
-    // The TypeScript version stores four permission settings in one map. Two of them name the permissions required for add and delete.
-    // Source: docs/protocol/sets.md#create-payloads.
+    // Converts the `capRequirements` map of a create payload into permission rules.
+    // Its keys "add" and "delete" name the permission that each operation requires.
+    // Its other two keys say who may switch the set to a newer version of its permissions. Source: docs/protocol/sets.md#create-payloads.
     private static AuthorityRules RulesOf(string reference, Literal.Map settings)
     {
         var requirements = new Dictionary<string, string>(StringComparer.Ordinal);
