@@ -14,7 +14,7 @@ namespace Hhs.Actors;
     private readonly long _started = Stopwatch.GetTimestamp();
     private List<Func<object, bool>> _handlers = [];
 
-    /// <summary>The time since the actor was created. The actor passes it to its state machine as the clock.</summary>
+    /// <summary>The time since the actor was created. An actor that drives a state machine passes this value to the machine as the current time.</summary>
     private protected virtual TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     /// <summary>Registers a handler for the messages of a type. With <paramref name="isForIt"/>, it handles only the messages that match.</summary>

@@ -30,12 +30,12 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Node;
 
-#pragma warning disable CS1591   // Editors hide these members, and their replacements have the documentation.
+#pragma warning disable CS1591   // No XML docs are needed here: editors hide these old members, and their replacements are documented.
 
 // Members of earlier releases. They are not [Obsolete], because that would break builds that treat warnings as errors.
 public sealed partial class HhsNode
 {
-    // Replaced by TextAsync(name) and the similar methods for other types, or by Objects.CreateAsync.
+    // The methods below are kept for compatibility. New code calls TextAsync(name), its counterparts for other types, or Objects.CreateAsync.
     [EditorBrowsable(Never)] public Task<SetHandle> CreateSetAsync([Optional] AuthorityRules? authority, CancellationToken cancel) =>
         CreateSetAsync(new SetOptions { Seed = NewSeed(), Authority = authority }, forOriginals: false, cancel);
     [EditorBrowsable(Never)] public Task<SetHandle> CreateSetAsync(SetOptions options, CancellationToken cancel = default) =>
@@ -119,7 +119,8 @@ public sealed partial class HhsNode
     public async Task<GrowSetHandle> CreatePrivateGrowSetAsync(IReadOnlyList<Literal>? initial = null, CancellationToken cancel = default) =>
         new(await CreatePrivateAsync(GrowSetPayloads.Create(NewSeed(), [.. initial ?? []]), cancel).ConfigureAwait(false));
 
-    // Replaced by OpenAsync<THandle>, FollowAsync<THandle> and the parameter isPrivate.
+    // The methods below are kept for compatibility.
+    // New code calls OpenAsync<THandle> or FollowAsync<THandle>, or passes isPrivate to methods such as MapAsync.
     [EditorBrowsable(Never)] public Task<SetHandle> OpenSetAsync(ContentHash id) => OpenAsync<SetHandle>(id);
     [EditorBrowsable(Never)] public Task<SetHandle> OpenSetAsync(ContentHash id, CancellationToken cancel) => OpenAsync<SetHandle>(id, cancel);
     [EditorBrowsable(Never)] public Task<SetHandle> FollowSetAsync(ContentHash id, CancellationToken cancel = default) => FollowAsync<SetHandle>(id, cancel);
@@ -165,7 +166,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task<IReplicatedLog<T>> PrivateLogAsync<T>(
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull => LogAsync(name, isPrivate: true, type, cancel);
 
-    // Moved to the property Objects.
+    // The members below are kept for compatibility. New code uses their counterparts on HhsNode.Objects.
     [EditorBrowsable(Never)] public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ObjectsAsync(CancellationToken cancel = default) =>
         await Objects.ListAsync(cancel).ConfigureAwait(false);
     [EditorBrowsable(Never)] public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, CancellationToken cancel = default) =>
@@ -178,7 +179,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task DropAsync(ContentHash id, CancellationToken cancel = default) => Objects.DropAsync(id, cancel);
     [EditorBrowsable(Never)] public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => Objects.DropIfSyncedAsync(id, cancel);
 
-    // Moved to the property Parts.
+    // The members below are kept for compatibility. New code uses their counterparts on HhsNode.Parts.
     [EditorBrowsable(Never)] public Task<ObjectHandle> TakePartAsync(
         ContentHash id, string part, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) => Parts.TakeAsync(id, part, trusted, cancel);
     [EditorBrowsable(Never)] public Task<ObjectHandle> TakePartAsync(
@@ -190,7 +191,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task DropPartAsync(ContentHash id, CancellationToken cancel = default) => Parts.DropAsync(id, cancel);
     [EditorBrowsable(Never)] public Task<IReadOnlyList<PartSummary>> PartsAsync(CancellationToken cancel = default) => Parts.ListAsync(cancel);
 
-    // Moved to the property Peers.
+    // The members below are kept for compatibility. New code uses their counterparts on HhsNode.Peers.
     [EditorBrowsable(Never)] public IReadOnlyList<Uri> Listening => Peers.Listening;
     [EditorBrowsable(Never)] public IReadOnlyList<PeerAddress> Doors => Peers.Doors;
     [EditorBrowsable(Never)] public void AddPeer(PeerAddress address) => Peers.Add(address);
@@ -206,7 +207,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task<IReadOnlyList<KeyId>> BlockedAsync(CancellationToken cancel = default) => Peers.BlockedAsync(cancel);
     [EditorBrowsable(Never)] public Task<IReadOnlyList<HostedObject>> HostedAsync(CancellationToken cancel = default) => Peers.HostedAsync(cancel);
 
-    // Moved to the property Devices.
+    // The members below are kept for compatibility. New code uses their counterparts on HhsNode.Devices.
     [EditorBrowsable(Never)] public Task<string> CardAsync(CancellationToken cancel = default) => Devices.CardAsync(cancel);
     [EditorBrowsable(Never)] public Task<string?> WordsAsync(CancellationToken cancel = default) => Devices.WordsAsync(cancel);
     [EditorBrowsable(Never)] public Task ForgetWordsAsync(CancellationToken cancel = default) => Devices.ForgetWordsAsync(cancel);
@@ -222,7 +223,7 @@ public sealed partial class HhsNode
         string words, bool move = false, IReadOnlyCollection<KeyId>? members = null, CancellationToken cancel = default) =>
         Devices.UseNewWordsAsync(words, move, members, cancel);
 
-    // Moved to the property Members.
+    // The members below are kept for compatibility. New code uses their counterparts on HhsNode.Members.
     [EditorBrowsable(Never)] public Task NamePersonAsync(KeyId person, string name, CancellationToken cancel = default) =>
         Members.NameAsync(person, name, cancel);
     [EditorBrowsable(Never)] public Task<MemberUndo> PreviewRestoreTextsAsync(ContentHash id, ContentHash removal, CancellationToken cancel = default) =>
@@ -326,7 +327,8 @@ public sealed partial class HhsNode
         return await TypedHandles.OfAsync<SpaceHandle>(created, CancellationToken.None).ConfigureAwait(false);
     }
 
-    // Lets a space be found by its seed. Only seeds from local code are recorded, because an untrusted peer chooses the seed of a synced space.
+    // Saves the seed (the string from which a space was created) as a local name, so that the space can be looked up by it.
+    // Only seeds that local code passes are saved. The seed of a space that arrives by sync is chosen by a peer, and cannot be trusted.
     private void StoreSeed(string seed, ContentHash space)
     {
         if (LocalNames.WhyInvalid(seed) is not null) return;
@@ -335,7 +337,7 @@ public sealed partial class HhsNode
             var seeds = LocalNames.OfSeeds(Journal);
             if (!seeds.TryFind(seed, out var first) || !Journal.Contains(first, first)) seeds.Assign(seed, space);
         }
-        catch (JournalException)   // An existing space must open even if the disk is full.
+        catch (JournalException)   // Ignored: failing to save the seed, as on a full disk, must not keep an existing space from opening.
         {
         }
     }

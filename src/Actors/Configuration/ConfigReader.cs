@@ -48,13 +48,14 @@ internal class ConfigReader(Config config)
         return time > TimeSpan.Zero ? time : throw new ConfigurationException($"{key} must be a time above zero, such as 10s");
     }
 
-    /// <summary>Reads the path of a file or folder, and resolves the home folder in it. Returns null if the value is empty.</summary>
+    /// <summary>Reads the path of a file or folder, and expands a reference to the user's home directory in it. Returns null if the value is empty.</summary>
     public string? Path(string key) => config.GetString(key) is not { Length: > 0 } path ? null
         : HomeFolder.Resolve(path) ?? throw new ConfigurationException($"{key} is '{path}', but this user has no home folder: give the whole path");
 
     private const long LongBytesMax = 1L << 62;
 
-    // The HOCON reader throws many kinds of exceptions for a bad value, and none of them names the key.
+    // Calls `read`, and turns its exceptions into a ConfigurationException that names the key.
+    // Akka's HOCON reader throws many kinds of exceptions for a bad value, and none of them names the key.
     private static T Read<T>(string key, string expected, Func<T> read)
     {
         try

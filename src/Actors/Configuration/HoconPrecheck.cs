@@ -46,7 +46,7 @@ internal static class HoconPrecheck
 
     private static bool IsInWord(char previous) => !char.IsWhiteSpace(previous) && !"[]{},\"".Contains(previous, StringComparison.Ordinal);
 
-    // Returns the index of the last character of the next occurrence of the mark, or the text's length if there is none.
+    // Finds the next `terminator` at or after `at`, and returns the index of its last character. Returns the text's length if there is none.
     private static int EndOf(string text, int at, string terminator) =>
         text.IndexOf(terminator, at, StringComparison.Ordinal) is >= 0 and var found ? found + terminator.Length - 1 : text.Length;
 

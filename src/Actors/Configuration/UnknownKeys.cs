@@ -19,7 +19,7 @@ internal static class UnknownKeys
         if (Section(given, section) is { } givenSection && Section(reference, section) is { } known) Compare(givenSection, known, section, file);
     }
 
-    // This section is not checked, because Hhs.Cluster reads it if the app uses that package.
+    // The check for unknown keys skips this section. Its keys belong to the optional package Hhs.Cluster, which reads them itself.
     private const string ClusterSection = "hhs.cluster";
 
     private static HoconObject? Section(Config config, string name)

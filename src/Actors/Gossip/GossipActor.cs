@@ -29,13 +29,16 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HandOver _handOver = new();
     private readonly ProgressWaiters _waiters;
-    private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _lateMessages = [];   // Messages that peers sent after the Leaving phase began.
+    // Peer messages that arrived while the object is being passivated. They are handed to the passivation actor.
+    private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _lateMessages = [];
     private readonly HashSet<PeerId> _partialPeers = [];   // The peers that hold or have requested a partial copy.
-    private readonly List<ContentHash> _unannounced = [];   // Traced entries that have not been announced to any peer yet.
-    private int _tracedCount;   // The number of received entries that got spans since the backlog was last small.
-    private int? _piecesMax;   // The size limit while the object is fetched only as an attachment. Otherwise null.
+    // Entries with tracing enabled that this node has not yet announced to any peer. Their announcement gets a trace span.
+    private readonly List<ContentHash> _unannounced = [];
+    // The number of received entries that got trace spans. It is capped at TracedMax, and reset whenever few entries are pending.
+    private int _tracedCount;
+    private int? _piecesMax;   // If the object is being fetched only as an attachment, the maximum number of pieces that it may have. Otherwise null.
     private ObjectSync _sync;
-    private TopicSync? _machine;   // Null until the object's create entry is stored.
+    private TopicSync? _machine;   // The sync state machine. Null until the object's first entry is stored.
 
     public static Props Props(DurablePrefix replica, GossipSetup setup) => Akka.Actor.Props.Create(() => new GossipActor(replica, setup));
 
@@ -56,13 +59,16 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         public static readonly Fetch Instance = new();
     }
 
-    /// <summary>Offers the deferred entries again, because an object that they depend on has new entries.</summary>
+    /// <summary>Retries the received entries that were waiting for another object, because that other object has new entries.</summary>
     internal sealed record Retry
     {
         public static readonly Retry Instance = new();
     }
 
-    /// <summary>Hands the topic over to <see cref="PassivationActor"/> if syncing has been idle for the given time.</summary>
+    /// <summary>
+    /// Asks the actor to hand its peers over to <see cref="PassivationActor"/>, so that the object can be passivated.
+    /// It does so only if syncing has been idle for the given time.
+    /// </summary>
     /// <remarks>The parent then gets <see cref="Left"/> or <see cref="Stays"/>.</remarks>
     internal sealed record Leave(TimeSpan IdleFor);
 
@@ -87,7 +93,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     /// <summary>No peer supplied the object.</summary>
     internal sealed record FetchFailed(Reject Why);
 
-    /// <summary>The timeout of the callers that wait for sync progress has expired.</summary>
+    /// <summary>Timer message: the wait has timed out for callers that are waiting for sync progress.</summary>
     private sealed record WaitersTick
     {
         public static readonly WaitersTick Instance = new();
@@ -98,7 +104,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     protected override void PostRestart(Exception reason)
     {
         base.PostRestart(reason);
-        Context.Parent.Tell(Stays.Instance);   // The parent may be waiting for the reply to a Leave message.
+        // The restart may have lost a Leave (passivation) request. Reply Stays, so that the parent does not wait forever.
+        Context.Parent.Tell(Stays.Instance);
         if (_replica.Count == 0) Context.Parent.Tell(new FetchFailed(new(RejectCode.TimedOut, "the fetch failed on this node, whose log says why")));
     }
 
@@ -135,7 +142,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             _piecesMax = fetch.PiecesMax;
             if (_piecesMax is null) OpenTopic(Self);
         });
-        Receive<ObjectProtocol.Refused>(_ => { });    // The create entry was refused, and the object's actor stops by itself.
+        // Nothing to do: the parent has rejected the fetched first entry of the object, and stops by itself.
+        Receive<ObjectProtocol.Refused>(_ => { });
         Receive<ObjectProtocol.Applied>(_ => { });
     }
 
@@ -156,7 +164,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         Become(_note.Enter(Idle));
         _peers.Clear();
-        _sync = new(_replica.Id);   // Peers join again when the topic is reopened.
+        _sync = new(_replica.Id);   // Start with fresh sync state. The peers are reported again if the object is fetched again.
         _setup.Mesh.Tell(new MeshProtocol.CloseTopic(_replica.Id, Self));
         Context.Parent.Tell(new FetchFailed(why));
     }
@@ -177,7 +185,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         ReceiveWaiters();
         Receive<ObjectEffect.SendToPartialCopy>(tell => Advance(new SyncInput.PartResponse(tell.Peer, tell.Message, Now) { Duration = tell.Took }));
         Receive<Retry>(_ => Advance(new SyncInput.RetryDeferred(Now)));
-        Receive<Fetch>(_ => { });   // The object has been found meanwhile.
+        Receive<Fetch>(_ => { });   // Nothing to fetch: the object has arrived since the request was sent.
         Receive<ObjectProtocol.Applied>(_ => { });
     }
 
@@ -194,7 +202,9 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         LeaveIfNoPeers();
     }
 
-    // Each session moves its peer to the passivation actor, and then sends PeerLeft. Messages that arrive before that are handed over with the peer.
+    // Behaviour while the object is being passivated.
+    // Each session switches its peer to the passivation actor, and then sends PeerLeft to this actor.
+    // Peer messages that arrive before PeerLeft are buffered, and then passed to the passivation actor.
     private void Leaving()
     {
         Receive<MeshProtocol.PeerJoined>(joined => { _peers.Add(joined, Now); });
@@ -263,7 +273,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         if (judged.Traced.Count > 0) _unannounced.AddRange(judged.Traced);
         if (_unannounced.Count > UnannouncedMax) _unannounced.RemoveRange(0, _unannounced.Count - UnannouncedMax);
         foreach (var input in judged.Inputs(Now)) Advance(input);
-        // Reset below the limit, not only at zero, because deferred entries can wait forever.
+        // Allow tracing again once few entries are pending.
+        // Waiting for zero would not work, because entries that depend on a missing object can stay pending forever.
         if (_machine!.PendingEntries < TracedMax) _tracedCount = 0;
     }
 
@@ -319,7 +330,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     }
 
     private const int UnannouncedMax = 64;
-    private const int TracedMax = 64;   // Limits the traced entries of a large sync, in which the spans would cost more than the entries.
+    // The maximum number of received entries that get trace spans during a large sync. Tracing every entry would cost more than processing it.
+    private const int TracedMax = 64;
 }
 
 /// <summary>Services and settings of a gossip actor.</summary>

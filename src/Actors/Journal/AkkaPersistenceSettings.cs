@@ -20,7 +20,8 @@ public sealed record AkkaPersistenceSettings
     internal static readonly Config None = Config.Empty;
 
     /// <summary>
-    /// Returns a copy that finds the plugin's section in the given configuration. <see cref="JournalSettings.FromConfig"/> sets this by itself.
+    /// Returns a copy of these settings that reads the plugin's section from <paramref name="config"/>.
+    /// Settings from <see cref="JournalSettings.FromConfig"/> do not need this call.
     /// </summary>
     public AkkaPersistenceSettings In(Config config) => this with { Config = config };
 
@@ -30,9 +31,9 @@ public sealed record AkkaPersistenceSettings
     /// <summary>Whether several processes can open the store at once. That is true for PostgreSQL, and false for SQLite.</summary>
     internal bool IsShared => ProviderName.StartsWith("PostgreSQL", StringComparison.Ordinal);
 
-    /// <summary>The dispatcher configuration for an actor system whose actors call the store.</summary>
+    /// <summary>Configuration that runs actors on dedicated threads, for an actor system that uses this store.</summary>
     /// <remarks>
-    /// Such actors block, and the database's responses arrive on the .NET thread pool. So the actors must run on other threads.
+    /// Actors block while they call the store, and the database's responses need the .NET thread pool. So the actors must not occupy that pool.
     /// <c>HhsNode.StartAsync</c> adds this configuration as a fallback. If you spawn a node in your own actor system, add it yourself.
     /// </remarks>
     public static Config Dispatcher => ConfigurationFactory.ParseString(

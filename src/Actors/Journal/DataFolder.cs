@@ -19,7 +19,8 @@ internal static class DataFolder
         }
         string gitignore = Path.Combine(folder, ".gitignore");
         if (File.Exists(gitignore)) return;
-        // Other files in the folder may be the user's own work, so git must still see them.
+        // In an empty folder, git is told to ignore everything.
+        // Otherwise it ignores only the node's files, because the other files may be the user's own work.
         string ignored = Directory.EnumerateFileSystemEntries(folder).Any() ? NodeFilePatterns : "*\n";
         try
         {
@@ -28,7 +29,8 @@ internal static class DataFolder
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Another process has just created the file, or the folder is read-only. The store reports the latter with a better message.
+            // Ignored: either another process has just created the .gitignore, or the folder is read-only.
+            // Opening the store reports a read-only folder with a better message.
         }
     }
 

@@ -3,23 +3,30 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Refuses a node's own files as the path of an export, an archive, a backup or tables.</summary>
+/// <summary>Keeps commands that write a file, such as an export or a backup, from overwriting a node's own files, such as its store or identity.</summary>
 /// <remarks>
 /// The check inspects the disk, so it recognizes the files of any node, even under another name.
 /// It protects against mistakes. It does not stop a program that swaps files after the check.
 /// </remarks>
 internal static class GuardedFiles
 {
-    /// <summary>Throws if a node uses or will use the path, or if the path is the log of any SQLite database.</summary>
-    /// <exception cref="GuardedFileException">The path is one of these.</exception>
+    /// <summary>
+    /// Throws if the path is one of a node's own files or is reserved for one.
+    /// Also throws for a side file of any SQLite database, such as its write-ahead log.
+    /// </summary>
+    /// <exception cref="GuardedFileException">The path must not be overwritten.</exception>
     public static void RequireNoNodeFile(string path)
     {
-        // Check both paths, because a store can be a symbolic link. Its lock is then beside the link, and its log is beside the target.
+        // Check the path both as given and with symbolic links resolved.
+        // If a store is a symbolic link, its lock file is beside the link, but its write-ahead log is beside the target.
         if ((KindOf(Path.GetFullPath(path)) ?? KindOf(RealPath.Resolve(path))) is { } kind) throw new GuardedFileException(path, kind);
     }
 
-    /// <summary>Throws for a node's files and also for any SQLite database, which may hold edited tables or an Akka.Persistence journal.</summary>
-    /// <exception cref="GuardedFileException">The path is one of these.</exception>
+    /// <summary>
+    /// Throws if the path is one of a node's own files, or any SQLite database.
+    /// A database must not be overwritten, because it may hold tables that the user has edited, or an Akka.Persistence journal.
+    /// </summary>
+    /// <exception cref="GuardedFileException">The path must not be overwritten.</exception>
     public static void RequireNoDatabase(string path)
     {
         RequireNoNodeFile(path);
@@ -44,12 +51,13 @@ internal static class GuardedFiles
 
     private static bool IsStore(string path) => HasStoreLock(path) || ApplicationIdOf(path) == SqliteSchema.ApplicationId;
 
-    // The lock file remains after a node stops. So it also identifies a store whose first page is damaged, and a tracker's file.
+    // Returns whether a store's lock file lies beside the path. Lock files remain after a node stops.
+    // So this also recognizes stores that have no readable SQLite header: a damaged store, or a tracker's announcements file.
     private static bool HasStoreLock(string path) =>
         File.Exists(path + StoreLock.Suffix) && (Path.GetFileName(path) == JournalStore.FileName || File.Exists(path + StoreLock.HolderSuffix));
 
-    // Returns SQLite's application id, or null if the file is not a database.
-    // SQLite itself must read the file, because closing it in any other way releases this process's POSIX locks on it.
+    // Returns SQLite's application id, or null if the file is not a database. The file is read through SQLite, not opened directly.
+    // On POSIX, closing a directly opened handle would release the locks that SQLite holds on that file in this process.
     private static long? ApplicationIdOf(string path)
     {
         if (LengthOf(path) < DatabaseBytesMin) return null;
@@ -78,7 +86,7 @@ internal static class GuardedFiles
         }
     }
 
-    // Pipes and devices have the length 0, so they are never opened.
+    // Returns the file's length, or 0 if it is missing. Pipes and devices also give 0, which keeps the callers from opening them.
     private static long LengthOf(string path) => new FileInfo(RealPath.Resolve(path)) is { Exists: true } file ? file.Length : 0;
 
     private static readonly string[] LogSuffixes = ["-wal", "-shm", "-journal"];

@@ -7,18 +7,13 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>Group commit: combines the batches of many objects into one durable write, and then acknowledges each batch.</summary>
 /// <remarks>
-/// <para>
-/// The first append after a commit sends the actor a <see cref="Flush"/>. All appends before it in the mailbox join the same commit.
-/// So a single append is not delayed, and under load all appends that arrived during one commit share the cost of the next.
-/// </para>
-/// <para>
-/// If a commit fails, none of its batches is acknowledged. After a transient error, such as a full disk, the next write tries again.
-/// After any other failure of the store, all later writes are refused.
-/// </para>
-/// <para>
-/// While no write is pending, the actor lets a store compact itself (<see cref="ICompactingJournal"/>), one block at a time.
-/// Reads do not use this actor, and a single entry can bypass it: see <see cref="IInlineAppender"/>.
-/// </para>
+/// <para>On the first append after a commit, the actor sends itself a <see cref="Flush"/>.
+/// All appends that are ahead of that message in the mailbox join the same commit.
+/// So a single append is not delayed, and under load all appends that arrived during one commit share the cost of the next.</para>
+/// <para>If a commit fails, none of its batches is acknowledged. After a transient error, such as a full disk, the next write tries again.
+/// After any other failure of the store, all later writes are refused.</para>
+/// <para>While no write is pending, the actor lets a store compact itself (<see cref="ICompactingJournal"/>), one block at a time.
+/// Reads do not use this actor, and a single entry can bypass it: see <see cref="IInlineAppender"/>.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class JournalActor : HandlerActor
 {
@@ -83,7 +78,8 @@ namespace Hhs.Actors.Journal;
                 ScheduleCompaction();
                 return;
             }
-            // Under steady load the queue is never empty, and uncompacted rows would pile up.
+            // If compaction has fallen behind, run one step now although writes are waiting.
+            // It normally runs only when the queue is empty, which never happens under steady load.
             if (_journal is ICompactingJournal { IsCompactionBehind: true } behind) TryCompact(behind);
             Self.Tell(Flush.Instance);
         });
@@ -95,8 +91,8 @@ namespace Hhs.Actors.Journal;
         Receive<Probe>(_ => OnProbe((IMonitoredJournal)_journal));
     }
 
-    // Probes the store, because a disk or server can fail while nothing is written, and the log, health check and metrics should show that.
-    // A node that is not ready gets no writes, so only a probe can detect that its store has recovered.
+    // Checks the store's health periodically, so that the log, health check and metrics show a failure even while nothing is written.
+    // The check also detects recovery. A node with a failed store reports itself as not ready and gets no writes, so no write would detect that.
     private void OnProbe(IMonitoredJournal store)
     {
         try
@@ -150,7 +146,8 @@ namespace Hhs.Actors.Journal;
         }
         catch (JournalException e)
         {
-            // No data is lost, and the next read or write reports the error. The object is scheduled again after its next append.
+            // A failed compaction loses no data, and a lasting error will surface in the next read or write.
+            // Compaction of the object is tried again after its next append.
             Context.GetLogger().Debug("An object was not compacted. {0}", e.Message);
             return true;
         }
@@ -161,7 +158,8 @@ namespace Hhs.Actors.Journal;
         Receive<JournalProtocol.Append>(append => Sender.Tell(Refusal(append)));
         Receive<JournalProtocol.Drop>(drop => Sender.Tell(new JournalProtocol.DropFailed(drop.ObjectId, _failed!.Reason)));
         Receive<JournalProtocol.Drain>(drain => Sender.Tell(new JournalProtocol.Drained(drain.ObjectId)));
-        Receive<JournalProtocol.WatchSizes>(_ => { });   // No object grows after a failure, so there is nothing to report.
+        // Ignore the subscription to object sizes. The failed store accepts no writes, so no size will change.
+        Receive<JournalProtocol.WatchSizes>(_ => { });
         Receive<Flush>(_ => { });   // This message was already in the mailbox when the store failed.
         Receive<Compact>(_ => { });
         Receive<Probe>(_ => { });
@@ -224,7 +222,7 @@ namespace Hhs.Actors.Journal;
         catch (JournalException e) when (e.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced)
         {
             if (e.Fault == JournalFault.Fenced && group.Count == 1) JournalMetrics.Fenced();
-            // One caller's bad batch must not fail the writes of the others, so each batch of a group is retried alone.
+            // The commit failed because of one bad batch. If it held several batches, retry each alone, so that the other callers' writes still succeed.
             if (group.Count == 1) group[0].Sender.Tell(new JournalProtocol.AppendFailed(group[0].Append.Tag, e.Fault, e.Message));
             else foreach (var pending in group) CommitAlone(pending);
             return;
@@ -265,7 +263,8 @@ namespace Hhs.Actors.Journal;
         if (group.Count == 0 || _journal is IMonitoredJournal { OutageReason: not null }) ScheduleProbe();
     }
 
-    // Refuses all further writes. After this failure the store's content is unknown, so a later write could build on a lost one.
+    // Handles a permanent store failure by refusing all further writes.
+    // It is unknown which earlier writes reached the store, so a new entry might refer to one that was lost.
     private void Fail(List<PendingAppend> group, Exception cause)
     {
         var fault = cause is JournalException known ? known.Fault : JournalFault.InputOutput;

@@ -2,7 +2,9 @@ using Akka.Configuration;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Opens a store from another assembly, which needs packages that most programs do not want.</summary>
+/// <summary>
+/// Base class for a store implementation that lives in another assembly, so that programs which do not use it need not reference its packages.
+/// </summary>
 /// <remarks>The plugin is loaded by its type name, as Akka's own plugins are.</remarks>
 internal abstract class JournalPlugin
 {

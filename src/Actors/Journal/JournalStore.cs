@@ -9,7 +9,9 @@ namespace Hhs.Actors.Journal;
     /// <summary>The file name of the SQLite store in a data folder.</summary>
     public const string FileName = KeyFile.NodeStore;
 
-    /// <summary>The name of the lock that lets only one command of a data folder use a shared store at a time.</summary>
+    /// <summary>
+    /// The name of a lock in the data folder. It ensures that only one command-line command at a time uses a shared database from that folder.
+    /// </summary>
     internal const string CommandLockName = "commands";
 
     /// <summary>Opens the store of a node.</summary>
@@ -23,8 +25,8 @@ namespace Hhs.Actors.Journal;
     internal static IJournal Open(JournalSettings settings, string? directory, Action<string>? log, CancellationToken cancel = default)
     {
         var journal = OpenProvider(settings, directory, log, cancel);
-        // A command can open a database from any folder, but half of the recovery phrase may be written only into a node's folder.
-        // So the stored phrase is cleaned up only if the store has its own key file.
+        // Clean up the stored recovery phrase, which can move half of it into a key file. Do that only if the store has its own key file.
+        // A command can open a database from any folder, and the key file must not be created outside a node's folder.
         if (journal is IRecoveryPhraseStore { RecoveryKey: not null }) new UserSetting(journal).Recover(log);
         return journal;
     }
@@ -59,7 +61,10 @@ namespace Hhs.Actors.Journal;
     }
 
     /// <summary>Locks a data folder for this process. Returns null if there is no folder, or if the store is SQLite, which locks itself.</summary>
-    /// <remarks>A command on a shared store locks out only other commands, which would take over its objects. A node can still start.</remarks>
+    /// <remarks>
+    /// With a shared database, a command-line command takes a separate lock that excludes only other commands, so a node can still start.
+    /// Two commands at once would take the write access to objects away from each other.
+    /// </remarks>
     /// <exception cref="JournalException">Another process holds the lock.</exception>
     internal static IDisposable? Lock(JournalSettings settings, string? directory, bool isCommand)
     {
@@ -67,7 +72,7 @@ namespace Hhs.Actors.Journal;
         return StoreLock.Take(Path.Combine(directory, isCommand && settings.IsShared ? CommandLockName : FileName));
     }
 
-    /// <summary>Returns whether a command currently holds the data folder's lock on the shared store.</summary>
+    /// <summary>Returns whether a command-line command is currently using a shared database from this data folder, as shown by its lock file.</summary>
     internal static bool IsLockedByCommand(string directory)
     {
         string lockPath = Path.Combine(directory, CommandLockName);

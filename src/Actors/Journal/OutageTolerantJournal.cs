@@ -3,9 +3,12 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Wraps a store so that its calls retry beyond <c>give-up-after</c>, until the server is reachable again or the node stops.</summary>
+/// <summary>
+/// Wraps a store so that its calls keep retrying after the usual timeout (<c>give-up-after</c>), until the database server is reachable
+/// again or the node stops.
+/// </summary>
 /// <remarks>
-/// It serves actors that call the store in the middle of their bookkeeping, such as a relay, where a failure would leave that half done.
+/// It is for actors, such as the relay, that call the store in the middle of updating their own state. An exception would leave that update half done.
 /// Calls that change or scan an object's log are not retried, because they cannot simply be repeated.
 /// </remarks>
 internal sealed class OutageTolerantJournal : IJournal
@@ -76,7 +79,7 @@ internal sealed class OutageTolerantJournal : IJournal
             }
             catch (JournalException error) when (error is { IsTransient: true, Fault: not JournalFault.Full } && !_store.Outage.IsStopping)
             {
-                Thread.Sleep(RetryDelay);   // Pause between attempts, because give-up-after can be very short.
+                Thread.Sleep(RetryDelay);   // Avoid a busy loop: with a very short retry timeout (give-up-after), each call fails almost at once.
             }
         }
     }

@@ -1,10 +1,11 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Reads the quarantine of a whole store for a health check.</summary>
+/// <summary>Reports to a health check how many damaged entries a store has set aside (quarantined).</summary>
 internal static class QuarantineHealth
 {
     /// <summary>
-    /// Describes how many entries are missing. Returns null if none are, or if the store does not respond, which the readiness check reports.
+    /// Returns a message that says how many entries are missing because of damage, or null if none are.
+    /// Also returns null if the store does not respond, because the separate readiness check reports that.
     /// </summary>
     internal static async Task<string?> DescribeAsync(IJournal journal, CancellationToken cancel)
     {

@@ -5,7 +5,7 @@ namespace Hhs.Actors.Journal;
 /// <summary>Runs store calls on the threads of <c>hhs.objects.dispatcher</c>, because they can block for as long as a database is unreachable.</summary>
 internal static class StoreThreads
 {
-    /// <summary>Queues the work for one of those few threads, and returns its result or its exception.</summary>
+    /// <summary>Runs the work on one of the few threads of <c>hhs.objects.dispatcher</c>, and returns its result or its exception.</summary>
     public static Task<T> RunAsync<T>(ActorSystem system, Func<T> work)
     {
         var completion = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -15,7 +15,7 @@ internal static class StoreThreads
             {
                 completion.SetResult(work());
             }
-            catch (Exception failure)   // The caller handles every exception.
+            catch (Exception failure)   // Pass every exception to the caller through the task.
             {
                 completion.SetException(failure);
             }

@@ -3,10 +3,11 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Immutable set of all topics that a node syncs, split into unrestricted and restricted topics.</summary>
+/// <summary>Immutable set of all topics (object ids) that a node syncs, split by whether they have an allow list.</summary>
 /// <remarks>
-/// The split prevents a timing side channel. A session searches only the unrestricted topics and the few restricted topics that its peer
-/// may sync. So the lookup of a forbidden topic takes as long as the lookup of a topic that this node does not have.
+/// The split keeps a peer from learning through timing that this node has an object which the peer may not sync.
+/// A session searches only the unrestricted topics and the few restricted topics that its peer may sync.
+/// So the lookup of a forbidden topic takes as long as the lookup of a topic that this node does not have.
 /// </remarks>
 /// <param name="Unrestricted">The topics that any peer may sync.</param>
 /// <param name="Restricted">The topics that only certain keys may sync, or that no peer may sync.</param>

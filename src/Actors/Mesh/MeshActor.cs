@@ -86,13 +86,14 @@ namespace Hhs.Actors.Mesh;
         Receive<MeshProtocol.CloseTopic>(close =>
         {
             bool isStillItsChannel = _channels.TryGetValue(close.Topic.ToString(), out var channel) && channel.Actor.Equals(close.Channel);
-            if (!isStillItsChannel) return;   // Another channel has taken over the topic.
+            if (!isStillItsChannel) return;   // Ignore the request if another actor has since taken over the syncing of this object.
             _channels.Remove(close.Topic.ToString());
             UpdateTopics(close.Topic);
         });
         Receive<MeshProtocol.SetPolicy>(set =>
         {
-            if (set.Policy == TopicPolicy.Everyone) _policies.Remove(set.Topic.ToString());   // The default policy needs no entry.
+            // Allowing everyone is the default, so it is not stored in the dictionary.
+            if (set.Policy == TopicPolicy.Everyone) _policies.Remove(set.Topic.ToString());
             else _policies[set.Topic.ToString()] = set.Policy;
             UpdateTopics(set.Topic);
         });
@@ -128,7 +129,8 @@ namespace Hhs.Actors.Mesh;
         Receive<NetworkMonitor.Changed>(_ => _dialler.Woken(Now));
     }
 
-    // Attachment transfers name peers by their keys. These handlers pass each request to the sessions, which hold the state.
+    // Registers the handlers for attachment transfers.
+    // A request identifies a peer by its key, and is passed to that peer's sessions, which hold the transfer state.
     private void ReceiveVisits()
     {
         Receive<VisitProtocol.GetSources>(get =>
@@ -138,8 +140,8 @@ namespace Hhs.Actors.Mesh;
         });
         Receive<VisitProtocol.Look>(poll =>
         {
-            // Use the oldest session, so that every poll reaches the same session.
-            // If that session does not reply in time, return an empty state: the caller polls again.
+            // A peer can have several sessions. Always use the oldest, so that repeated polls of one transfer reach the same session.
+            // If it does not reply in time, return an empty transfer state, and the caller polls again.
             if (AttachmentSessionsOf(poll.Peer).MinBy(session => session.AdmissionNumber) is not { } oldest) Sender.Tell(new VisitProtocol.Seen(null));
             else AskAsync(oldest.Actor, poll, new VisitProtocol.Seen(new Visit())).PipeTo(Sender);
         });
@@ -161,7 +163,10 @@ namespace Hhs.Actors.Mesh;
     /// <summary>Reports an inbound connection, either from a listener or through a blind relay.</summary>
     internal sealed record Accepted(IFrameConnection Connection, bool IsRelayed = false);
 
-    /// <summary>Sends the sessions all topics that use presence, and names the topic that was just added or removed.</summary>
+    /// <summary>
+    /// Tells the sessions for which objects this node tracks presence (who is online).
+    /// <paramref name="Changed"/> is the object that was just added or removed.
+    /// </summary>
     internal sealed record PresenceTopicsChanged(ImmutableHashSet<string> Topics, string Changed);
 
     private sealed record DialTick;
@@ -175,7 +180,8 @@ namespace Hhs.Actors.Mesh;
         public IActorRef Actor => actor;
         public bool IsInbound => isInbound;
         public MeshProtocol.PeerInfo? Info { get; set; }
-        public long? AdmissionNumber { get; set; }   // The position in the order of admission. Null if the peer does not support attachments.
+        // Orders the sessions by when their handshake completed. Null if the peer does not support attachments.
+        public long? AdmissionNumber { get; set; }
         public Dictionary<ContentHash, MeshProtocol.RefusedObject> RefusedObjects { get; } = [];
     }
 
@@ -200,7 +206,7 @@ namespace Hhs.Actors.Mesh;
     }
 
     // A session that throws is stopped, which closes only its own connection.
-    // The presence actor resumes instead, because nothing would send it its state again.
+    // The presence actor is resumed instead, because it could not rebuild its state after a restart.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
@@ -229,7 +235,7 @@ namespace Hhs.Actors.Mesh;
             case DialEffect.Offer(var id, { } topics): _sessions[id].Actor.Tell(new MeshProtocol.Offer(topics)); break;
             case DialEffect.Probe(var id): _sessions[id].Actor.Tell(new MeshProtocol.Probe()); break;
             case DialEffect.Reachable(var key): _watcher.Tell(new MeshProtocol.Unblocked(key)); break;
-            // Without topics the failure does no harm, and opening the first topic redials all peers.
+            // Do not report a failed connection while the node has no objects to sync. All peers are dialled again when the first object is opened.
             case DialEffect.ReportFailure when _topics.Count == 0: break;
             case DialEffect.ReportFailure(var destination, var reason, var detail, var isRefusedHere):
                 Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(PeerAddress.Of(destination), reason, detail) { IsRefusedHere = isRefusedHere });
@@ -265,7 +271,8 @@ namespace Hhs.Actors.Mesh;
             failure: reason => new Status.Failure((reason as AggregateException)?.InnerException ?? reason));
     }
 
-    // A topic's channel, policy and dormant flag arrive in any order. This method combines the three and sends the result to the sessions.
+    // Rebuilds the sync state of these objects, and sends it to the sessions.
+    // The state has three parts, which can be set in any order: the handling actor, the allow list, and whether the object is hidden from peers.
     private void UpdateTopics(params IReadOnlyList<ContentHash> ids)
     {
         bool hadNoTopics = _topics.Count == 0, isOffered = false;
@@ -364,7 +371,7 @@ namespace Hhs.Actors.Mesh;
             Journal = _setup.Journal,
             IsRelayed = isRelayed,
         };
-        // Logged-in users are not introduced to each other, and take no part in discovery or in relay hosting.
+        // A connection from a user who logged in to the host app only syncs. It takes no part in peer exchange, discovery or relay hosting.
         if (connection is ILoginConnection)
             setup = setup with { Watcher = ActorRefs.Nobody, Relay = null, TakesIntroductions = false, Rank = CopyRank.Listening };
         _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null);
@@ -373,7 +380,7 @@ namespace Hhs.Actors.Mesh;
     private void OnAdmit(MeshProtocol.Admit admit)
     {
         if (!_sessions.TryGetValue(SenderId, out var session)) return;
-        // The info is cleared if the dialler closes the session.
+        // Record the peer's details now. If the dialler decides below not to keep the connection, they are cleared again.
         session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.IsInbound, null);
         session.AdmissionNumber = admit.TakesAttachments ? ++_admissionNumber : null;
         _dialler.Identified(SenderId, admit.KeyId, admit.Instance, admit.IsThroughDoor, Now);
@@ -409,8 +416,8 @@ namespace Hhs.Actors.Mesh;
         }
     }
 
-    // Presence costs nothing until it is used: its actor starts with the first presence message,
-    // and sessions report only the topics that use presence.
+    // Handles the messages about presence (who is online in an object). The presence actor starts only with the first such message.
+    // Sessions are told which objects use presence, so that they report nothing for the others.
     private bool TryHandlePresence(object message)
     {
         switch (message)
@@ -449,7 +456,9 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
     /// <summary>Whether this node advertises support for presence to its peers.</summary>
     internal bool TakesPresence { get; init; }
 
-    /// <summary>The rank of this node's copies of attachments, which the node advertises to its peers.</summary>
+    /// <summary>
+    /// The <c>CopyRank</c> that this node advertises to its peers. It says what kind of holder of attachments the node is, such as a listening node.
+    /// </summary>
     internal CopyRank Rank { get; init; }
 
     /// <summary>The events that sessions raise when a peer may have attachments or asks for an attachment.</summary>

@@ -11,13 +11,19 @@ using Hhs.Protocols.Swarm;
 namespace Hhs.Actors.Mesh;
 
 /// <summary>Messages to and from the mesh, which manages a node's connections.</summary>
-/// <remarks>The internal messages also connect sessions and channels. A channel is the actor that handles the messages of one topic.</remarks>
+/// <remarks>
+/// The internal messages also pass between sessions and channels. A session is the actor of one connection.
+/// A channel is the actor that handles the sync messages of one object, whose id is called a topic.
+/// </remarks>
 public static class MeshProtocol
 {
-    /// <summary>Asks the mesh to stay connected to a peer, to redial with back-off, and to offer the peer every topic that it may sync.</summary>
+    /// <summary>
+    /// Asks the mesh (the connection manager) to stay connected to a peer, redialling with back-off.
+    /// The node proposes to sync every object that the peer is allowed to sync.
+    /// </summary>
     public sealed record AddPeer(PeerAddress Address);
 
-    /// <summary>Blocks a key. The mesh closes the key's sessions, stops dialling it, and closes its inbound connections.</summary>
+    /// <summary>Blocks the peer with this key. Its sessions are closed, it is no longer dialled, and its new inbound connections are closed.</summary>
     public sealed record Block(KeyId KeyId);
 
     /// <summary>Unblocks a key, so that connections to and from it are allowed again.</summary>
@@ -65,34 +71,43 @@ public static class MeshProtocol
     public sealed record PeerFailed(PeerAddress Address, Reject? Why, string Detail)
     {
         /// <summary>
-        /// True if this node refused the peer, because the peer is blocked or is this node itself. The failure then reveals nothing about the peer's objects.
+        /// True if this node rejected the connection, because the peer is blocked or is this node itself.
+        /// Such a failure does not show whether the peer has an object.
         /// </summary>
         internal bool IsRefusedHere { get; init; }
     }
 
-    // From channels and owners of topics to the mesh
+    // Messages to the mesh that start, stop and restrict the syncing of objects
 
-    /// <summary>Registers the channel that handles a topic from now on. Sessions connect that channel to the peers that have or want the topic.</summary>
+    /// <summary>
+    /// Starts syncing an object, or moves it to another actor.
+    /// From now on, <paramref name="Channel"/> exchanges the object's sync messages with the peers that have or want it.
+    /// </summary>
     internal sealed record OpenTopic(ContentHash Topic, IActorRef Channel)
     {
-        /// <summary>See <see cref="CarriedTopic.IsQuiet"/>.</summary>
+        /// <summary>True if the object is an attachment, which is hidden from peer discovery. See <see cref="CarriedTopic.IsQuiet"/>.</summary>
         public bool IsQuiet { get; init; }
     }
 
-    /// <summary>Registers one channel for many topics at once. Peers are asked for the topics in the given order.</summary>
+    /// <summary>
+    /// Starts syncing many objects at once, with <paramref name="Channel"/> as the actor that handles their messages.
+    /// Peers are asked for the objects in the given order.
+    /// </summary>
     internal sealed record OpenTopics(IReadOnlyList<ContentHash> Topics, IActorRef Channel)
     {
-        /// <summary>A set that contains the quiet topics among them: see <see cref="CarriedTopic.IsQuiet"/>. Null if no topic is quiet.</summary>
+        /// <summary>
+        /// Tells which of the opened objects are attachments, which are hidden from peer discovery. Null if none are. See <see cref="CarriedTopic.IsQuiet"/>.
+        /// </summary>
         public IReadOnlySet<ContentHash>? Quiet { get; init; }
     }
 
-    /// <summary>Stops syncing a topic, unless another channel has taken it over.</summary>
+    /// <summary>Stops syncing an object. Ignored if <paramref name="Channel"/> is no longer the actor that handles the object.</summary>
     internal sealed record CloseTopic(ContentHash Topic, IActorRef Channel);
 
-    /// <summary>Sets the keys that may sync a topic. The topic does not have to be open yet.</summary>
+    /// <summary>Sets the keys that may sync an object. May be sent before the object's syncing has started.</summary>
     internal sealed record SetPolicy(ContentHash Topic, TopicPolicy Policy);
 
-    /// <summary>Hides a topic from all peers regardless of its policy, or makes it visible again.</summary>
+    /// <summary>Hides an object from all peers regardless of its allow list, or makes it visible again.</summary>
     internal sealed record SetDormant(ContentHash Topic, bool Dormant);
 
     // Between the relay, the mesh and sessions
@@ -112,17 +127,21 @@ public static class MeshProtocol
 
     // Between discovery and the mesh
 
-    /// <summary>Subscribes the sender to topic events: first the topics that are open now, then each change. Replaces any earlier subscriber.</summary>
+    /// <summary>
+    /// Subscribes the sender to the list of objects that the node syncs: first the current list, then each change. Replaces any earlier subscriber.
+    /// </summary>
     internal sealed record Watch;
 
     internal sealed record TopicsOpened(IReadOnlyList<ContentHash> Topics);
 
     internal sealed record TopicClosed(ContentHash Topic);
 
-    /// <summary>Asks a candidate peer for a topic, over an existing connection if there is one, or else over a new connection.</summary>
-    /// <param name="Topic">The topic to ask for.</param>
+    /// <summary>Asks a discovered peer to sync an object, over an existing connection if there is one, or else over a new connection.</summary>
+    /// <param name="Topic">The id of the object.</param>
     /// <param name="Candidate">The key and address of the peer.</param>
-    /// <param name="Fresh">True if a connection to another address of the same key must not be reused, such as after a failed attempt.</param>
+    /// <param name="Fresh">
+    /// True to insist on the given address, such as after a failed attempt. A connection to the same peer at another address is then not reused.
+    /// </param>
     internal sealed record Connect(ContentHash Topic, SwarmCandidate Candidate, bool Fresh)
     {
         /// <summary>True if a failure need not be reported, because the address came from another peer and is unverified.</summary>
@@ -137,7 +156,7 @@ public static class MeshProtocol
     /// <summary>Reports that a key may be reachable again, because it was unblocked or this machine's network has changed.</summary>
     internal sealed record Unblocked(KeyId KeyId);
 
-    /// <summary>Asks all connected peers for a topic. This reveals to each peer that this node has or wants the topic.</summary>
+    /// <summary>Asks all connected peers to sync an object. This reveals to each peer that this node has or wants the object.</summary>
     internal sealed record OfferToPool(ContentHash Topic);
 
     // Between sessions and discovery
@@ -156,7 +175,9 @@ public static class MeshProtocol
 
     internal sealed record TopicLeft(string Topic, PeerId Peer)
     {
-        /// <summary>True if the topic turned out to belong to an attachment. Discovery must then forget the topic's peers.</summary>
+        /// <summary>
+        /// True if the synced object turned out to be an attachment. Attachments take no part in peer discovery, so discovery must forget the object's peers.
+        /// </summary>
         public bool IsQuiet { get; init; }
     }
 
@@ -168,21 +189,21 @@ public static class MeshProtocol
     /// <summary>Asks a session to send an introduction to its peer, if the peer supports introductions.</summary>
     internal sealed record Introduce(Introduction Whom);
 
-    // From a session to a channel
+    // Messages from a session to the actor that syncs an object (its channel)
 
-    /// <summary>Reports that the session's peer has started to sync the topic.</summary>
-    /// <param name="Topic">The topic.</param>
+    /// <summary>Tells the actor that syncs an object that a session's peer has started to sync it.</summary>
+    /// <param name="Topic">The id of the object.</param>
     /// <param name="Peer">The name of the session.</param>
     /// <param name="KeyId">The peer's key id.</param>
     /// <param name="Kind">The implementation that the peer appears to run.</param>
     /// <param name="Session">The actor that sends messages to the peer.</param>
-    /// <param name="Before">The channel that handled the topic until now, and may have messages to hand over. Null for a new peer.</param>
+    /// <param name="Before">The actor that synced the object with this peer until now, and may have messages to hand over. Null for a new peer.</param>
     /// <param name="Hub">
     /// The actor that accepts messages for this and other peers in one <see cref="SendToMany"/> batch. Null if each message is sent directly to its session.
     /// </param>
     internal sealed record PeerJoined(string Topic, PeerId Peer, KeyId KeyId, PeerKind Kind, IActorRef Session, IActorRef? Before = null, IActorRef? Hub = null)
     {
-        /// <summary>Whether the peer can read messages of packed entries.</summary>
+        /// <summary>Whether the peer supports the compact sync message that packs many entries together.</summary>
         public bool TakesEntries { get; init; }
 
         /// <summary>Whether the peer supports partial copies of objects.</summary>
@@ -195,50 +216,60 @@ public static class MeshProtocol
         public bool TakesRfc8785 { get; init; }
     }
 
-    /// <summary>Reports that the session has ended, or no longer syncs the topic through this channel.</summary>
-    /// <param name="Topic">The topic.</param>
+    /// <summary>Tells the actor that syncs an object that a peer is gone: its session has ended, or no longer syncs the object through this actor.</summary>
+    /// <param name="Topic">The id of the object.</param>
     /// <param name="Peer">The name of the session.</param>
-    /// <param name="Next">The channel that handles the topic for this peer from now on, or null if there is none.</param>
+    /// <param name="Next">The actor that syncs the object with this peer from now on, or null if there is none.</param>
     internal sealed record PeerLeft(string Topic, PeerId Peer, IActorRef? Next = null);
 
     /// <summary>
-    /// A message received on a topic. The channel calls <paramref name="Release"/> after processing it, which frees its space in the receive window.
+    /// A sync message from a peer about one object. The receiver calls <paramref name="Release"/> after processing it, which frees the
+    /// message's space in the connection's receive window.
     /// </summary>
     internal sealed record TopicMessage(string Topic, PeerId Peer, ReadOnlyMemory<byte> Message, Action Release);
 
-    /// <summary>Reports how many bytes of the channel's messages have been sent or discarded.</summary>
+    /// <summary>Tells the actor that syncs an object how many bytes of its messages to a peer have left the send queue, by being sent or discarded.</summary>
     internal sealed record TopicDrained(PeerId Peer, int Bytes);
 
-    // From a channel to a session
+    // Messages from the actor that syncs an object (its channel) to a session
 
     /// <summary>Sends a message to the session's peer on a topic.</summary>
     internal sealed record SendOnTopic(string TopicText, ReadOnlyMemory<byte> Message);
 
-    /// <summary>Sends messages on a topic to several peers of the same hub. The messages of each peer stay in order.</summary>
+    /// <summary>
+    /// Sends one object's sync messages, as a single batch, to several peers that are connected to the same cluster node.
+    /// The messages for each peer stay in order.
+    /// </summary>
     internal sealed record SendToMany(string TopicText, IReadOnlyList<(PeerId Peer, ReadOnlyMemory<byte> Message)> Messages);
 
     /// <summary>Gives the peer penalty points for a protocol violation. The session closes when the total reaches its limit.</summary>
     internal sealed record Charge(Reject Why, int Points)
     {
-        /// <summary>The topic that cannot be synced with this peer, so that discovery must find other peers for it. Null if there is no such topic.</summary>
+        /// <summary>
+        /// The id of an object that cannot be synced with this peer because of a version mismatch.
+        /// Discovery must then find other peers for it. Null for any other violation.
+        /// </summary>
         public string? IsMisfitIn { get; init; }
     }
 
     // Between the mesh and its sessions
 
-    /// <summary>All topics that the node syncs now, and the names of the topics that were opened, closed, or given another channel or policy.</summary>
+    /// <summary>
+    /// Tells the sessions all objects that the node syncs now.
+    /// <paramref name="Changed"/> lists those that were added or removed, or got another handling actor or allow list.
+    /// </summary>
     internal sealed record TopicsChanged(CarriedTopics Topics, IReadOnlyList<string> Changed);
 
-    /// <summary>Asks the peer for these topics, even if the peer has declined them before.</summary>
+    /// <summary>Tells a session to ask its peer to sync these objects, even if the peer has declined them before.</summary>
     internal sealed record Offer(IReadOnlyCollection<string> Topics);
 
-    /// <summary>Asks the peer for all topics, including topics that are opened later.</summary>
+    /// <summary>Tells a session to ask its peer to sync all objects that the peer is allowed to sync, including objects that are opened later.</summary>
     internal sealed record OfferAll;
 
     /// <summary>Reports a completed handshake, and asks the mesh whether to keep the connection.</summary>
     internal sealed record Admit(KeyId KeyId, NodeInstance? Instance, PeerKind Kind, string Remote)
     {
-        /// <summary>See <see cref="PooledConnection.IsRelayed"/>.</summary>
+        /// <summary>True if the connection runs through a blind relay. See <see cref="PooledConnection.IsRelayed"/>.</summary>
         public bool IsThroughDoor { get; init; }
 
         /// <summary>Whether the peer supports attachments.</summary>
@@ -257,7 +288,9 @@ public static class MeshProtocol
 
     internal sealed record RoundTripMeasured(TimeSpan RoundTrip);
 
-    /// <summary>Sets the note that users see in <see cref="PeerInfo.Note"/>. Null clears the note.</summary>
+    /// <summary>
+    /// Sets the warning that users see in <see cref="PeerInfo.Note"/>, which describes data that the peer cannot accept. Null clears the warning.
+    /// </summary>
     internal sealed record PeerNoted(string? Note);
 
     /// <summary>Reports that the peer, a relay, has no capacity for an object. A null limit means that the refusal no longer applies.</summary>

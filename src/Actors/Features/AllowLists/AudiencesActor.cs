@@ -7,7 +7,9 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Audiences;
 
-/// <summary>Stores the allow list of each object, and passes it to the mesh, which enforces it.</summary>
+/// <summary>
+/// Stores each object's allow list (the peers that may sync the object). Passes the lists to the mesh (the connection manager), which enforces them.
+/// </summary>
 internal sealed class AudiencesActor : HandlerActor
 {
     private readonly IJournal _journal;
@@ -48,11 +50,14 @@ internal sealed class AudiencesActor : HandlerActor
     /// <summary>Asks for an object's allow list. The reply is an <see cref="Audience"/>.</summary>
     internal sealed record Get(ContentHash Object);
 
-    /// <summary>Reports that the registry is running, so that allow lists which depend on a permissions object can be resolved.</summary>
+    /// <summary>
+    /// Reports that the object registry has started. From then on, this actor can query permissions objects for the allow lists that are derived from them.
+    /// </summary>
     internal sealed record Follow(IActorRef Objects);
 
     /// <summary>
-    /// Returns the policies that the mesh needs before any object is offered. A list that depends on a permissions object starts as "no peer".
+    /// Returns the stored allow lists as messages for the mesh (the connection manager), which needs them before it syncs any object.
+    /// A list that is derived from a permissions object allows no peer until that object has been read.
     /// </summary>
     public static IEnumerable<object> InitialPolicies(IJournal journal, ILoggingAdapter log)
     {
@@ -71,7 +76,7 @@ internal sealed class AudiencesActor : HandlerActor
     private static IEnumerable<(ContentHash Id, Audience Audience)> Stored(IJournal journal) =>
         journal.SettingsById(StoreKeys.Audience).Select(stored => (stored.Id, Parse(stored.Text)));
 
-    // An unreadable list allows no peer, because that is safer than offering the object to every peer.
+    // Parses a stored allow list. An unreadable list is treated as empty, because allowing no peer is safer than allowing every peer.
     private static Audience Parse(ReadOnlyMemory<byte> text) => Audience.Read(text.Span) ?? new Audience.Keys([]);
 
     // Applies the allow lists that another process has changed in a shared store.

@@ -7,7 +7,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Audiences;
 
-/// <summary>Keeps an object's allow list equal to the holders of one permission, plus the creators of the permissions object.</summary>
+/// <summary>
+/// Keeps an object's allow list (the peers that may sync it) in step with a permissions object, which records who holds which permission.
+/// The list consists of the holders of one given permission and the creators of the permissions object.
+/// </summary>
 internal sealed class HoldersActor : HandlerActor, IWithTimers
 {
     private readonly ContentHash _topic;
@@ -26,7 +29,8 @@ internal sealed class HoldersActor : HandlerActor, IWithTimers
         Receive<ObjectProtocol.FollowLost>(_ => Timers.StartSingleTimer(nameof(FollowTick), FollowTick.Instance, FollowAgainAfter));
         Receive<ObjectProtocol.Grew>(_ => Ask());
         Receive<ObjectProtocol.Answered>(answer => OnAnswer(answer.Value as CapabilityContents));
-        Receive<ObjectProtocol.Refused>(_ => OnAnswer(null));   // The object is not a permissions object, or cannot be read. No peer is allowed.
+        // The queried object is unreadable or is not a permissions object, so the allow list becomes empty.
+        Receive<ObjectProtocol.Refused>(_ => OnAnswer(null));
     }
 
     private sealed record FollowTick
@@ -40,9 +44,9 @@ internal sealed class HoldersActor : HandlerActor, IWithTimers
 
     private void FollowCapabilities()
     {
-        _isQuerying = false;   // A pending query may have been lost with a cluster node, and its reply would never arrive.
+        _isQuerying = false;   // Stop waiting for an earlier query. If it went to a cluster node that has failed, its reply will never arrive.
         _objects.Tell(new ObjectsProtocol.Follow(_holders.CapabilityObject));
-        // Repeat the request periodically. That is harmless, and the permissions object may have arrived since.
+        // Subscribe to the permissions object again periodically, in case it was missing and has arrived since. A repeated subscription is harmless.
         Timers.StartSingleTimer(nameof(FollowTick), FollowTick.Instance, FollowEvery);
     }
 

@@ -6,11 +6,10 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>
-/// Forwards attachment events from the actors to the attachment manager. The manager starts later, and reads earlier events from the store.
-/// </summary>
+/// <summary>Forwards attachment events from the actors to the node's attachment manager, which fetches and deletes attachments.</summary>
 /// <remarks>
-/// In a cluster, every node has a manager, but only the manager on the singleton's node is active. The other nodes forward their events to it.
+/// The manager starts after the actors. Events before that are not forwarded, because the manager catches up by reading the store.
+/// In a cluster, every node has a manager, but a cluster singleton activates only one. The other nodes forward their events to that one.
 /// </remarks>
 internal sealed class AttachmentNews
 {
@@ -19,14 +18,18 @@ internal sealed class AttachmentNews
     private IActorRef? _singleton;
     private bool _isActive = true;
 
-    /// <summary>An attachment event for the cluster's active manager.</summary>
+    /// <summary>Carries an attachment event to the one attachment manager that is active in the cluster.</summary>
     internal sealed record Told(AttachmentEvent What, ContentHash Id, long Size) : ISingletonMessage;
 
-    /// <summary>A callback that sends an event to the cluster's active manager, or null if the node is not in a cluster.</summary>
+    /// <summary>
+    /// A callback that forwards an attachment event to the one attachment manager that is active in the cluster. Null if the node is not in a cluster.
+    /// </summary>
     public Action<AttachmentEvent, ContentHash, long>? PassOn =>
         _singleton is { } to ? (kind, id, size) => to.Tell(new Told(kind, id, size), ActorRefs.NoSender) : null;
 
-    /// <summary>Starts the cluster singleton that decides which node's manager is active.</summary>
+    /// <summary>
+    /// Starts the cluster singleton that selects the active attachment manager. Only the manager on the node that runs the singleton is active.
+    /// </summary>
     public void Share(ISingletonHost singletons, IActorContext context)
     {
         _isActive = false;
@@ -48,7 +51,9 @@ internal sealed class AttachmentNews
     /// <inheritdoc cref="AttachmentManager.OnWriteRefused"/>
     public void Refused() => _manager?.OnWriteRefused();
 
-    /// <summary>Reports that a command has ended which used the node's store, and may have written attachments.</summary>
+    /// <summary>
+    /// Tells the attachment manager that a command-line command has finished using the node's store. The command may have written new attachments.
+    /// </summary>
     public void CommandEnded() => _manager?.OnRemoteEvent(AttachmentEvent.Written, default, 0);
 
     private void Activate()
@@ -60,7 +65,8 @@ internal sealed class AttachmentNews
         }
     }
 
-    // Activates this node's manager. It never has to deactivate the manager, because the singleton moves only when its node leaves.
+    // Cluster singleton that activates the attachment manager of the node on which it runs.
+    // It never deactivates the manager, because a singleton moves only when its node leaves the cluster.
     private sealed class InChargeActor : HandlerActor
     {
         public InChargeActor(AttachmentNews events)

@@ -60,14 +60,15 @@ internal sealed class NodeTransfers(NodeClient client, AttachmentPeerEvents join
         {
             return new ObjectProtocol.Refused(unanswered.Why);
         }
-        // Do not throw, because nothing may await this task. The next poll reports that the node has stopped.
+        // The node has stopped. Return a refusal instead of throwing, because the caller might never await this task and see the exception.
+        // The caller learns of the stop when it next polls the transfer.
         catch (ObjectDisposedException stopped)
         {
             return new ObjectProtocol.Refused(new(RejectCode.Declined, stopped.Message));
         }
     }
 
-    // Returns null if the other node does not reply. A node that has crashed has no peers.
+    // Asks another cluster node, and returns null on a timeout. Callers then treat that node as crashed, and so as having no connected peers.
     private static async Task<T?> AskAsync<T>(ActorSelection other, object question, CancellationToken cancel) where T : class
     {
         try

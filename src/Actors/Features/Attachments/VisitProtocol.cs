@@ -5,10 +5,13 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Messages between attachment transfers and the mesh. In a cluster, the active attachment manager sends them to the meshes of all nodes.</summary>
+/// <summary>
+/// Messages from the code that transfers attachments to the mesh (a node's connection manager).
+/// In a cluster, one node runs all transfers, and sends these messages to the mesh of every node.
+/// </summary>
 internal static class VisitProtocol
 {
-    /// <summary>Marks a message that the node's actor forwards to its mesh.</summary>
+    /// <summary>Marker interface for messages that the node's root actor forwards to its mesh (the connection manager).</summary>
     internal interface IToMesh : ISingletonMessage;
 
     /// <summary>
@@ -19,13 +22,16 @@ internal static class VisitProtocol
     internal sealed record Sources(IReadOnlyList<NearPeer> Peers) : ISingletonMessage;
 
     /// <summary>
-    /// Starts or polls a visit, which opens an attachment's topic with one peer: see <see cref="SessionTopics.Visit"/>. The reply is <see cref="Seen"/>.
+    /// Starts to sync one attachment with one peer, which is called a visit, or polls the progress of that visit.
+    /// The reply is <see cref="Seen"/>. See <see cref="SessionTopics.Visit"/>.
     /// </summary>
     internal sealed record Look(ContentHash Id, KeyId Peer, VisitKind Kind) : IToMesh;
 
-    /// <summary>The state of a visit, or null if the peer is not connected to this node.</summary>
+    /// <summary>
+    /// Reply with the state of a visit (the sync of one attachment with one peer). The state is null if the peer is not connected to this node.
+    /// </summary>
     internal sealed record Seen(Visit? Visit) : ISingletonMessage;
 
-    /// <summary>Ends a visit: see <see cref="SessionTopics.EndVisit"/>.</summary>
+    /// <summary>Ends a visit, which is the sync of one attachment with one peer. See <see cref="SessionTopics.EndVisit"/>.</summary>
     internal sealed record EndVisit(ContentHash Id, KeyId Peer, VisitKind Kind) : IToMesh;
 }

@@ -9,11 +9,12 @@ using Hhs.Protocols.Swarm;
 namespace Hhs.Actors.Discovery;
 
 /// <summary>
-/// Peer discovery for every topic that the node syncs.
-/// Queries the sources in order of priority, and has the mesh dial candidates until a topic has enough peers.
+/// Finds peers for every topic (synced object) of the node. Queries discovery sources, such as trackers, in order of priority.
+/// The peers that they return are dialled until the topic has enough.
 /// </summary>
 /// <remarks>
-/// One <see cref="TopicSwarm"/> for each topic makes the decisions. The swarms stay inactive until a source is added, unless pool reuse is enabled.
+/// Each topic has a <see cref="TopicSwarm"/>, the state machine that decides when to search and whom to dial.
+/// No search runs until a source is added, unless the setting <c>PoolReuse</c> allows asking peers that are already connected.
 /// </remarks>
 internal sealed class DiscoveryActor : HandlerActor, IWithTimers
 {
@@ -71,12 +72,14 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
     }
 
     /// <summary>
-    /// Subscribes the sender to the node's list of topics, and to the joins, departures and introductions that sessions report.
-    /// Forwarded messages keep the session as their sender.
+    /// Subscribes the sender to the list of objects that the node syncs, and to session events: a peer starts or stops syncing an object,
+    /// or introduces another peer. The subscriber sees the reporting session as the sender of each such event.
     /// </summary>
     internal sealed record Follow;
 
-    /// <summary>Sets the mode of a topic. The topic does not have to be open yet.</summary>
+    /// <summary>
+    /// Sets whether the node searches for peers of a topic (a synced object), and whether it serves the topic. May be sent before the topic is opened.
+    /// </summary>
     internal sealed record SetMode(ContentHash Topic, TopicMode Mode);
 
     private sealed record SwarmTick(ContentHash Topic);
@@ -91,7 +94,8 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
     private sealed class TopicSearch(TopicSwarm swarm)
     {
         public TopicSwarm Swarm => swarm;
-        public HashSet<SwarmCandidate> Found { get; } = [];   // The candidates found since the current search began.
+        // The possible peers that discovery sources have reported since the current search began.
+        public HashSet<SwarmCandidate> Found { get; } = [];
     }
 
     public ITimerScheduler Timers { get; set; } = null!;

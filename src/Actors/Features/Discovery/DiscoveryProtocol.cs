@@ -13,11 +13,12 @@ namespace Hhs.Actors.Discovery;
 public static class DiscoveryProtocol
 {
     /// <summary>
-    /// Registers a source. Sources with a lower <paramref name="Priority"/> are queried first. Later sources are queried only if more peers are needed.
+    /// Registers a discovery source, such as a tracker client. Sources with a lower <paramref name="Priority"/> are queried first.
+    /// The others are queried only if more peers are needed.
     /// </summary>
     public sealed record AddSource(IActorRef Source, int Priority);
 
-    /// <summary>Sends a source the complete list of topics that this node offers now. The list replaces any earlier list.</summary>
+    /// <summary>Tells a discovery source all topics (object ids) that this node currently serves to peers. The list replaces any earlier list.</summary>
     public sealed record Carried(IReadOnlyCollection<ContentHash> Topics);
 
     /// <summary>Asks a source for peers that have a topic.</summary>
@@ -26,6 +27,8 @@ public static class DiscoveryProtocol
     /// <param name="Wanted">The number of candidates that would be enough.</param>
     public sealed record Find(ContentHash Topic, IReadOnlyList<string> Schemes, int Wanted);
 
-    /// <summary>Reply from a source: peers that claim to have the topic. A candidate is unverified until its handshake succeeds.</summary>
+    /// <summary>
+    /// Reply from a discovery source: the peers that claim to have an object. The identity of each peer is unverified until a handshake with it succeeds.
+    /// </summary>
     public sealed record Found(ContentHash Topic, IReadOnlyList<SwarmCandidate> Candidates);
 }

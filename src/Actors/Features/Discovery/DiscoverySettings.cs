@@ -5,13 +5,15 @@ namespace Hhs.Actors.Discovery;
 /// <summary>Settings for finding the peers of a topic. HOCON: <c>hhs.discovery</c>.</summary>
 public sealed record DiscoverySettings
 {
-    /// <summary>Whether to ask already connected peers for a topic before querying the sources. This reveals the topic's id to those peers.</summary>
+    /// <summary>
+    /// Whether to ask already connected peers for an object before querying discovery sources such as trackers. This reveals the object's id to those peers.
+    /// </summary>
     public bool PoolReuse { get; init; }
 
-    /// <summary>How long to wait for the sources of one priority before querying the sources of the next priority.</summary>
+    /// <summary>How long to wait for the discovery sources of one priority, such as trackers, before querying those of the next priority.</summary>
     public TimeSpan NextSourceAfter { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The peer counts and intervals for the swarm of each topic.</summary>
+    /// <summary>The target numbers of peers and the search intervals, which apply to each synced object.</summary>
     public SwarmSettings Swarm { get; init; } = SwarmSettings.Default;
 }
 

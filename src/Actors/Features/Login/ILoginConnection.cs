@@ -7,7 +7,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Connection of a user who has logged in to the host app. Its session has its own allow list of objects, which starts empty.</summary>
+/// <summary>
+/// A connection from a user who has logged in to the app that hosts this node.
+/// The user may sync only the objects on the connection's own allow list, which starts empty.
+/// </summary>
 internal interface ILoginConnection : IFrameConnection
 {
     /// <summary>Called when the peer has authenticated its key. From now on, the session accepts <see cref="AllowList"/> messages.</summary>

@@ -58,8 +58,9 @@ public sealed class NodeParts
 
     /// <summary>Opens an object from a peer's signed snapshot, so that an object with a long history is usable at once.</summary>
     /// <remarks>
-    /// The history is fetched afterwards, and the snapshot is verified against it. Until then, past versions and the log are unavailable, lists and texts are
-    /// read-only, and changes from others may appear late. If the snapshot was false, the node logs its signer, and the object switches to the true state.
+    /// The history is fetched afterwards, and the snapshot is verified against it.
+    /// Until then, past versions and the log are unavailable, lists and texts are read-only, and changes from others may appear late.
+    /// If the snapshot does not match the history, the node logs who signed it, and the object switches to the state that the history gives.
     /// </remarks>
     /// <param name="id">The object's id.</param>
     /// <param name="trusted">The keys whose snapshots you trust until the history has arrived, usually the key of the peer that has the object.</param>
@@ -70,7 +71,9 @@ public sealed class NodeParts
     public Task<ObjectHandle> OpenByStateAsync(ContentHash id, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
         OpenPartAsync(id, new([PartSelection.All], ArgumentChecks.CopyNotNull(trusted)) { ThenWhole = true }, cancel);
 
-    /// <summary>Returns, in order, the local changes that were based on a false snapshot and are not valid in the object's true log.</summary>
+    /// <summary>
+    /// Returns, in order, the local changes that were rejected because they built on a peer's snapshot that turned out not to match the object's history.
+    /// </summary>
     /// <remarks>Such changes can only arise after <see cref="OpenByStateAsync"/>. They are kept until the object is deleted.</remarks>
     /// <param name="id">The object's id.</param>
     public IReadOnlyList<Literal> ChangesSetAside(ContentHash id) => new SetAsideChanges(_journal, id).All;

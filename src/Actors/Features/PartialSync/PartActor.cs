@@ -15,11 +15,12 @@ using Hhs.Protocols.Sync;
 namespace Hhs.Actors.Objects;
 
 /// <summary>
-/// Actor of one partial copy: carries out the effects of its <see cref="PartMachine"/>. It syncs with peers itself, without a gossip actor.
+/// Actor of one partial copy, which holds only a selection of an object. Executes the effects of its <see cref="PartMachine"/>.
+/// Unlike the actor of a full copy, it syncs with peers itself and has no child actor for that.
 /// </summary>
 /// <remarks>
-/// Phases: Finding (peers are asked for the create entry), Taking (waiting for a trusted snapshot), Standing (the copy is usable), and optionally Whole
-/// (a full copy has taken over). Calls wait for the snapshot, and are refused after the fetch timeout.
+/// Phases: Finding (peers are asked for the object's first entry), Taking (waiting for a trusted snapshot), Standing (the copy is usable),
+/// and optionally Whole (a full copy has taken over). Calls wait for the snapshot, and are refused after the fetch timeout.
 /// </remarks>
 internal sealed class PartActor : HandlerActor, IWithTimers
 {
@@ -85,7 +86,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     {
         Receive<MeshProtocol.PeerJoined>(joined =>
         {
-            if (_fullCopy is null) Advance(_peers.Add(joined, Now));   // Otherwise the full copy is about to take over the topic.
+            // Once a full copy is being fetched, new peers are ignored here, because the full copy's actor will sync with them.
+            if (_fullCopy is null) Advance(_peers.Add(joined, Now));
         });
         Receive<MeshProtocol.PeerLeft>(left =>
         {
@@ -114,7 +116,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
             if (_observed.CatchUp(grew)) _machine.DependenciesChanged();
         });
         Receive<ObjectProtocol.FollowLost>(_ => _observed.Follow(_id, Context.Parent));
-        // A passivated partial copy would not be kept up to date.
+        // Decline passivation, because a partial copy receives updates only while its actor runs.
         Receive<ObjectActor.Passivate>(_ => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id)));
         Receive<ObjectActor.EndUnknown>(_ => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id)));
         Receive<Terminated>(gone => _machine.RemoveCaller(gone.ActorRef));
@@ -144,7 +146,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         {
             case ObjectEffect.Answer(IActorRef to, var message): to.Tell(message); break;
             case ObjectEffect.RetryWaiting: AskAgain(); break;
-            case ObjectEffect.GiveUp: Context.Parent.Tell(new ObjectsProtocol.DropPart(_id)); break;   // The partial copy can never arrive.
+            // The requested partial copy can never arrive, so have the parent drop it.
+            case ObjectEffect.GiveUp: Context.Parent.Tell(new ObjectsProtocol.DropPart(_id)); break;
             case ObjectEffect.RefuseSoon(IActorRef to, var refusal): ObjectServices.RefuseSoon(Context, to, refusal); break;
             case ObjectEffect.Fetch: Timers.StartSingleTimer(nameof(GiveUp), GiveUp.Instance, _services.Settings.FetchTimeout); break;
             case ObjectEffect.SnapshotChanged:
@@ -166,7 +169,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
             case SyncEffect.CancelTimer(var timer): Timers.Cancel(timer); break;
             case SyncEffect.Issue(var warning): _log.Warning("Partial copy of object {0}: {1}", _id, warning); break;
             case SyncEffect.Misbehaved misbehaved: _peers.Charge(misbehaved); break;
-            // Peers sync with the full copy now, so partial sync messages are dropped. Local writes are still sent.
+            // Drop outgoing messages of the partial sync protocol once a full copy is syncing with the peers.
+            // Other messages, which carry local writes, are still sent.
             case SyncEffect.Send(_, var message) when _fullCopy is not null && PartMessage.IsPartMessage(message.Span): break;
             case SyncEffect.Send(var peer, var message): _peers.Send(peer, message); break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
@@ -190,7 +194,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         foreach (var (question, caller) in _machine.TakeWaiting()) Self.Tell(question, (IActorRef)caller);
     }
 
-    // Adds up the sync progress of the partial copy and of the objects that it refers to. Referenced objects are always full copies.
+    // Adds up the sync progress of the partial copy and of the other objects that it refers to. This node always holds those other objects in full.
     private static async Task<SyncProgress> ProgressAsync(SyncProgress part, IActorRef registry, ContentHash[] observed)
     {
         var requests = observed.Select(id => registry.Ask(new ObjectsProtocol.ToObject(id, ObjectProtocol.GetProgress.Instance), ReplyTimeout)).ToArray();
@@ -222,14 +226,16 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         }
     }
 
-    // Hand-over to a full copy, if the object was joined from a snapshot. The partial copy serves reads and writes meanwhile.
-    // A child ObjectActor takes the topic, and fetches and validates the log. When the child has the snapshot's version, its state is compared with
-    // the snapshot. The child then takes over the local writes and the subscribers, and this actor forwards every later message to it.
+    // Starts to replace this partial copy, which was opened from a snapshot, with a full copy.
+    // The partial copy serves reads and writes meanwhile. A child ObjectActor fetches and validates the object's history.
+    // Once the child has reached the snapshot's version, its state is compared with the snapshot.
+    // The child then takes over the local writes and the subscribers, and this actor forwards every later message to the child.
 
     private void FetchFullCopy()
     {
         if (_fullCopy is not null) return;
-        // Tell the peers that this node no longer holds a partial copy, because they request no entries from such a node.
+        // Tell the peers that this node no longer holds a partial copy.
+        // Peers never request entries from the holder of a partial copy, but they must do so from the full copy.
         var message = new JsonBuffer();
         new PartMessage.Stands(Position.Empty).Write(message);
         foreach (var peer in _peers.All) _peers.Send(peer, message.Written.ToArray());
@@ -244,12 +250,14 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         Receive<PollResult>(OnPolled);
         Receive<TakenOver>(OnTakenOver);
         Receive<TakeOverFailed>(OnTakeOverFailed);
-        // The child sends its messages for the registry to this actor. Forward them, except the messages about passivation and stopping.
+        // The child actor of the full copy treats this actor as the object registry.
+        // Forward its messages to the real registry, but drop those about passivation and stopping.
         Receive<ObjectsProtocol.StaysAwake>(_ => { });
         Receive<ObjectsProtocol.GaveUp>(_ => { });
         Receive<ObjectsProtocol.Follow>(Context.Parent.Forward);
         Receive<ObjectsProtocol.Contradicted>(Context.Parent.Forward);
-        Receive<Terminated>(_ => Context.Stop(Self), gone => gone.ActorRef.Equals(_fullCopy));   // The next call loads the object from the store again.
+        // Stop if the full copy's actor has stopped. The next call reloads the object from the store.
+        Receive<Terminated>(_ => Context.Stop(Self), gone => gone.ActorRef.Equals(_fullCopy));
     }
 
     private void SchedulePoll() => Timers.StartSingleTimer(nameof(PollFullCopy), PollFullCopy.Instance, PollInterval);
@@ -272,12 +280,13 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         }
         _isSnapshotVerified = root == _part.Base!.Root;
         if (!_isSnapshotVerified && !_hasReportedFalseSnapshot) ReportFalseSnapshot(root);
-        // The full copy now lacks only the local writes since the snapshot. New writes are held until it has taken over.
+        // The full copy has caught up, and lacks only the local writes made on the partial copy. Pause new writes while those are transferred to it.
         _machine.AreWritesPaused = true;
         TakeOverAsync(_fullCopy!, [.. _part.UnconfirmedWrites], _isSnapshotVerified).PipeTo(Self, failure: cause => new TakeOverFailed(cause.Message));
     }
 
-    // An object replies Applied even if it accepted only some of the entries, so the store is checked for each entry.
+    // Transfers the local writes (`own`) to the full copy, and collects those that it refuses.
+    // The full copy replies Applied even if it accepted only some entries, so each entry is then looked up in the store.
     private async Task<object> TakeOverAsync(IActorRef fullCopy, Entry[] own, bool isProven)
     {
         if (own.Length > 0) await fullCopy.Ask(new ObjectProtocol.Take(own), ReplyTimeout).ConfigureAwait(false);
@@ -305,7 +314,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     private void OnTakenOver(TakenOver taken)
     {
         _machine.AreWritesPaused = false;
-        // Changes that were based on a false snapshot may be invalid in the true state. They are set aside in the store, and logged.
+        // If the peer's snapshot did not match the real history, the full copy may refuse local changes that built on it.
+        // Save those changes separately for the user, and log a warning.
         if (taken.Refused.Count > 0)
         {
             new SetAsideChanges(_services.Journal, _id).Store(taken.Refused.Select(entry => entry.Payload));
@@ -366,7 +376,9 @@ internal sealed class PartActor : HandlerActor, IWithTimers
 
     private sealed record PollResult(ObjectProtocol.Status? Status, SyncProgress Progress, ContentHash? Root);
 
-    /// <summary>The full copy has stored all local writes, except the refused entries.</summary>
+    /// <summary>
+    /// Reports that the full copy has stored the local writes that were made on the partial copy, except for the entries in <paramref name="Refused"/>.
+    /// </summary>
     private sealed record TakenOver(IReadOnlyList<Entry> Refused, Reject Why);
 
     private sealed record TakeOverFailed(string Why);

@@ -8,9 +8,12 @@ using Hhs.Protocols.Presence;
 namespace Hhs.Actors.Mesh;
 
 /// <summary>
-/// Presence actor of a node, which executes the effects of its <see cref="PresenceMachine"/>. The mesh starts it when presence is first used.
+/// Tracks presence (who is currently online in an object) for a node, by executing the effects of a <see cref="PresenceMachine"/>.
+/// The connection manager starts this actor when presence is first used.
 /// </summary>
-/// <remarks>The machine's links are the session actors. This actor sends no messages to objects, so presence never reactivates a passivated object.</remarks>
+/// <remarks>
+/// The machine identifies each connection by its session actor. This actor sends no messages to objects, so presence never reactivates a passivated object.
+/// </remarks>
 internal sealed class PresenceActor : HandlerActor, IWithTimers
 {
     private readonly PresenceMachine _machine;
@@ -34,12 +37,14 @@ internal sealed class PresenceActor : HandlerActor, IWithTimers
     }
 
     /// <summary>
-    /// Base type of the messages from sessions. They are sent through the mesh, which forwards them and starts the presence actor if necessary.
+    /// Base type of the messages from sessions to the presence actor.
+    /// They travel through the mesh (the connection manager), which starts that actor if necessary.
     /// </summary>
     public abstract record FromSession;
 
     /// <summary>
-    /// A received presence frame. It counts against the connection's receive window until the callback is called, which bounds this actor's mailbox.
+    /// A presence frame received from a peer. Its bytes count against the connection's receive window until <paramref name="Release"/> is
+    /// called. This backpressure limits the size of the presence actor's mailbox.
     /// </summary>
     public sealed record PresenceFrameReceived(PresenceFrame Frame, Action Release) : FromSession;
 
@@ -47,7 +52,7 @@ internal sealed class PresenceActor : HandlerActor, IWithTimers
 
     public sealed record Left(ContentHash Object) : FromSession;
 
-    /// <summary>Notifies the mesh that an object has started or stopped using presence.</summary>
+    /// <summary>Tells the mesh (the connection manager) that this node has started or stopped tracking who is online in an object.</summary>
     public sealed record PresenceTopicChanged(ContentHash Object, bool IsOpen);
 
     private sealed record Tick;

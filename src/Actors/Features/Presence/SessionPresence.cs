@@ -5,27 +5,38 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Presence state of one session. Reports the peer's joins, frames and departures to the <see cref="PresenceActor"/>.</summary>
-/// <remarks>Only the session's actor may call this class. Messages travel through the mesh, which starts the presence actor on first use.</remarks>
+/// <summary>
+/// Connects one session to the <see cref="PresenceActor"/>, which tracks who is online in each object.
+/// Reports when the peer starts or stops syncing an object, and forwards the peer's presence frames.
+/// </summary>
+/// <remarks>
+/// Only the session's actor may call this class. Messages travel through the mesh (the connection manager), which starts the presence actor on first use.
+/// </remarks>
 /// <param name="setup">The setup of the session, which names its mesh and its connection.</param>
 /// <param name="session">The protocol state of the session.</param>
 /// <param name="sessionActor">The sender of each message, by which the presence actor identifies the session.</param>
 internal sealed class SessionPresence(SessionSetup setup, PeerSession session, IActorRef sessionActor)
 {
-    // The topics for which this node uses presence. Null if presence has never been used.
+    // The ids of the objects for which this node tracks presence (who is online). Null if presence has never been used.
     private ImmutableHashSet<string>? _topics = setup.PresenceTopics;
 
-    // The objects for which the presence actor may know this session, and so must be notified when the peer leaves.
+    // The objects for which this session has sent a message to the presence actor. That actor must be told when the peer stops syncing any of them.
     private HashSet<ContentHash>? _reported;
 
-    /// <summary>Replaces the set of topics that use presence, and joins the changed topic if the session syncs it.</summary>
+    /// <summary>
+    /// Replaces the set of objects for which this node tracks presence (who is online).
+    /// If the peer already syncs the object <paramref name="changed"/> and it is in the set, the presence actor is told so.
+    /// </summary>
     public void TopicsChanged(ImmutableHashSet<string> topics, string changed)
     {
         _topics = topics;
         if (session.Topics.IsJoined(changed)) Join(changed);
     }
 
-    /// <summary>Reports that the peer has joined a topic, if the topic uses presence and the peer supports presence.</summary>
+    /// <summary>
+    /// Tells the presence actor that the peer has started to sync an object.
+    /// Does nothing unless this node tracks presence for the object and the peer supports presence.
+    /// </summary>
     public void Join(string topic)
     {
         if (_topics?.Contains(topic) != true || !session.Abilities.TakesPresence) return;
@@ -42,7 +53,9 @@ internal sealed class SessionPresence(SessionSetup setup, PeerSession session, I
         setup.Mesh.Tell(new PresenceActor.PresenceFrameReceived(received.Frame, () => connection.Consumed(received.FrameBytes)), sessionActor);
     }
 
-    /// <summary>Reports that the peer has left a topic, if the presence actor may know the session for that topic.</summary>
+    /// <summary>
+    /// Tells the presence actor that the peer has stopped syncing an object. Does nothing if this session never sent that actor a message about the object.
+    /// </summary>
     public void Leave(string topic)
     {
         if (_reported is null) return;
@@ -50,7 +63,7 @@ internal sealed class SessionPresence(SessionSetup setup, PeerSession session, I
         if (_reported.Remove(id)) setup.Mesh.Tell(new PresenceActor.Left(id), sessionActor);
     }
 
-    /// <summary>Reports that the peer has left every topic. Called when the session ends.</summary>
+    /// <summary>Tells the presence actor that the peer has stopped syncing all objects. Called when the session ends.</summary>
     public void LeaveAll()
     {
         if (_reported is null) return;

@@ -5,7 +5,9 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Opens one object for the relay, which fetches it from peers if necessary, and reports the result to the relay.</summary>
+/// <summary>
+/// Opens one object that the relay is to host, and reports the result to the relay. Opening fetches the object from peers if it is not stored yet.
+/// </summary>
 internal sealed class FetchActor : HandlerActor
 {
     public static Props Props(ContentHash id, IActorRef objects, TimeSpan timeout) => Akka.Actor.Props.Create(() => new FetchActor(id, objects, timeout));
@@ -14,7 +16,7 @@ internal sealed class FetchActor : HandlerActor
     {
         ActorNote.Begin(Context, "fetches an object that is to be hosted");
         objects.Tell(new ObjectsProtocol.Open(id));
-        SetReceiveTimeout(timeout);   // The timeout is needed because an object registry that has restarted never replies.
+        SetReceiveTimeout(timeout);   // If the object registry restarts, it loses the request and never replies. The timeout covers that case.
         Receive<ObjectProtocol.Status>(_ => End(id, true));
         Receive<ObjectProtocol.Refused>(_ => End(id, false));
         Receive<ReceiveTimeout>(_ => End(id, false));

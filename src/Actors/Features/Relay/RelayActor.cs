@@ -18,16 +18,19 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Relay that hosts the objects that peers ask for. Executes the decisions of its <see cref="RelayBook"/>, and saves them across restarts.</summary>
+/// <summary>
+/// Relay that stores and serves (hosts) objects at the request of peers.
+/// <see cref="RelayBook"/> decides what to host, and this actor executes and persists the decisions.
+/// </summary>
 /// <remarks>
 /// <para>There is one relay actor, even in a cluster.
-/// Each node has a desk (<see cref="RelayDeskActor"/>), which connects the relay to that node's sessions, mesh and discovery.</para>
-/// <para>A request counts toward the quotas immediately, and then waits in a queue until the object is fetched from the requesting peer.
-/// The owner's record is written before the object, so that every stored object has an owner.
-/// Hosted topics are passive: peers find the relay, and the relay does not search for peers.</para>
+/// On each node, a <see cref="RelayDeskActor"/> connects it to that node's sessions and peer discovery.</para>
+/// <para>A request counts toward the quotas immediately, and then waits in a queue until the object is fetched from the requesting peer,
+/// its owner. The owner is saved before the object, so that every stored object has an owner.
+/// The relay does not search for peers of hosted objects: peers find the relay.</para>
 /// <para>An object is dropped when it has not been used for the retention period.
-/// A user's home object is retained longer while there is free space.
-/// It becomes unused exactly when all devices are lost, and then the recovery phrase depends on it.</para>
+/// A home object (a user's private list of devices and objects) is retained longer while there is free space.
+/// The reason is that it falls out of use when the user loses all devices, which is exactly when recovery needs it.</para>
 /// <para>An object that exceeds a quota is no longer synced.
 /// Entries that were already in flight are still stored, up to sync.pending-payload-bytes-max.</para>
 /// </remarks>
@@ -40,7 +43,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     private readonly RecentRefusals _refusals = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly long _incarnation = Stopwatch.GetTimestamp();
-    private readonly Dictionary<IActorRef, long> _desks = [];   // Maps each desk to the number of changes that had been sent at its last Hello.
+    // The RelayDeskActor of each node, with the number of hosting changes that this relay had sent when that actor's last heartbeat (Hello) arrived.
+    private readonly Dictionary<IActorRef, long> _desks = [];
     private readonly Dictionary<ContentHash, Fetch> _fetches = [];
     private readonly Dictionary<ContentHash, Dictionary<IActorRef, int>> _users = [];
     private readonly Dictionary<ContentHash, long> _dropping = [];   // Maps each object that is being dropped to the timestamp of the drop request.
@@ -63,7 +67,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         {
             _book.Restore(hosted);
             _savedLastUse[hosted.Id] = hosted.LastUsed;
-            if (hosted.Bytes == 0) EnqueueFetch(hosted.Id, hosted.Owner, null);   // The fetch was unfinished when the relay stopped, and may still be running.
+            // A hosted object with no stored bytes was still being fetched when the relay actor stopped.
+            // Queue its fetch again, although the old one may still be running.
+            if (hosted.Bytes == 0) EnqueueFetch(hosted.Id, hosted.Owner, null);
         }
         Receive<RelayDeskProtocol.Hello>(OnHello);
         Receive<RelayDeskProtocol.Asked>(OnAsked);
@@ -104,13 +110,16 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     /// <summary>Returns the keys that may have objects hosted, or null if every key may.</summary>
     public static ImmutableHashSet<KeyId>? Allowed(RelaySettings settings) => settings.Allow.Count == 0 ? null : [.. settings.Allow];
 
-    /// <summary>Returns the initial topic mode of a hosted object, which applies until the relay sends another mode.</summary>
+    /// <summary>
+    /// Returns the mode with which a hosted object starts: served to peers (Passive), or hidden from them (Dormant) if it is too large.
+    /// The relay may change the mode later.
+    /// </summary>
     public static TopicMode ModeOf(HostedObject hosted, RelaySettings settings) =>
         RelayBook.IsTooLarge(hosted, settings.Quotas) ? TopicMode.Dormant : TopicMode.Passive;
 
     /// <summary>
-    /// Returns the allow list for a hosted object, or null to leave its allow list unchanged.
-    /// A list that the operator has set with 'hhs offer' takes precedence.
+    /// Returns the message that restricts a hosted object to the relay's allowed keys.
+    /// Returns null if the relay serves every peer, or if the operator has set an allow list for the object with 'hhs offer'.
     /// </summary>
     public static MeshProtocol.SetPolicy? PolicyOf(ContentHash id, IJournal journal, RelaySettings settings) =>
         !settings.IsPrivate || journal.TryGetSetting(StoreKeys.Audience + id, out _) ? null : new(id, new(Allowed(settings)));
@@ -136,7 +145,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             sentChanges = long.MaxValue;
         }
         Sender.Tell(new RelayDeskProtocol.Welcome(_incarnation));
-        // Changes that were sent before the desk's previous Hello have either arrived by now or are lost. If any are missing, send the full list.
+        // Send the full list of hosted objects if the sender is new or has missed a change.
+        // Only changes sent before its previous heartbeat count as missed, because later ones may still be in transit.
         if (hello.Known < sentChanges)
         {
             var modes = _book.Hosted
@@ -169,7 +179,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         StartFetches();
     }
 
-    // A dependency of a hosted object counts toward the quota of the same owner. Otherwise nested references could bypass the quotas.
+    // Handles a hosted object's request for another object that it depends on.
+    // The dependency counts toward the quota of the hosted object's owner. Otherwise an owner could bypass the quotas through chains of references.
     private void OnFollow(RelayDeskProtocol.Follow follow)
     {
         bool isHostedAlready = _book.Find(follow.Id) is not null && !_fetches.ContainsKey(follow.Id);
@@ -183,7 +194,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         StartFetches();
     }
 
-    // Returns whether the object is the operator's own: stored on this node, but not hosted for a peer.
+    // Returns whether the object belongs to the relay's operator. That is the case if it is stored on this node but not hosted for a peer.
     private bool IsOperatorObject(ContentHash id) => _book.Find(id) is null && !_dropping.ContainsKey(id) && _setup.Journal.BytesOf(id) > 0;
 
     private Fetch? TryRequest(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
@@ -228,7 +239,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             PublishMode(id, TopicMode.Passive);
             Context.ActorOf(FetchActor.Props(id, _objects, _setup.FetchTimeout + ReplyTimeout));
             foreach (var follower in fetch.Followers) _objects.Tell(new ObjectsProtocol.Follow(id), follower);
-            // Peers that have an object also have its dependencies, so ask those peers.
+            // This object is a dependency of the hosted object `by`. Request it from the peers that sync `by`, because they also have its dependencies.
             if (fetch.By is { } by) SendToDesks(new RelayDeskProtocol.Wanted(id, by));
         }
     }
@@ -243,7 +254,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             RelayMetrics.Requested("accepted");
             OnGrew(ended.Id, _setup.Journal.BytesOf(ended.Id));
         }
-        else if (_setup.Journal.BytesOf(ended.Id) == 0)   // If it has bytes, the object is stored, and only its activation failed.
+        // Forget the object only if nothing of it is stored. With stored bytes, the fetch succeeded and only starting its actor failed.
+        else if (_setup.Journal.BytesOf(ended.Id) == 0)
         {
             RelayMetrics.Requested("missing");
             _book.Forget(ended.Id);
@@ -272,7 +284,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnUsers(RelayDeskProtocol.Users users)
     {
-        if (!_desks.ContainsKey(Sender)) return;   // An unknown desk is not watched, so its counts would never be removed.
+        // Ignore peer counts from a node that has not sent Hello yet.
+        // The relay does not watch that sender for termination, so its counts would never be removed.
+        if (!_desks.ContainsKey(Sender)) return;
         if (users.IsAll)
         {
             var usedBefore = _users.Where(u => u.Value.ContainsKey(Sender)).Select(u => u.Key);
@@ -292,7 +306,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         CheckDeclined(id);
     }
 
-    // A pending fetch counts as one user.
+    // Updates the number of users of a hosted object: the peers that sync it, plus one while it is being fetched.
     private void CountUsers(ContentHash id)
     {
         int peers = _users.TryGetValue(id, out var users) ? users.Values.Sum() : 0;
@@ -326,7 +340,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             OnSweep();
             var homes = _book.FreeCapacityFor(id, Now);
             foreach (var home in homes) Drop(home);
-            if (homes.Count > 0) OnSweep();   // The second sweep resumes the objects that fit now.
+            if (homes.Count > 0) OnSweep();   // Objects were dropped, so sweep again. That resumes the stopped objects that now fit their quota.
             return _book.Find(id) is { Stopped: null };
         }
     }
@@ -342,7 +356,7 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
     {
         var now = Now;
         foreach (var id in _users.Keys) _book.Used(id, now);
-        // Attachments of the operator's own objects are always in use.
+        // Mark the attachments of the relay operator's own objects as used now, so that they never expire.
         foreach (var own in new AttachmentRecords(_setup.Journal).All()) _book.Used(own.Id, now);
         foreach (var id in _book.Due(now))
         {
@@ -351,7 +365,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         }
         foreach (var id in _book.Resume()) PublishMode(id, TopicMode.Passive);
         foreach (var hosted in _book.Hosted) CheckDeclined(hosted.Id);
-        // Repeat drop requests that got no reply, because the object's node may have failed. Skip objects that a peer has requested again in the meantime.
+        // Repeat drop requests that got no reply, because the cluster node that ran the object may have failed.
+        // Skip objects that a peer has asked the relay to host again.
         var unanswered = _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropRetryDelay).ToArray();
         foreach (var (id, _) in unanswered) RequestDrop(id);
         foreach (var hosted in _book.Hosted) SaveLastUse(hosted.Id);
@@ -359,7 +374,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         StartAttachmentScan(now);
     }
 
-    // Saves the time of last use. Each save writes to disk, so small advances are skipped: the book's slack extends the retention to cover them.
+    // Saves the time when a hosted object was last used. To limit disk writes, it skips the save if the time has advanced only a little.
+    // The saved time can therefore lag, and RelayBook.RetentionGrace extends the retention period to make up for that.
     private void SaveLastUse(ContentHash id)
     {
         if (_book.Find(id) is not { } hosted || !_savedLastUse.TryGetValue(id, out var at) || hosted.LastUsed - at <= _book.RetentionGrace / 2) return;
@@ -381,7 +397,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
         _log.Info("Object {0} is dropped: nobody has used it for {1}", id, _setup.Settings.Quotas.Retain);
     }
 
-    // Drops an object on request. An object that is being fetched stays, because a peer has just asked for it.
+    // Handles a request to stop hosting an object. The request is ignored while the object is being fetched, because a peer has just asked
+    // the relay to host it.
     private void OnDrop(ContentHash id)
     {
         if (_book.Find(id) is null || _fetches.ContainsKey(id)) return;
@@ -400,8 +417,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnDropped(ContentHash id)
     {
-        if (!_dropping.Remove(id)) return;   // This is a duplicate reply.
-        if (_book.Find(id) is null) Release(id);   // If the book has the object, a peer has requested it again in the meantime.
+        if (!_dropping.Remove(id)) return;   // Ignore a second confirmation of the same drop.
+        // Remove the hosting record, unless a peer has asked the relay to host the object again since the drop began.
+        if (_book.Find(id) is null) Release(id);
         Context.System.EventStream.Publish(new RelayProtocol.Dropped(id));
     }
 
@@ -414,8 +432,9 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     // Attachments
 
-    // A device that syncs only briefly may not renew its attachments.
-    // So before attachments expire, scan the marked objects, and count each object's last use as a use of the attachments that it refers to.
+    // Before expired attachments are dropped, starts a scan of the objects that may refer to attachments.
+    // Each object's last use then counts as a use of its attachments.
+    // This is needed because a device that connects only briefly may sync an object without touching its attachments, which would then expire.
     private void StartAttachmentScan(DateTimeOffset now)
     {
         if (_objectsToScan is not null || (now - _book.ReferencesScannedAt).Duration() <= _book.RetentionGrace || !_book.HasExpiredAttachments(now)) return;
@@ -439,15 +458,17 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private void OnAttachmentsScanned(AttachmentsScanned scanned)
     {
-        var by = _book.Find(scanned.By);   // Null for the operator's own objects, which are always in use.
-        // If the object did not reply, assume that it refers to all attachments of its owner. It must not extend the retention of other owners' attachments.
+        // The hosting state of the scanned object. Null if the object belongs to the relay's operator, and then it counts as in use now.
+        var by = _book.Find(scanned.By);
+        // If the scanned object did not reply, assume that it refers to every attachment of the same owner.
+        // Attachments of other owners are left out, so that an unresponsive object cannot keep them from expiring.
         var ids = scanned.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
         foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, by?.LastUsed ?? scanned.StartedAt);
         ScanNextObject(scanned.StartedAt);
     }
 
-    // An attachment that exceeds a quota is stopped first, so that its peers learn the reason.
-    // It is dropped once they have left, because an incomplete attachment is useless.
+    // Stops syncing an attachment that exceeds a quota, and keeps it for now, so that the peers which sync it are told the reason.
+    // Once those peers have left, the incomplete attachment is useless and is dropped.
     private void Decline(HostedObject attachment, RelayStop quota)
     {
         _refusals.Add(new(attachment.Owner, quota == RelayStop.KeyBytes ? RelayLimit.BytesPerKey : RelayLimit.Bytes, Now));
@@ -459,7 +480,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
 
     private bool IsDeclined(ContentHash id) => _book.Find(id) is { Pieces: not null, Stopped: not null, Users: 0 };
 
-    // Requests the status of a declined attachment that has no users left. If no reply arrives, the next sweep asks again.
+    // If an attachment was stopped for exceeding a quota and no peer syncs it any more, asks how much of it is stored.
+    // The reply decides whether it is dropped. Without a reply, the next periodic sweep asks again.
     private void CheckDeclined(ContentHash id)
     {
         if (!IsDeclined(id)) return;
@@ -467,8 +489,8 @@ internal sealed class RelayActor : HandlerActor, IWithTimers
             .PipeTo(Self, success: answer => new DeclinedStatus(id, (answer as ObjectProtocol.Status)?.Entries ?? 0), failure: _ => new DeclinedStatus(id, 0));
     }
 
-    // The whole attachment may have arrived before the stop took effect.
-    // Then keep it, because its sender may have received a confirmation and may rely on this copy.
+    // Drops an attachment that was stopped for exceeding a quota, unless all of it had arrived before the stop took effect.
+    // A complete attachment is kept, because its sender may have received a confirmation and may rely on this copy.
     private void OnDeclinedStatus(DeclinedStatus status)
     {
         if (status.Entries == 0 || !IsDeclined(status.Id)) return;
@@ -498,6 +520,6 @@ internal sealed record RelaySetup(
     IJournal Journal, IActorRef JournalActor, IActorRef Mesh, IActorRef Discovery, RelaySettings Settings, TimeSpan FetchTimeout, TimeProvider Clock,
     IReadOnlyList<HostedObject> Hosted, ISingletonHost Singletons)
 {
-    /// <summary>See <see cref="RelayAccess.Stopped"/>.</summary>
+    /// <summary>The ids of the hosted objects that have exceeded a quota. See <see cref="RelayAccess.Stopped"/>.</summary>
     public ConcurrentDictionary<string, bool> Stopped { get; } = new(StringComparer.Ordinal);
 }

@@ -12,16 +12,16 @@ using Hhs.Protocols;
 namespace Hhs.Actors.Relay;
 
 /// <summary>
-/// A node's local agent for the relay singleton, called its desk.
-/// Forwards the sessions' hosting requests to the relay, and counts the peers that sync each object.
+/// A node's local agent, called its desk, for the cluster's single relay actor.
+/// Forwards peers' requests to host an object to the relay, and counts the peers that sync each object.
 /// </summary>
 /// <remarks>
-/// <para>The desk applies the relay's decisions to the node's mesh and discovery.</para>
-/// <para>Objects open their topics through the desk, so that no topic opens before its allow list is known.
-/// The relay's notification may be late or lost. So the desk reads the hosting record from the store, where the record is written before
-/// the object.</para>
-/// <para>The relay may run in another process, and may restart. The desk then sends its state again.
-/// Likewise, the relay sends its full list to a desk that has missed a change.</para>
+/// <para>The desk applies the relay's decisions to the node's connection manager and peer discovery.</para>
+/// <para>Objects register for syncing through the desk, so that none is synced before its allow list is known.
+/// The relay's notice that it hosts an object may be late or lost.
+/// So the desk also checks the store, where the relay writes a hosting record before the object itself.</para>
+/// <para>The relay may run in another process. If it restarts, the desk sends it the peer counts and pending requests again.
+/// If the desk misses a change, the relay sends it the full list of hosted objects.</para>
 /// </remarks>
 internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 {
@@ -31,8 +31,10 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private readonly Dictionary<ContentHash, Dictionary<PeerId, IActorRef>> _users = [];
     private readonly Dictionary<(ContentHash Id, KeyId Key), PendingHostRequest> _pendingRequests = [];
     private readonly HashSet<IActorRef> _listRequesters = [];   // The actors that wait for the list of hosted objects.
-    private readonly HashSet<ContentHash> _unreportedUses = [];   // The objects that were used while no relay was known.
-    private IActorRef _relayProxy = ActorRefs.Nobody;   // The reference through which Hello reaches the relay singleton.
+    // The hosted objects that peers synced while this node had no contact with the relay actor. They are reported once there is contact.
+    private readonly HashSet<ContentHash> _unreportedUses = [];
+    // The singleton proxy through which heartbeats (Hello) reach the relay actor, on whichever node it runs.
+    private IActorRef _relayProxy = ActorRefs.Nobody;
     private IActorRef? _relay;
     private long _incarnation, _lastChangeNumber;
     private TimeSpan _usersReportedAt;
@@ -55,7 +57,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.OpenTopics>(OnOpen);
         Receive<MeshProtocol.CloseTopic>(_setup.Mesh.Forward);
         Receive<MeshProtocol.AskRelay>(OnAsk);
-        // If no relay is known yet, the sender retries later.
+        // Until this node has contact with the relay actor, the request is dropped. The sender repeats it later.
         Receive<ObjectsProtocol.Follow>(follow => _relay?.Tell(new RelayDeskProtocol.Follow(follow.Id, follow.By!.Value), Sender));
         Receive<RelayProtocol.GetHosted>(get =>
         {
@@ -170,7 +172,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private void OnHosts(RelayDeskProtocol.Hosts hosts)
     {
         if (!Sender.Equals(_relay)) return;   // Ignore messages from a relay that has been replaced.
-        // After a gap, the count stays behind, so that a later Hello makes the relay send its full list.
+        // Advance the number only if no change was missed.
+        // Otherwise the next heartbeats (Hello) carry the old number, which makes the relay send the full list of hosted objects.
         if (hosts.Number == _lastChangeNumber + 1) _lastChangeNumber++;
         if (hosts.Mode == TopicMode.Active) Release(hosts.Id);
         else Host(hosts.Id, hosts.Mode);
@@ -197,7 +200,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 
     private void Release(ContentHash id)
     {
-        // If a record exists, the object is hosted again, and that notification is still on its way.
+        // Do not release an object that has a hosting record in the store.
+        // The relay has begun to host it again, and its message about that has not arrived yet.
         if (!_hosted.ContainsKey(id) || RelayRecord.Exists(_setup.Journal, id)) return;
         _hosted.Remove(id);
         UpdateStopped(id, TopicMode.Active);
@@ -205,7 +209,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         if (!_setup.Journal.TryGetSetting(StoreKeys.Audience + id, out _)) _setup.Mesh.Tell(new MeshProtocol.SetPolicy(id, TopicPolicy.Everyone));
     }
 
-    // Record the stop before the topic closes, so that sessions can send their peers the reason.
+    // Updates the shared set of objects that are stopped for exceeding a quota.
+    // Call this before their syncing ends, because sessions read the set to tell their peers the reason.
     private void UpdateStopped(ContentHash id, TopicMode mode)
     {
         if (mode == TopicMode.Dormant) _setup.Stopped[id.ToString()] = true;

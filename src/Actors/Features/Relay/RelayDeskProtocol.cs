@@ -7,15 +7,18 @@ using Hhs.Protocols.Relay;
 namespace Hhs.Actors.Relay;
 
 /// <summary>
-/// Messages between the relay singleton and the <see cref="RelayDeskActor"/> of each node.
-/// They also exchange <see cref="RelayProtocol.GetHosted"/> and its reply.
+/// Messages between the cluster's single relay actor and its agent on each node, the <see cref="RelayDeskActor"/>.
+/// The two also exchange <see cref="RelayProtocol.GetHosted"/> and its reply.
 /// </summary>
 internal static class RelayDeskProtocol
 {
-    // From a desk to the relay
+    // Messages from a node's RelayDeskActor to the relay actor
 
-    /// <summary>Heartbeat of a desk, with the number of the last change that the desk has received without a gap.</summary>
-    /// <remarks>The reply is <see cref="Welcome"/>, followed by <see cref="Hosting"/> if the desk is new or has missed a change.</remarks>
+    /// <summary>
+    /// Heartbeat from a node's <c>RelayDeskActor</c> to the relay.
+    /// The relay numbers its hosting changes, and the node has received all of them up to <paramref name="Known"/>.
+    /// </summary>
+    /// <remarks>The reply is <see cref="Welcome"/>, followed by <see cref="Hosting"/> if the sender is new or has missed a change.</remarks>
     internal sealed record Hello(long Known) : ISingletonMessage;
 
     /// <summary>
@@ -23,7 +26,7 @@ internal static class RelayDeskProtocol
     /// </summary>
     internal sealed record Asked(ContentHash Id, KeyId Key) : ISingletonMessage;
 
-    /// <summary>Requests a missing object that the object <c>By</c> depends on. The sender is the dependent object's actor.</summary>
+    /// <summary>Asks the relay to fetch the object <c>Id</c>, because the object <c>By</c> depends on it. The sender is the actor of <c>By</c>.</summary>
     internal sealed record Follow(ContentHash Id, ContentHash By) : ISingletonMessage;
 
     /// <summary>Reports the new total size of a hosted object, in bytes.</summary>
@@ -34,9 +37,12 @@ internal static class RelayDeskProtocol
     /// <param name="IsAll">True if the list is complete, so that all other objects have no peers on this node.</param>
     internal sealed record Users(IReadOnlyList<(ContentHash Id, int Count)> Counts, bool IsAll) : ISingletonMessage;
 
-    // From the relay to a desk
+    // Messages from the relay actor to a node's RelayDeskActor
 
-    /// <summary>Identifies the sender as the relay. A restarted relay has a different incarnation number.</summary>
+    /// <summary>
+    /// The relay's reply to a heartbeat, from which a node learns the relay's actor reference.
+    /// <paramref name="Incarnation"/> changes whenever the relay restarts.
+    /// </summary>
     internal sealed record Welcome(long Incarnation) : ISingletonMessage;
 
     /// <summary>
@@ -44,15 +50,21 @@ internal static class RelayDeskProtocol
     /// </summary>
     internal sealed record Answered(ContentHash Id, KeyId Key, RelayLimit? Limit = null) : ISingletonMessage;
 
-    /// <summary>Sets the topic mode of an object. <see cref="TopicMode.Active"/> means that the object is no longer hosted.</summary>
+    /// <summary>
+    /// Tells a node that the hosting of an object has changed.
+    /// Passive means hosted, Dormant means stopped by a quota, and <see cref="TopicMode.Active"/> means no longer hosted.
+    /// </summary>
     /// <param name="Id">The id of the object.</param>
-    /// <param name="Mode">The new mode of the object's topic.</param>
+    /// <param name="Mode">The new mode of the object.</param>
     /// <param name="Number">The sequence number of this change, starting at 1.</param>
     internal sealed record Hosts(ContentHash Id, TopicMode Mode, long Number) : ISingletonMessage;
 
     /// <summary>The full list of hosted objects, as of the change with the given sequence number.</summary>
     internal sealed record Hosting(IReadOnlyList<(ContentHash Id, TopicMode Mode)> Objects, long Number) : ISingletonMessage;
 
-    /// <summary>Asks the desk to request the object <c>Id</c> from the peers that sync the object <c>By</c>, which depends on it.</summary>
+    /// <summary>
+    /// Tells a node to request the object <c>Id</c> from the peers that sync the object <c>By</c>.
+    /// Those peers should have it, because <c>By</c> depends on <c>Id</c>.
+    /// </summary>
     internal sealed record Wanted(ContentHash Id, ContentHash By) : ISingletonMessage;
 }

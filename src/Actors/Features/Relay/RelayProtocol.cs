@@ -34,6 +34,6 @@ namespace Hhs.Actors.Relay;
     /// <summary>Stops hosting an object until a peer requests it again. Does nothing if the object is not hosted.</summary>
     internal sealed record Drop(ContentHash Id) : ISingletonMessage;
 
-    /// <summary>Starts the relay desk, and passes it the object registry.</summary>
+    /// <summary>Tells the node's <c>RelayDeskActor</c> to start the relay, and passes it the object registry.</summary>
     internal sealed record Begin(Akka.Actor.IActorRef Objects);
 }

@@ -18,7 +18,9 @@ public sealed record RelaySettings
     /// <summary>The limits of the blind relay.</summary>
     public DoorSettings Doors { get; init; } = new();
 
-    /// <summary>The key ids that may have objects hosted, sync hosted objects, and stand by at the blind relay. An empty list allows every key.</summary>
+    /// <summary>
+    /// The key ids that may have objects hosted, sync hosted objects, and receive connections through the blind relay. An empty list allows every key.
+    /// </summary>
     public IReadOnlyList<KeyId> Allow { get; init; } = [];
 
     /// <summary>

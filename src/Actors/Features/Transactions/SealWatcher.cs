@@ -5,17 +5,23 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Detects when the stored seals of a space begin to contradict each other. For other types of object it finds nothing.</summary>
+/// <summary>
+/// Detects when a space (a transactional group of objects) gets seals that contradict each other.
+/// A seal is a signed entry that makes the order of earlier transactions final.
+/// </summary>
 /// <remarks>
-/// A seal makes the order of a space's transactions final. Contradictions that are already stored when the watcher is created do not count as new,
-/// because they were reported when they were stored.
+/// Contradictions that exist when the watcher is created are not new, because they were reported when they were stored.
+/// For an object that is not a space, the watcher finds nothing.
 /// </remarks>
 internal sealed class SealWatcher(LocalObject local)
 {
     private IReadOnlyList<ContentHash> _known = ContradictingSealsOf(local);
 
-    /// <summary>Returns true if seals contradict each other, and they are not the same seals as at the previous check.</summary>
-    /// <param name="authority">The space's seal authority, which signed the seals.</param>
+    /// <summary>
+    /// Returns true if the space has seals (entries that make the transaction order final) that contradict each other, and this set of
+    /// seals has changed since the previous call.
+    /// </summary>
+    /// <param name="authority">The key that is entitled to sign the space's seals, and that signed these.</param>
     /// <param name="seals">The seals that contradict each other.</param>
     public bool TryFindNewContradiction([NotNullWhen(true)] out string? authority, out IReadOnlyList<ContentHash> seals)
     {

@@ -1,7 +1,13 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Refuses a store file of 0 bytes, which a full disk or a cloud folder can leave. SQLite would silently create a new store in it.</summary>
-/// <remarks>A crash during the creation of a store also leaves 0 bytes. So a marker file exists beside the store until the creation is complete.</remarks>
+/// <summary>
+/// Refuses to open a store file of 0 bytes, which means that a full disk or a cloud sync has destroyed the data.
+/// SQLite would silently create a new store in such a file.
+/// </summary>
+/// <remarks>
+/// A crash while a store is being created also leaves 0 bytes, but loses no data.
+/// To tell the two cases apart, a marker file exists beside the store until its creation is complete.
+/// </remarks>
 internal static class EmptyStoreGuard
 {
     /// <summary>Creates the marker file if the store does not exist yet. The caller holds the store's lock.</summary>
@@ -14,7 +20,7 @@ internal static class EmptyStoreGuard
         if (!file.Exists) IgnoreFileErrors(() => File.WriteAllBytes(path + NewSuffix, []));
     }
 
-    /// <summary>Deletes the marker file, because the store has been created.</summary>
+    /// <summary>Deletes the marker file that shows that the store is still being created. Call this once the store has opened.</summary>
     public static void AfterOpening(string path)
     {
         if (File.Exists(path + NewSuffix)) IgnoreFileErrors(() => File.Delete(path + NewSuffix));
@@ -28,10 +34,10 @@ internal static class EmptyStoreGuard
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // SQLite will run into the same error, and its message names the cause.
+            // Ignored: opening the store will hit the same file error, and SQLite's message names the cause.
         }
     }
 
-    /// <summary>The suffix of the marker file's name.</summary>
+    /// <summary>The suffix of the marker file that exists beside a store while the store is being created.</summary>
     internal const string NewSuffix = ".new";
 }

@@ -7,18 +7,19 @@ internal static class JournalFaults
 {
     internal static JournalException FromSqlite(int code, string detail, string path, Exception? inner)
     {
-        // A short read means that the file lacks a page that its header lists.
+        // Treat a short read as corruption: the file has fewer pages than its header says.
         if (code == raw.SQLITE_IOERR_SHORT_READ) code = raw.SQLITE_CORRUPT;
         int primary = code & 0xff;
         var fault = primary switch
         {
-            // SQLite reports an I/O error if the disk has no space for the files beside the store.
+            // Treat these I/O errors as a full disk. SQLite reports them when it has no space for its side files (-wal, -shm).
             raw.SQLITE_IOERR when code == raw.SQLITE_IOERR_SHMSIZE || IsFull(path) => JournalFault.Full,
             raw.SQLITE_BUSY or raw.SQLITE_LOCKED => JournalFault.Locked,
             raw.SQLITE_FULL => JournalFault.Full,
             raw.SQLITE_NOTADB => JournalFault.NotADatabase,
             raw.SQLITE_CANTOPEN or raw.SQLITE_READONLY or raw.SQLITE_PERM or raw.SQLITE_AUTH => JournalFault.Unwritable,
-            // The schema was checked at opening, so a missing table or a violated constraint means that the pages have changed since.
+            // These codes all count as corruption. The schema was valid at opening, so a missing table or a violated constraint means that
+            // the file was damaged since.
             raw.SQLITE_CORRUPT or raw.SQLITE_ERROR or raw.SQLITE_CONSTRAINT or raw.SQLITE_MISMATCH => JournalFault.Corrupt,
             _ => JournalFault.InputOutput,
         };
@@ -59,7 +60,8 @@ internal static class JournalFaults
     {
         try
         {
-            // Open the holder file, because closing the store's own file would release SQLite's locks on it.
+            // Test the disk with the small .holder file beside the store.
+            // Opening and closing the store's own file would release SQLite's locks on it.
             // Flush instead of reading, because a read could be served from the cache.
             using var holderFile = File.OpenHandle(path + StoreLock.HolderSuffix, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             FileFlush.Flush(holderFile, path);

@@ -1,8 +1,8 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Detects that a store is on a network drive.</summary>
+/// <summary>Detects that a store is on a network drive, so that the user can be warned.</summary>
 /// <remarks>
-/// Another machine can open such a store at the same time. Some file servers have no locks, and two writers damage the store.
+/// Another machine can open such a store at the same time, because some file servers do not support locks. Two writers then damage the store.
 /// These count as local: encrypted folders (gocryptfs), disks of other systems (ntfs-3g), and a virtual machine's host drives (9p of WSL, virtiofs).
 /// </remarks>
 internal static class NetworkDrive
@@ -23,7 +23,7 @@ internal static class NetworkDrive
         }
         catch (ArgumentException)
         {
-            return "UNC";   // DriveInfo rejects a UNC path, which names a server and a share.
+            return "UNC";   // DriveInfo throws for a UNC path (\\server\share), which is always a network location.
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

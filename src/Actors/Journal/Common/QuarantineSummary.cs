@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Describes how much of a store is in quarantine, for warnings, logs and health checks.</summary>
+/// <summary>Describes how many damaged entries a store has set aside (quarantined), for warnings, logs and health checks.</summary>
 internal static class QuarantineSummary
 {
     /// <summary>Returns a clause such as "3 entries are missing because the store is damaged", or null if there are no records.</summary>
     internal static string? Of(IReadOnlyList<QuarantinedRecord> records)
     {
         if (records.Count == 0) return null;
-        // A record without an entry hash can represent many lost rows.
+        // The count may be only a lower bound: one quarantine record without an entry hash can stand for many lost entries.
         string bound = records.Any(record => record.Entry is null) ? "at least " : "";
         string entries = records.Count == 1 ? "entry is" : "entries are";
         return string.Create(CultureInfo.InvariantCulture, $"{bound}{records.Count} {entries} missing because the store is damaged");

@@ -16,7 +16,10 @@ internal static class StoreLock
     /// <summary>Locks the store, or returns the lock that this process has reserved for it. Dispose the stream to release the lock.</summary>
     internal static FileStream Take(string storePath) => Reserved.TryRemove(Path.GetFullPath(storePath), out var lockFile) ? lockFile : TakeNew(storePath);
 
-    /// <summary>Locks the store for the next <see cref="Take"/> in this process. Disposing the result releases the lock if it has not been taken.</summary>
+    /// <summary>
+    /// Locks the store in advance, and keeps the lock for this process's next call of <see cref="Take"/>.
+    /// Disposing the result releases the lock, unless that call has already claimed it.
+    /// </summary>
     internal static IDisposable Reserve(string storePath)
     {
         storePath = Path.GetFullPath(storePath);
@@ -53,12 +56,13 @@ internal static class StoreLock
         }
         catch (Exception e) when (File.Exists(file) && (e is UnauthorizedAccessException || e.HResult == ReadOnlyFileSystem))
         {
-            // A read-only store can still be read, and read access is enough to lock the file.
+            // The lock file is not writable, so open it for reading. That is enough to lock it, and lets a read-only store be used.
             return new(file, FileMode.Open, FileAccess.Read, FileShare.None, bufferSize: 1);
         }
     }
 
-    // This process's id and name, computed once. On Linux a short name is read from /proc, because .NET would also read the state of all threads.
+    // This process's id and name, computed once. On Linux the name is read from /proc/self/comm, because Process.ProcessName would also
+    // read the state of all threads. That file truncates long names, so those still come from Process.
     private static readonly Lazy<string> ThisProcess = new(() =>
     {
         string name = OperatingSystem.IsLinux() ? File.ReadAllText("/proc/self/comm").TrimEnd('\n') : "";
@@ -67,7 +71,10 @@ internal static class StoreLock
         return $"{own.Id} {own.ProcessName}";
     });
 
-    /// <summary>Writes this process into the holder file, and whether the store belongs to an app's node, which accepts no commands.</summary>
+    /// <summary>
+    /// Writes this process's id and name to the store's <c>.holder</c> file, which tells other processes who has the lock.
+    /// <paramref name="isApp"/> marks a node that is embedded in an app, and so accepts no command-line commands.
+    /// </summary>
     internal static void WriteHolder(string storePath, bool isApp)
     {
         try
@@ -76,17 +83,21 @@ internal static class StoreLock
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The holder's name is used only in messages, so this error is ignored.
+            // Ignore the error: the file that names the locking process is used only for messages.
         }
     }
 
-    /// <summary>Returns the end of a message that names the process which holds the store, or an empty string if that is unknown.</summary>
+    /// <summary>
+    /// Returns a suffix for an error message that names the process which has locked the store, such as ": process 42 (hhs)".
+    /// Returns an empty string if the process is unknown.
+    /// </summary>
     internal static string DescribeHolder(string storePath) => ReadHolder(storePath) is { } holder ? $": process {holder.Id} ({holder.Name})" : "";
 
     /// <summary>Returns whether a node inside a running app holds the store.</summary>
     internal static bool IsHeldByApp(string storePath) => ReadHolder(storePath) is { IsApp: true };
 
-    // Returns null if the recorded process has ended. The file may be stale, and a user might kill the process that a message names.
+    // Reads from the .holder file which process has locked the store. Returns null unless a process with that id and name is still running.
+    // The file may be stale, and an error message that names the wrong process could lead a user to kill it.
     private static (int Id, string Name, bool IsApp)? ReadHolder(string storePath)
     {
         try

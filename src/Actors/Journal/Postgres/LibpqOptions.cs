@@ -4,7 +4,10 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Translates connection options into Npgsql's settings. It accepts Npgsql's names, and libpq's as psql and hosting providers use them.</summary>
+/// <summary>
+/// Translates PostgreSQL connection options into Npgsql's settings.
+/// It accepts both Npgsql's option names and those of libpq, which psql and hosting providers use.
+/// </summary>
 /// <remarks>See PostgreSQL's manual, "Parameter Key Words".</remarks>
 internal static partial class LibpqOptions
 {
@@ -17,7 +20,8 @@ internal static partial class LibpqOptions
     public static NpgsqlConnectionStringBuilder Read(
         IReadOnlyList<(string Name, string Value)> options, bool mayQuoteOptions, LibpqEnvironment environment, bool isLibpq)
     {
-        // Npgsql would try Kerberos first, and .NET prints an error wherever its library is missing, as in containers.
+        // Disable Kerberos (GSS) encryption by default.
+        // Npgsql would otherwise try it first, and .NET prints an error if the Kerberos library is missing, as in containers.
         var settings = new NpgsqlConnectionStringBuilder { GssEncryptionMode = GssEncryptionMode.Disable };
         var given = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         var named = options.Select(option => option.Name == "hostaddr" ? "host" : option.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
@@ -89,7 +93,8 @@ internal static partial class LibpqOptions
     {
         if (settings.RootCertificate == "system")
         {
-            // Npgsql would trust the file that the variable names, and it treats "system" as a file name.
+            // The value "system" selects the system's root certificates.
+            // Refuse it while PGSSLROOTCERT is set, because Npgsql reads that variable itself and takes any value, even "system", as a file name.
             if (environment.ValueOf("PGSSLROOTCERT") != "") throw new ArgumentException("unset PGSSLROOTCERT, and write sslrootcert=system into the address");
             (settings.RootCertificate, settings.SslMode) = (null, SslMode.VerifyFull);
         }
@@ -100,7 +105,8 @@ internal static partial class LibpqOptions
             throw new ArgumentException("libpq's revocation list ~/.postgresql/root.crl is not supported: run this program as a user without one");
     }
 
-    // Describes a bad option without revealing a password. A '&', ';' or '?' in a password makes the rest of it look like an option.
+    // Returns the error message for a bad option, and hides the option's text if it could be part of a password.
+    // That can happen because an unescaped '&', ';' or '?' in a password makes the rest of the password parse as an option.
     private static string DescribeBadOption(string name, string value, bool isHidden)
     {
         if (name.Replace(" ", "", StringComparison.Ordinal).Equals("sslmode", StringComparison.OrdinalIgnoreCase))
@@ -133,7 +139,8 @@ internal static partial class LibpqOptions
         "options", "passfile", "password", "port", "require_auth", "requiressl", "sslcompression", "sslmode", "sslsni", "tcp_user_timeout",
     ];
 
-    // These options are refused, because ignoring one would connect to another server, or with fewer checks than requested.
+    // The libpq options that cause an error. They cannot just be ignored, because the client might then connect to the wrong server, or
+    // skip requested security checks.
     private static readonly string[] Unsupported =
         ["replication", "requirepeer", "service", "ssl_max_protocol_version", "ssl_min_protocol_version", "sslcertmode", "sslcrl", "sslcrldir"];
 
@@ -141,7 +148,8 @@ internal static partial class LibpqOptions
     private static readonly string[] AuthMethods = ["Password", "MD5", "GSS", "SSPI", "ScramSHA256", "None"];
 
     private const int TimeoutSecondsMax = 1024;   // This is the longest timeout that Npgsql accepts.
-    // Npgsql accepts no keep-alive interval without an idle time. This value is the default of Linux and Windows.
+    // The TCP keep-alive idle time that is used if the address sets only a keep-alive interval, because Npgsql requires both.
+    // It is the default of Linux and Windows.
     private const int KeepAliveIdleSeconds = 7200;
 
     [GeneratedRegex("pas(?!sfile)|pw|psw|secret|token", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]

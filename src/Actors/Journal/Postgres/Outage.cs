@@ -2,7 +2,9 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Tracks the outage of a database, and reports it at once while callers continue to retry.</summary>
+/// <summary>
+/// Tracks whether the database is unreachable. It reports an outage in the log and the metrics as soon as it begins, while the callers are still retrying.
+/// </summary>
 /// <param name="store">The store's name in messages.</param>
 internal sealed class Outage(string store)
 {

@@ -27,7 +27,7 @@ internal static partial class PostgresAddressParser
         };
         environment ??= new(Environment.GetEnvironmentVariable);
         var settings = LibpqOptions.Read(options, mayQuoteOptions, environment, isLibpq: IsUri(address) || IsKeywords(address));
-        // Messages show the host. A host with '@' or '=' is really another part of the address, possibly the password, so it is refused.
+        // Refuse a host that contains '@' or '='. The address was then misparsed, and the "host" may include the password, which later messages would print.
         return settings.Host is [_, .. var rest] && rest.AsSpan().ContainsAny('@', '=') ? throw new ArgumentException(FormatHint) : settings;
     }
 
@@ -49,7 +49,8 @@ internal static partial class PostgresAddressParser
     {
         int begin = uri.IndexOf("//", StringComparison.Ordinal) + 2;
         string rest = uri[begin..];
-        // A password can contain '@' and '?', and the value of an option can contain '@'.
+        // Find the end of the user and host part: the first '/' or "?name=".
+        // Splitting at the first '?' or the last '@' would fail, because a password can contain '?' and an option's value can contain '@'.
         string server = rest[..ServerEnd().Match(rest).Index];
         int at = server.LastIndexOf('@');
         string[] parts = rest[(at + 1)..].Split('?', 2);

@@ -6,15 +6,13 @@ namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>Collects the rows of one commit, and sends them to the server in one batch.</summary>
 /// <remarks>
-/// <para>
-/// The epoch check (the fence), the rows, the counts and COMMIT are one pipeline.
-/// So the objects' rows are locked for only one round trip, where COPY would need four.
-/// The fence also compares the arrival numbers, so it refuses a repetition of a commit that is already stored.
-/// </para>
-/// <para>
-/// Epochs are used because the alternatives fail. A paused process does not notice that its lease has ended.
-/// An advisory lock ends with the connection while the process continues. Serializable transactions would order two writers and refuse neither.
-/// </para>
+/// <para>The batch starts with a fencing check. For each object, the writer's epoch (a token that changes whenever a writer acquires the
+/// object) must still be current. The check also compares the object's next sequence number, so it refuses a repetition of a commit that is
+/// already stored.</para>
+/// <para>The check, the inserts and COMMIT are sent together. So the objects' rows are locked for only one round trip, where COPY would need four.</para>
+/// <para>Epochs are used because the alternatives do not exclude an outdated writer.
+/// A paused process does not notice that its lease has ended. An advisory lock ends with the connection while the process continues.
+/// Serializable transactions would order two writers and refuse neither.</para>
 /// </remarks>
 internal sealed class PostgresCommit
 {
@@ -28,11 +26,14 @@ internal sealed class PostgresCommit
     /// <summary>Whether the commit has no rows, because all its entries are already stored.</summary>
     internal bool IsEmpty => _places.Count == 0;
 
-    /// <summary>Returns the entries whose arrival numbers must be queried before the commit can be built.</summary>
+    /// <summary>
+    /// Returns the entries whose sequence numbers are not cached, and must be queried before the commit can be built.
+    /// A row refers to its predecessors by these numbers.
+    /// </summary>
     /// <param name="batches">The batches to store.</param>
-    /// <param name="acquired">The acquired objects of those batches.</param>
+    /// <param name="acquired">The cached state of the batches' objects.</param>
     /// <param name="checkDuplicates">
-    /// Whether to include the batches' own entries, because some may already be stored. Otherwise only predecessors count.
+    /// Whether to look up the batches' own entries too, because some may already be stored. Otherwise only predecessors are looked up.
     /// </param>
     internal static HashSet<(long Object, ContentHash Entry)> EntriesToLookUp(
         IReadOnlyList<ObjectBatch> batches,
@@ -75,7 +76,8 @@ internal sealed class PostgresCommit
         }
         if (o.Next == acquired.Next) return;
         _before.TryAdd(batch.ObjectId, acquired);
-        // Retain all arrival numbers, because another batch of this commit may need them. They are trimmed to the heads after the commit.
+        // Keep the sequence numbers of all added entries, because a later batch of this commit may have them as predecessors.
+        // After the commit, only the heads' numbers stay cached.
         _after[batch.ObjectId] = o with { Frontier = heads is null ? null : FrontierCodec.Bounded(heads), Numbers = numbers };
     }
 
@@ -145,7 +147,10 @@ internal sealed class PostgresCommit
         return (long)connection.Scalar(Sql, _places.ToArray(), _hashes.ToArray())! == _places.Count;
     }
 
-    /// <summary>Returns an object of this commit that another writer has acquired or dropped, or the first object if no such one is found.</summary>
+    /// <summary>
+    /// Finds the object that caused this commit to be refused, because another writer has acquired or dropped it.
+    /// Falls back to the commit's first object if there is none.
+    /// </summary>
     internal ContentHash FindFencedObject(NpgsqlConnection connection)
     {
         const string Sql =
@@ -156,7 +161,10 @@ internal sealed class PostgresCommit
         return (_before.Values.FirstOrDefault(o => id is long number && o.Id == number) ?? _before.Values.First()).Hash;
     }
 
-    /// <summary>Returns the object with only the arrival numbers of its heads, which the next commit is likely to need.</summary>
+    /// <summary>
+    /// Returns a copy of the cached state that keeps only the sequence numbers of the object's heads.
+    /// The next commit's entries will probably have those heads as predecessors.
+    /// </summary>
     internal static AcquiredObject TrimNumbers(AcquiredObject after) =>
         after with { Numbers = after.Frontier?.Where(after.Numbers.ContainsKey).ToDictionary(tip => tip, tip => after.Numbers[tip]) ?? [] };
 

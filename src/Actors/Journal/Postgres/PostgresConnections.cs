@@ -8,7 +8,8 @@ namespace Hhs.Actors.Journal.Postgres;
 /// <summary>The connections of one journal: one for writing, and a pool for everything else. It retries with back-off during an outage.</summary>
 /// <remarks>
 /// The work given to <see cref="Write{T}"/> and <see cref="Read{T}"/> must be safe to repeat, because an attempt can succeed and lose its response.
-/// Errors are <see cref="JournalException"/>. Only <see cref="Write{T}"/> lets a <see cref="PostgresException"/> about the work itself through.
+/// Errors are thrown as <see cref="JournalException"/>, with one exception: <see cref="Write{T}"/> rethrows a
+/// <see cref="PostgresException"/> that is not transient, such as a unique violation.
 /// </remarks>
 internal sealed class PostgresConnections : IDisposable
 {
@@ -30,7 +31,8 @@ internal sealed class PostgresConnections : IDisposable
         var builder = new NpgsqlConnectionStringBuilder(settings.BoundedConnectionString) { SearchPath = null, TargetSessionAttributes = null };
         builder.MaxAutoPrepare = Math.Max(builder.MaxAutoPrepare, StatementsPrepared);
         builder.AutoPrepareMinUsages = 2;
-        // With several servers, Npgsql skips one that was unreachable or a standby for this many seconds.
+        // If several servers are listed, Npgsql skips a server for this long after finding it unreachable or a standby.
+        // Keep that short, so that a failover is noticed quickly.
         builder.HostRecheckSeconds = Math.Min(builder.HostRecheckSeconds, 1);
         _poolSlots = new(builder.MaxPoolSize);
         builder.NoResetOnClose = true;   // No reset is needed, because no caller leaves state in a session.
@@ -48,12 +50,14 @@ internal sealed class PostgresConnections : IDisposable
     internal Outage Outage { get; }
 
     /// <summary>
-    /// Switches to the full retry timeout. The timeout is shorter during opening, because a server that never responded may be a wrong address.
+    /// Call this once the store has opened, to switch to the full retry timeout.
+    /// Opening uses a shorter timeout, because the address of a server that has never responded may simply be wrong.
     /// </summary>
     internal void MarkOpened() => _retryTimeout = _settings.GiveUpAfter;
 
     /// <summary>
-    /// The application name of the writing connection, unique to this journal. A node that takes over an object uses it to end that connection.
+    /// The PostgreSQL <c>application_name</c> of the writing connection, unique to this journal.
+    /// If the connection is stuck while it locks an object, another node finds it by this name and terminates it.
     /// </summary>
     internal string WriterName { get; } =
         $"hhs-writer {Environment.ProcessId} {Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(8))}";
@@ -97,8 +101,9 @@ internal sealed class PostgresConnections : IDisposable
     /// <summary>Writes an empty message to the write-ahead log, so that its commit waits until the synchronous standbys have all earlier commits.</summary>
     internal static int WaitForStandbys(NpgsqlConnection connection) => connection.Execute("SELECT pg_logical_emit_message(true, 'hhs', '')");
 
-    // Runs the work, and ensures that its commit is replicated.
-    // If a commit's wait for the standbys is cancelled, it succeeds with only a warning, although it is on this server alone.
+    // Runs the work, and ensures that its commit has reached the synchronous standbys.
+    // If PostgreSQL's wait for them is cancelled, it reports the commit as successful and only sends a warning.
+    // This method detects that warning and waits again.
     private T RunReplicated<T>(NpgsqlConnection connection, Func<NpgsqlConnection, T> work)
     {
         bool isUnreplicated = false;
@@ -111,7 +116,7 @@ internal sealed class PostgresConnections : IDisposable
             if (!isUnreplicated) return result;
             isUnreplicated = false;
             WaitForStandbys(connection);
-            // A timeout counts as transient, so the work is retried.
+            // If there is still no confirmation, throw a TimeoutException. WithRetries treats that as transient and runs the work again.
             return isUnreplicated ? throw new TimeoutException("no standby has confirmed the commit") : result;
         }
         finally
@@ -123,8 +128,9 @@ internal sealed class PostgresConnections : IDisposable
     /// <summary>Rents a pooled connection for reading row by row. The caller disposes it.</summary>
     internal RentedConnection Rent() => WithRetries(Take);
 
-    // A semaphore keeps callers from finding Npgsql's pool empty.
-    // Npgsql would make them wait for a task that needs a thread pool thread, and all of those threads may be waiting too.
+    // Takes a pooled connection, and waits on a semaphore if none is free.
+    // Waiting inside Npgsql could deadlock: it needs a thread pool thread to wake the waiter, and all of those threads may be waiting for
+    // connections too.
     private RentedConnection Take()
     {
         if (!_poolSlots.Wait(_retryTimeout)) throw new NpgsqlException("no connection became free", new TimeoutException());
@@ -183,7 +189,8 @@ internal sealed class PostgresConnections : IDisposable
         var connection = _writers.OpenConnection();
         try
         {
-            // End this journal's previous connection now, so that its unfinished transaction does not last until the server notices the disconnect.
+            // After a reconnect, terminate the previous writing connection on the server.
+            // Its unfinished transaction would otherwise hold its locks until the server notices the disconnect.
             if (_connectedBefore)
             {
                 const string Sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()";
@@ -225,9 +232,10 @@ internal sealed class PostgresConnections : IDisposable
         return source is NpgsqlMultiHostDataSource several ? several.WithTargetSession(TargetSessionAttributes.Primary) : source;
     }
 
-    // Configures a new connection by a command, because PgBouncer refuses most startup parameters.
-    // Asynchronous commit is turned off, because it acknowledges writes that a crash can lose. Other values of synchronous_commit stay.
-    // Scans, hash joins and merge joins are disabled: all queries are by key, but without statistics the planner would scan the growing tables.
+    // Configures a new connection. It uses a SQL command, because PgBouncer refuses most startup parameters.
+    // If synchronous_commit is off, it is turned on, because a crash could otherwise lose acknowledged writes.
+    // Sequential scans, hash joins and merge joins are disabled.
+    // All queries are by key, but without statistics the planner would scan whole tables.
     // Warnings are enabled, because they report commits that no standby has confirmed.
     private void Initialize(NpgsqlConnection connection) => connection.Execute(
         """
@@ -250,7 +258,8 @@ internal sealed class PostgresConnections : IDisposable
     }
 
     private const int StatementsPrepared = 64;
-    // The command line waits one minute for a node to start, and must get the reason for a failure before then.
+    // How long opening retries an unreachable server.
+    // It is below the minute that the command-line tool waits for a node to start, so that the tool can show the real error.
     private static readonly TimeSpan OpeningTimeout = TimeSpan.FromSeconds(50);
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMilliseconds(50);
     // With this limit, a recovered server is detected within a second.

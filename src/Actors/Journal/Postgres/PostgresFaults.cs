@@ -17,22 +17,24 @@ internal static partial class PostgresFaults
     {
         PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction or PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled
             or PostgresErrorCodes.TooManyConnections } => true,
-        // Npgsql counts these two as transient, but they are not retried.
+        // A full disk and lack of memory are not retried, although Npgsql classifies both as transient.
         PostgresException { SqlState: PostgresErrorCodes.DiskFull or PostgresErrorCodes.OutOfMemory } => false,
         PostgresException error when IsPoolerOutage(error) => true,
         NpgsqlException { IsTransient: true } => true,
         NpgsqlException { InnerException: IOException or SocketException or TimeoutException } => true,
-        // With several servers (Host=a,b), these two cases mean that none accepts writes: each has failed, or is known to be down or a standby.
+        // If the address lists several servers (Host=a,b), the next two patterns mean that no server accepts writes right now.
+        // Either every connection attempt failed, or Npgsql already knows each server to be down or a standby.
         NpgsqlException { InnerException: AggregateException each } => each.InnerExceptions.Any(IsTransient),
         NpgsqlException { InnerException: null } when failure.Message.StartsWith("No suitable host", StringComparison.Ordinal) => true,
-        // Npgsql throws these if the connection broke between two commands.
+        // These are not retried. Npgsql throws them if the connection broke between two commands.
         InvalidOperationException or ObjectDisposedException => false,
         _ => failure is IOException or SocketException or TimeoutException,
     };
 
     /// <summary>Returns whether PgBouncer reports that it currently has no server to connect to.</summary>
     /// <remarks>
-    /// PgBouncer has one code for all errors, so only the text distinguishes a refused login from an outage. PostgreSQL's own errors name a routine.
+    /// PgBouncer's errors are recognized by their empty Routine field, which PostgreSQL always fills.
+    /// They all have the same code, so only the message text distinguishes a refused login from an outage.
     /// </remarks>
     internal static bool IsPoolerOutage(PostgresException error) =>
         error is { SqlState: PostgresErrorCodes.ProtocolViolation, Routine: null } && !RefusedLogin().IsMatch(error.MessageText);
@@ -48,7 +50,8 @@ internal static partial class PostgresFaults
             PostgresErrorCodes.DiskFull => JournalFault.Full,
             PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification
                 or PostgresErrorCodes.InvalidCatalogName or PostgresErrorCodes.ReadOnlySqlTransaction => JournalFault.Unwritable,
-            // The schema was checked at opening, so a missing table or a violated constraint means that it has been changed since.
+            // These errors all count as corruption. The schema was valid at opening, so a missing table or a violated constraint means that
+            // the database was altered since.
             PostgresErrorCodes.DataCorrupted or PostgresErrorCodes.IndexCorrupted or PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn
                 or PostgresErrorCodes.UndefinedFunction or PostgresErrorCodes.UniqueViolation => JournalFault.Corrupt,
             _ => JournalFault.InputOutput,

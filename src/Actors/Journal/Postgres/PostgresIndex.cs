@@ -3,7 +3,10 @@ using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
-/// <summary>Reads the index records of one object, and optionally their payloads, from one database snapshot in one round trip.</summary>
+/// <summary>
+/// Reads the index records (entry hashes, predecessors and other metadata) of one object, and optionally the payloads.
+/// It uses one database snapshot and one round trip.
+/// </summary>
 internal sealed class PostgresIndex : IDisposable
 {
     private readonly NpgsqlBatch _batch;
@@ -43,7 +46,7 @@ internal sealed class PostgresIndex : IDisposable
     /// <summary>The counts and heads from the object's row.</summary>
     internal IndexCounts Counts { get; }
 
-    /// <summary>Returns the records in arrival order. They can be enumerated only once, and the same row instance is reused.</summary>
+    /// <summary>Returns the records in the order in which they were stored. They can be enumerated only once, and the same row instance is reused.</summary>
     internal IEnumerable<Row> Rows()
     {
         var row = new Row();
@@ -60,7 +63,7 @@ internal sealed class PostgresIndex : IDisposable
         _batch.Dispose();
     }
 
-    /// <summary>One index record. It includes the payload if payloads were requested and this one exists.</summary>
+    /// <summary>The stored metadata of one entry. It includes the entry's payload if payloads were requested and the payload is stored.</summary>
     internal sealed class Row : IIndexRow
     {
         private byte[] _hash = [], _payloadHash = [], _prev = [], _tags = [];

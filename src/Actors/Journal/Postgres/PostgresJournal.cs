@@ -8,15 +8,14 @@ namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>A store in a PostgreSQL database that the nodes of a deployment share. Each object has one writer at a time.</summary>
 /// <remarks>
-/// <para>
-/// The database decides which node may write. Acquiring an object gives it a new epoch, and a commit names the epoch of each of its objects.
-/// If any of them is outdated, the whole commit is refused, or fenced (see <see cref="PostgresSchema"/>).
-/// </para>
-/// <para>
-/// While the server is unreachable, calls retry for up to <see cref="PostgresSettings.GiveUpAfter"/>. A commit whose response was lost is sent again.
-/// If it had succeeded, the database refuses the repetition, and the journal finds the stored rows.
-/// After <see cref="JournalFault.InputOutput"/>, it is unknown whether the last commit is stored. The other errors are those of <see cref="IJournal"/>.
-/// </para>
+/// <para>The database decides which node may write. A node acquires an object, and gets a new epoch, which is a fencing token.
+/// A commit includes the epoch of each of its objects.
+/// If any epoch is outdated, the whole commit is refused (see <see cref="PostgresSchema"/>).</para>
+/// <para>While the server is unreachable, calls retry for up to <see cref="PostgresSettings.GiveUpAfter"/>.
+/// A commit whose response was lost is sent again.
+/// If the first attempt had succeeded, the database refuses the second, and the journal confirms that the rows are stored.
+/// After <see cref="JournalFault.InputOutput"/>, it is unknown whether the last commit is stored.
+/// The other errors are those of <see cref="IJournal"/>.</para>
 /// <para>Reads return the current content of the database, including other nodes' writes. All nodes share the same settings table.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class PostgresJournal : IJournal, IServerStore, ICountsQuarantine, IRecoveryPhraseStore
@@ -51,8 +50,9 @@ namespace Hhs.Actors.Journal.Postgres;
         try
         {
             int? migratedFrom = connections.Write(connection => PostgresSchema.Migrate(connection, settings.Schema, connections.StoreName));
-            // Delete the rows of objects that were opened but never written.
-            // If such an object is still open, its first write is fenced, and it is acquired again.
+            // Delete the rows of objects that were opened over a day ago but never written.
+            // This is safe even if a node still has such an object open: its first write is refused as outdated, and it then acquires the
+            // object again.
             connections.Write(connection => connection.Execute("DELETE FROM object WHERE next = 0 AND acquired < now() - interval '1 day'"));
             connections.MarkOpened();
             cancellation.Dispose();   // After this line, a cancellation can no longer close the connections.
@@ -119,7 +119,7 @@ namespace Hhs.Actors.Journal.Postgres;
             }
             catch (JournalException e) when (e.Fault == JournalFault.InputOutput)
             {
-                // The commit may have succeeded, so the cached state may be outdated. The objects must be acquired again.
+                // It is unknown whether the commit succeeded, so drop the cached state of its objects. They must be acquired again before the next write.
                 foreach (var o in acquired.Values) _acquired.TryRemove(new(o.Hash, o));
                 throw;
             }
@@ -295,7 +295,8 @@ namespace Hhs.Actors.Journal.Postgres;
         ? connection.Execute("INSERT INTO setting VALUES ($1, $2) ON CONFLICT (name) DO NOTHING", name, value)
         : connection.Execute("UPDATE setting SET value = $2 WHERE name = $1 AND value = $3", name, value, before)) == 1;
 
-    // The server's write-ahead log still has the old values until the server reuses its files.
+    // Rewrites the settings table to erase old copies of the recovery phrase.
+    // The server's write-ahead log still contains them until the server reuses its log files.
     void IRecoveryPhraseStore.EraseOldValues()
     {
         if (Read(SettingTableRewrite.Run) is { } why) throw new JournalException(JournalFault.Locked, $"The journal in {_connections.StoreName}: {why}.");
@@ -329,7 +330,8 @@ namespace Hhs.Actors.Journal.Postgres;
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
         {
-            // The object's writer is stuck in a transaction: it is paused, or disconnected without the server noticing. End its connection.
+            // The lock wait timed out, so the object's current writer is stuck in a transaction.
+            // It is either paused, or disconnected without the server noticing. Terminate its connection to free the lock.
             connection.Execute(
                 "SELECT pg_terminate_backend(a.pid) FROM object o JOIN pg_stat_activity a ON a.application_name = o.holder "
                     + "WHERE o.hash = $1 AND o.holder <> $2",
@@ -416,9 +418,11 @@ namespace Hhs.Actors.Journal.Postgres;
         }
         catch (PostgresException e) when (e.SqlState == PostgresFaults.FencedState)
         {
-            // An earlier attempt may have succeeded, with its response lost.
+            // The server refused the commit as outdated. That also happens on a retry whose first attempt succeeded but lost its response,
+            // so fail only if the rows are not stored.
             if (!_connections.Write(commit.IsStored)) throw PostgresFaults.Fenced(_connections.Write(commit.FindFencedObject), _connections.StoreName);
-            _connections.Write(PostgresConnections.WaitForStandbys);   // The commit is on this server, but the standbys have not confirmed it yet.
+            // An earlier attempt stored the commit, but the standby servers may not have it yet. Wait for them.
+            _connections.Write(PostgresConnections.WaitForStandbys);
         }
         foreach (var o in commit.After) UpdateCache(PostgresCommit.TrimNumbers(o));
     }
@@ -433,14 +437,15 @@ namespace Hhs.Actors.Journal.Postgres;
     {
         using var transaction = connection.BeginTransaction();
         byte[] hash = o.Hash.ToBytes();
-        // If the row is missing, an earlier attempt has succeeded.
+        // Lock the object's row. A missing row is not an error: an earlier attempt of this call has already deleted it.
         object? locked = connection.Scalar("SELECT epoch FROM object WHERE hash = $1 FOR UPDATE", hash);
         if (locked is long epoch && epoch != o.Epoch.Number) throw PostgresFaults.Fenced(o.Hash, _connections.StoreName);
         foreach (string table in new[] { "entry", "payload" })
             connection.Execute($"DELETE FROM {table} WHERE place >= $1 AND place < $2", RecordCodec.Place(o.Id, 0), RecordCodec.Place(o.Id + 1, 0));
         connection.Execute("DELETE FROM quarantine WHERE object = $1", hash);
         connection.Execute("DELETE FROM object WHERE hash = $1", hash);
-        // If an earlier attempt succeeded, this transaction changes nothing and would otherwise not wait for the standbys.
+        // Force the commit to wait for the standby servers.
+        // If an earlier attempt already deleted the rows, this transaction writes nothing, and PostgreSQL would not wait.
         PostgresConnections.WaitForStandbys(connection);
         transaction.Commit();
         return 0;
@@ -455,7 +460,7 @@ namespace Hhs.Actors.Journal.Postgres;
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
-            // No caller can request an object whose id is not a valid hash. Its records stay in the tables.
+            // Skip an object whose stored id is damaged, because no caller could request it. Its records stay in the tables.
             if (rows.GetFieldValue<byte[]>(1) is not { Length: ContentHash.SizeBytes } hash) continue;
             var id = ContentHash.FromDigest(hash);
             var counts = IndexCounts.Read(id, rows.GetInt64(2), rows.GetInt64(3), rows.GetFieldValue<byte[]>(4));
@@ -484,7 +489,8 @@ namespace Hhs.Actors.Journal.Postgres;
         return CanonicalJson.IsHashOf(entry.Header.PayloadHash, literal) ? null : "the payload does not hash to the header's payload hash";
     }
 
-    // Scans the object again with its row locked, because successors of the damaged records may have been appended since the read.
+    // Moves an object's damaged records and their successors to the quarantine.
+    // It scans the object again with its row locked, because more successors may have been appended since the damage was found.
     private List<QuarantinedRecord> Repair(ContentHash objectId, long objectNumber, IReadOnlyDictionary<long, string> damaged)
     {
         lock (_writeLock)

@@ -15,7 +15,7 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, AcquiredO
     {
         var quarantined = new List<QuarantinedRecord>();
         using var transaction = connection.BeginTransaction();
-        // If no row is found, the object was dropped meanwhile and perhaps created again, so the reported damage no longer exists.
+        // Lock the object's row. If there is no row with this number, the object was deleted after the damage was found, so there is nothing to repair.
         object? locked = connection.Scalar("SELECT epoch FROM object WHERE id = $1 AND hash = $2 FOR UPDATE", objectNumber, objectId.ToBytes());
         if (locked is not long epoch) return quarantined;
         IndexScan scan;
@@ -54,14 +54,15 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, AcquiredO
         connection.Execute("DELETE FROM payload WHERE place = $1", condemned.Place);
     }
 
-    // Updates the object's counts. A writer in another process has a log with the removed records, so a new epoch fences it.
-    // A writer in this process notices the damage through its own reads.
+    // Updates the object's stored counts after damaged records were removed.
+    // If another process is the object's writer, it still has those records in memory, so its epoch (fencing token) is invalidated and its
+    // next write is refused. A writer in this process notices the damage through its own reads.
     private void Recount(NpgsqlConnection connection, ContentHash objectId, long number, Epoch epoch, IndexScan scan, IndexCounts counts, bool anyQuarantined)
     {
         bool isAcquiredLocally = acquiredObjects.TryGetValue(objectId, out var acquired) && acquired.Epoch == epoch;
         if (!isAcquiredLocally) epoch = new((long)connection.Scalar("SELECT nextval('epoch')")!);
         long from = RecordCodec.Place(number, 0), to = RecordCodec.Place(number + 1, 0);
-        // The next arrival number never decreases, so that a new entry cannot be confused with a removed one.
+        // Never lower the object's next sequence number, even if the last entries were removed. A new entry could otherwise be confused with a removed one.
         object? highest = connection.Scalar("SELECT max(place) FROM entry WHERE place >= $1 AND place < $2", from, to);
         long last = highest is long place ? RecordCodec.Number(place) + 1 : 0;
         long next = Math.Max(Math.Max(counts.Next, last), isAcquiredLocally ? acquired!.Next : 0);
@@ -70,7 +71,8 @@ internal sealed class PostgresRepair(ConcurrentDictionary<ContentHash, AcquiredO
         connection.Execute("UPDATE object SET epoch = $2, entries = $3, next = $4, frontier = $5, bytes = $6 WHERE id = $1",
             number, epoch.Number, scan.Intact, next, FrontierCodec.Write(objectId, scan.Intact, scan.Frontier), bytes);
         if (!isAcquiredLocally) return;
-        // If this transaction does not commit and the next arrival number differs, the next write of this journal is fenced.
+        // Update the cache, although the transaction has not committed yet.
+        // If the commit fails and leaves the cached next sequence number wrong, the server refuses this journal's next write as outdated.
         acquiredObjects.TryUpdate(objectId,
             new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, acquired!.AnyQuarantined || anyQuarantined), acquired);
     }

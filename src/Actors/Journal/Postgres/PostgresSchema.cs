@@ -4,9 +4,11 @@ namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>The tables of a PostgreSQL journal and their migrations, in a schema of their own.</summary>
 /// <remarks>
-/// As in the SQLite journal, a record's key (its place) has the object's number in the upper 32 bits and the arrival number in the lower.
-/// The row in <c>object</c> is the fence against outdated writers. A commit locks it and compares the epoch and the arrival number.
-/// Acquiring the object locks it and changes the epoch. So the two are ordered, regardless of network delays.
+/// An entry's key, the column <c>place</c>, has the object's number in the upper 32 bits and the entry's sequence number in the lower.
+/// Each object's row in the table <c>object</c> keeps out outdated writers.
+/// A writer acquires the object by locking that row and changing its epoch (a fencing token).
+/// A commit locks the same row, and checks that the epoch and the next sequence number are as expected.
+/// So a delayed commit cannot succeed after another writer has acquired the object.
 /// </remarks>
 internal static class PostgresSchema
 {

@@ -14,7 +14,10 @@ public sealed partial record PostgresSettings
     /// <summary>How long a call retries an unreachable server before it fails with <see cref="JournalFault.InputOutput"/>.</summary>
     public TimeSpan GiveUpAfter { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The lock timeout. If another writer's transaction blocks the acquiring of an object for longer, that writer's connection is ended.</summary>
+    /// <summary>
+    /// How long a node waits for the database lock on an object when it takes over writing to it.
+    /// If the previous writer's transaction holds the lock for longer, that writer's connection is terminated.
+    /// </summary>
     public TimeSpan LockPatience { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The connection string with a limited pool size. If it lists several servers, it selects the primary.</summary>
@@ -22,7 +25,7 @@ public sealed partial record PostgresSettings
     {
         get
         {
-            if (Validate() is not null) return ConnectionString;   // Invalid settings are refused later, when they are used.
+            if (Validate() is not null) return ConnectionString;   // Return an invalid string unchanged. Opening the store reports the error.
             var builder = PostgresAddressParser.Read(ConnectionString);
             builder.MaxPoolSize = Math.Min(builder.MaxPoolSize, ConnectionsMax);
             builder.MinPoolSize = Math.Min(builder.MinPoolSize, builder.MaxPoolSize);
@@ -57,8 +60,9 @@ public sealed partial record PostgresSettings
         return $"postgresql://{parts.Host}:{parts.Port}/{parts.Database ?? parts.Username}, schema {Schema}";
     }
 
-    // Without this limit, a node that opens hundreds of objects at once would open as many connections. A server allows 100 by default, for all nodes,
-    // and a refused caller must back off. More connections would not be faster, because reads are short and the server has few processors.
+    // The maximum size of a node's connection pool.
+    // Without it, a node that opens hundreds of objects at once would open as many connections, but a server by default allows only 100 for
+    // all nodes together. A larger pool would not be faster, because reads are short and the server has few processors.
     private const int ConnectionsMax = 12;
 
     [GeneratedRegex(@"^[a-z_][a-z0-9_]{0,62}\z")]

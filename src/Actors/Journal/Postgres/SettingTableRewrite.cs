@@ -5,8 +5,13 @@ namespace Hhs.Actors.Journal.Postgres;
 /// <summary>Rewrites the PostgreSQL table <c>setting</c>, to erase a recovery phrase that an older release stored in full.</summary>
 internal static class SettingTableRewrite
 {
-    /// <summary>Rewrites the table. Returns null on success, or the reason why old rows may remain.</summary>
-    /// <remarks>The result is checked, because VACUUM FULL only warns if it lacks permission, and copies old rows that an open transaction can see.</remarks>
+    /// <summary>
+    /// Rewrites the settings table with VACUUM FULL, to erase old row versions. Returns null on success, or the reason why old rows may remain.
+    /// </summary>
+    /// <remarks>
+    /// The result is verified, because VACUUM FULL can leave old rows without failing.
+    /// It only warns if it lacks permission, and it keeps old rows that an open transaction can still see.
+    /// </remarks>
     internal static string? Run(NpgsqlConnection connection)
     {
         const string FileOfTable = "SELECT pg_relation_filenode('setting')::text";
@@ -25,7 +30,7 @@ internal static class SettingTableRewrite
         }
         catch (PostgresException refused) when (refused.SqlState is PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.DiskFull)
         {
-            // Do not retry now, because a dump can lock the table for hours, and the node must start.
+            // Give up instead of retrying. A database dump can lock the table for hours, and this runs while the node is starting.
             return $"the table 'setting' cannot be rewritten: {refused.MessageText}";
         }
     }

@@ -2,7 +2,9 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Memory for the log of an object that is being read. It uses a few large arrays, so that no data has to be copied to a larger one.</summary>
+/// <summary>
+/// Buffers into which an object's log is read from the store. It allocates a few large arrays in advance, so that no array has to be grown and copied.
+/// </summary>
 internal sealed class LogReadBuffer(int entries)
 {
     private Memory<byte> _free;
@@ -27,7 +29,7 @@ internal sealed class LogReadBuffer(int entries)
     {
         if (length > _free.Length)
         {
-            // Allocate enough for all remaining entries, assuming that they are the size of these.
+            // Allocate enough for all remaining entries of the log, assuming that they have the same average size as the current `count` entries.
             long wanted = (long)length * Math.Max(count, entries - _linkedCount) / Math.Max(1, count) * 65 / 64;
             _free = GC.AllocateUninitializedArray<byte>((int)Math.Max(length, Math.Min(wanted, ArrayBytesMax)));
         }

@@ -4,15 +4,22 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Renumbers the entries of a stored log without gaps, as the log in memory requires.</summary>
-/// <remarks>The stored numbers have gaps where damaged records were removed. Entries that peers sent again have later numbers.</remarks>
+/// <summary>Converts the sequence numbers of a stored log into consecutive numbers, as the log in memory requires.</summary>
+/// <remarks>
+/// The stored numbers have gaps where damaged entries were removed.
+/// A gap is never filled: if a peer supplies such an entry again, it gets a new number at the end.
+/// </remarks>
 internal sealed class LogRenumbering
 {
-    // Each item has the first number after a gap, and the total count of missing numbers before it.
+    // One item for each gap in the stored sequence numbers. First is the first number after the gap.
+    // Missing is the total count of missing numbers below First.
     private readonly List<(int First, int Missing)> _gaps = [];
     private int _next;
 
-    /// <summary>Returns the block with its predecessor distances reduced by the gaps, or null if its predecessor list is malformed.</summary>
+    /// <summary>
+    /// Returns the block with its predecessor references adjusted to consecutive numbering.
+    /// A reference is a distance back in the log, so it shrinks by the missing numbers that it spans. Returns null if the references are malformed.
+    /// </summary>
     internal LogBlock? Renumber(int first, LogBlock block)
     {
         if (first > _next) _gaps.Add((first, (_gaps.Count == 0 ? 0 : _gaps[^1].Missing) + first - _next));

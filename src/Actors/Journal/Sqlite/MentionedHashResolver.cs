@@ -2,13 +2,19 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Resolves the entry hashes that a block's payloads mention. The block stores them as distances to earlier entries.</summary>
+/// <summary>
+/// Restores the entry hashes inside the payloads of a compressed block.
+/// To save space, a block stores the hash of an earlier entry as the distance back to that entry.
+/// </summary>
 internal sealed class MentionedHashResolver(SqliteSession session, long place)
 {
-    // The blocks that were already read. Payloads mention nearby entries, so the next hash is often in one of them.
+    // The entry hashes of the blocks that were already read. A payload usually refers to nearby entries, so the next lookup often hits the same block.
     private readonly List<(long First, byte[] Names)> _cachedBlocks = [];
 
-    /// <summary>Returns the hash of an earlier entry, where 0 means the entry directly before the block. Returns null if it is missing.</summary>
+    /// <summary>
+    /// Returns the hash of an entry that precedes the block, or null if it is missing.
+    /// <paramref name="before"/> counts backwards: 0 is the entry directly before the block.
+    /// </summary>
     internal ContentHash? HashAtDistance(int before)
     {
         long wanted = place - 1 - before;
@@ -25,7 +31,7 @@ internal sealed class MentionedHashResolver(SqliteSession session, long place)
                 _cachedBlocks.Add(block);
                 if (HashIn(block, wanted) is { } name) return name;
             }
-            // An entry that was damaged when its neighbours were compacted is still a row.
+            // The entry is in no block, so try the uncompacted rows. Compaction leaves a damaged entry there.
             row = session["SELECT hash FROM entry WHERE place = ? /* mentioned */"].Bind(wanted);
             if (!row.Step()) return null;
             ContentHash? rowHash = row.Blob(0) is { Length: ContentHash.SizeBytes } hash ? ContentHash.FromDigest(hash) : null;

@@ -38,7 +38,7 @@ internal sealed class SqliteAppender(
         }
         catch
         {
-            // The cache may contain entries that were rolled back.
+            // The transaction was rolled back, so clear the cache of recent entries, which may include its entries.
             locator.ClearRecent();
             throw;
         }
@@ -73,24 +73,27 @@ internal sealed class SqliteAppender(
         updated[batch.ObjectId] = o with { Frontier = heads is null ? null : FrontierCodec.Bounded(heads) };
     }
 
-    // Moves the object's uncompacted rows into the first block of a large batch.
-    // Returns null if the batch is small, or if those rows are too many, damaged or have gaps.
+    // Prepares to write a large batch directly as compressed blocks.
+    // The object's uncompacted rows are removed from the tables, and go into the first block.
+    // Returns null if the batch is small, or if those rows are too many, damaged or not consecutive.
     private SqliteLargeBatch? TryBeginLargeBatch(SqliteObject o, IReadOnlyList<JournalEntry> entries)
     {
         bool isAttachment = AttachmentPayloads.IsAttachmentJson(entries[0].Payload);
         bool isLarge = isAttachment || entries.Count * 2 >= options.BlockEntries;
-        // The writer never reads an attachment's pages again, and they would fill its whole cache.
+        // Free SQLite's page cache while a large attachment is written.
+        // Its pages are never read again on this connection, and would otherwise fill the cache.
         if (isAttachment && o.Bytes > CachedAttachmentBytesMax) Writer.Execute("PRAGMA shrink_memory");
         if (!isLarge || o.Uncompacted >= options.BlockEntries) return null;
         var tail = compactor.ReadRun(o, allowPartial: true, out long next);
         if (next != o.Next || tail.Count != o.Uncompacted) return null;
         compactor.DeleteRows(o, o.CompactedBelow, tail);
-        // Until their block is committed, these entries can be found only in the cache.
+        // Add the entries to the lookup cache. Their rows were just deleted, so until their block is committed they can be found nowhere else.
         for (int i = 0; i < tail.Count; i++) locator.AddRecent(o, tail[i].Entry, o.CompactedBelow + i);
         return new(compactor, options, tail, entries.Count);
     }
 
-    // Encodes the entry's predecessors into the buffer and trims it. Returns their highest arrival number, or -1 if there are none.
+    // Encodes the entry's predecessors into `prev`, and shortens `prev` to the bytes written.
+    // Returns the highest sequence number among the predecessors, or -1 if there are none.
     private long EncodePredecessors(SqliteObject o, JournalEntry entry, ref Span<byte> prev)
     {
         var prevEntries = entry.Header.PrevEntryHashes;
@@ -120,6 +123,6 @@ internal sealed class SqliteAppender(
 
     private const int CachedAttachmentBytesMax = 4 << 20;
 
-    // The longest time for which a commit should block a shared thread.
+    // A commit counts as fast below this time. Only after a fast commit may the next one run directly on the caller's thread, which other actors share.
     private static readonly TimeSpan FastCommit = TimeSpan.FromMilliseconds(10);
 }

@@ -70,7 +70,8 @@ internal static class SqliteBackup
         }
     }
 
-    // On a read-only medium, SQLite cannot create its files beside the store. So the store is then opened as immutable.
+    // Opens the store for a backup. On a read-only medium, SQLite cannot create its side files (-wal, -shm), so the store is then opened in
+    // immutable mode, which needs none.
     private static SqliteSession Open(string storePath, out int version)
     {
         try
@@ -111,7 +112,7 @@ internal static class SqliteBackup
         try
         {
             File.Copy(file, draft);
-            // The backup has a write-ahead log if it comes from a plain copy of a data folder.
+            // Copy the write-ahead log too, if there is one. A backup that was made by copying the data folder can have one.
             if (File.Exists(file + "-wal")) File.Copy(file + "-wal", draft + "-wal");
             if (Validate(draft, log) is var (fault, why))
                 throw new JournalException(fault, $"{file} {why}: it was not restored, and the store is as it was");
@@ -133,7 +134,7 @@ internal static class SqliteBackup
     {
         try
         {
-            // Opening an empty file creates a new store in it, which shows as a migration from version 0.
+            // Open the copy as a store. If the file was empty, that creates a new store and reports a migration from version 0, so such a backup is rejected.
             using (var journal = SqliteJournal.Open(draft, new SqliteOptions { Log = log }))
             {
                 if (journal.Opening.MigratedFrom == 0) return (JournalFault.NotADatabase, "is empty");
@@ -145,8 +146,8 @@ internal static class SqliteBackup
         catch (JournalException e) when (e.Fault is JournalFault.NewerSchema) { return (e.Fault, "is from a newer release"); }
     }
 
-    // Sets aside a write-ahead log of another store, which SQLite would apply to this one.
-    // The store is not opened as a journal for this, because that would migrate it, and an older release could not read the backup.
+    // Renames a write-ahead log that lies beside the store but belongs to another database, because SQLite would apply it to this store.
+    // SqliteJournal.Open does this too, but is avoided here: it would also migrate the store, and an older release could then not read the backup.
     private static void SetAsideForeignLog(string storePath)
     {
         try
@@ -156,7 +157,7 @@ internal static class SqliteBackup
         }
         catch (JournalException e) when (e.Fault == JournalFault.Locked)
         {
-            // The store is in use, so its log was checked when it was opened.
+            // Nothing to do: a running process has the store open, and checked its write-ahead log when opening it.
         }
     }
 
@@ -173,7 +174,8 @@ internal static class SqliteBackup
         };
     }
 
-    // Removes half of the recovery phrase from the copy. A store contains the whole phrase until this release has opened it.
+    // Ensures that the backup holds at most half of the recovery phrase.
+    // Older releases stored the whole phrase, and such a store keeps it until a current release opens the store.
     private static void RemoveHalfOfPhrase(string draft)
     {
         using var session = new SqliteSession(draft, SqliteOpenMode.ReadWrite, CacheKibibytes);
@@ -219,7 +221,7 @@ internal static class SqliteBackup
         foreach (string file in Directory.GetFiles(Path.GetDirectoryName(draft)!, Path.GetFileName(draft) + "*")) File.Delete(file);
     }
 
-    /// <summary>The suffix of a backup's temporary copy, which is checked beside the store before a restore.</summary>
+    /// <summary>The file suffix of the temporary copy that a restore makes of a backup. The copy is validated before it replaces the store.</summary>
     internal const string RestoringSuffix = ".restoring";
 
     private const int CacheKibibytes = 32 << 10;

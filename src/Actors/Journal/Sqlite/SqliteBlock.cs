@@ -6,17 +6,13 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>One row of the table <c>block</c>: consecutive records of an object, compressed together.</summary>
+/// <summary>One row of the table <c>block</c>: consecutive entries of an object, compressed together.</summary>
 /// <remarks>
-/// <para>
-/// A block has three parts: entry hashes (names), predecessors and tags (links), and payloads (texts).
-/// Each part has a checksum, which also covers the object, the place and the size. Payload hashes are computed instead of stored.
-/// Entry hashes are stored, because opening a million entries would otherwise hash a million payloads.
-/// </para>
-/// <para>
-/// Blocks of 1,024 entries would save at most a tenth, and reading one payload would unpack a thousand.
-/// New entries start as rows, because each write would otherwise rewrite a block.
-/// </para>
+/// <para>A block has three parts: entry hashes (column <c>names</c>), predecessors and tags (<c>links</c>), and payloads (<c>texts</c>).
+/// Each part has a checksum, which also covers the object's id and the block's key and size. Payload hashes are computed instead of stored.
+/// Entry hashes are stored, because loading an object would otherwise have to hash all its payloads.</para>
+/// <para>A block normally holds 256 entries. With 1,024, the store would be at most a tenth smaller, but reading one payload would
+/// decompress four times as much. New entries are first stored as single rows, because each write would otherwise rewrite a block.</para>
 /// </remarks>
 internal sealed class SqliteBlock
 {
@@ -50,10 +46,15 @@ internal sealed class SqliteBlock
     /// <summary>Whether every part matches its checksum.</summary>
     internal bool IsIntact => _hashesIntact && _linksIntact && _payloadsIntact;
 
-    /// <summary>Returns whether this block has the given entry at the given place.</summary>
+    /// <summary>
+    /// Returns whether this block holds the entry under the storage key <paramref name="place"/>, which combines the object's number and
+    /// the entry's sequence number.
+    /// </summary>
     internal bool Contains(long place, ContentHash entry) => place >= Place && place < Place + Count && HashAt((int)(place - Place)) == entry;
 
-    /// <summary>Returns the blocks of an object that begin at or after an arrival number.</summary>
+    /// <summary>
+    /// Returns an object's compressed blocks in order, starting with the first block that begins at or after the sequence number <paramref name="from"/>.
+    /// </summary>
     internal static IEnumerable<SqliteBlock> Read(SqliteSession session, long objectNumber, ContentHash objectId, long from)
     {
         var rows = session[$"SELECT {AllColumns} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
@@ -61,19 +62,24 @@ internal sealed class SqliteBlock
         while (rows.Step()) yield return new(session, rows, objectId);
     }
 
-    /// <summary>Returns the block that contains a place, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the block that holds the entry with the storage key <paramref name="place"/> (object number and sequence number), or null if there is none.
+    /// </summary>
     internal static SqliteBlock? At(SqliteSession session, ContentHash objectId, long place)
     {
         var row = session[$"SELECT {AllColumns} FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
             .Bind(place).Bind(place - RecordCodec.Number(place));
         if (!row.Step()) return null;
-        // Check the range first, because the payloads are on separate pages, which need not be read for the wrong block.
+        // Construct the block only if it contains the wanted entry. The constructor reads the payloads, which costs extra page reads.
         var block = row.Integer(0) + (row.Blob(5).Length / ContentHash.SizeBytes) > place ? new SqliteBlock(session, row, objectId) : null;
         row.Reset();
         return block;
     }
 
-    /// <summary>Returns the first place of the block that contains a place, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the key of the block that holds the entry with the storage key <paramref name="place"/>, or null if there is none.
+    /// A block's key is that of its first entry.
+    /// </summary>
     internal static long? PlaceOf(SqliteSession session, long place)
     {
         var row = session["SELECT place, length(names) / 32 FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
@@ -84,14 +90,14 @@ internal sealed class SqliteBlock
         return found;
     }
 
-    /// <summary>Stores records as one block.</summary>
+    /// <summary>Compresses consecutive entries of an object, and stores them as one block.</summary>
     /// <param name="session">The writing connection.</param>
     /// <param name="objectId">The object.</param>
-    /// <param name="place">The place of the first record.</param>
-    /// <param name="records">Consecutive records in arrival order.</param>
+    /// <param name="place">The storage key of the first entry, which combines the object's number and the entry's sequence number.</param>
+    /// <param name="records">The entries, in order of their sequence numbers.</param>
     /// <param name="earlier">
-    /// Returns the number of places between an earlier entry and the block, or a negative number if the entry is not before the block.
-    /// A payload that mentions the entry stores this number instead of the hash.
+    /// Maps an entry's hash to its distance before the block, or to a negative number if the entry does not precede the block.
+    /// Where a payload contains that hash, the block stores the distance instead, to save space.
     /// </param>
     internal static void Write(
         SqliteSession session,
@@ -145,7 +151,7 @@ internal sealed class SqliteBlock
     {
         if (!IsIntact || !TextUnpacker.TryOpen(_payloads, _payloadBytes, out var texts, out _)) return null;
         texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
-        // A single payload, such as a piece of an attachment, needs no copy.
+        // A block with a single payload, such as a piece of an attachment, is returned without copying it into a combined buffer.
         if (Count == 1) return texts.TryReadNext(out var only, out _) ? new(Place, _hashes, only, [only.Length]) : null;
         var all = new byte[_payloadBytes];
         int[] ends = new int[Count];
@@ -159,7 +165,9 @@ internal sealed class SqliteBlock
         return new(Place, _hashes, all, ends);
     }
 
-    /// <summary>Returns the records with their payloads hashed again, so that a scan can find the intact ones in a damaged block.</summary>
+    /// <summary>
+    /// Returns the block's entries with freshly computed payload hashes. An integrity scan uses those hashes to find the intact entries of a damaged block.
+    /// </summary>
     internal IEnumerable<Record> Records()
     {
         var log = _linksIntact ? SqliteBlockCodec.ReadBlock(Count, _links) : null;
@@ -168,7 +176,8 @@ internal sealed class SqliteBlock
         Reject why = default;
         if (!TextUnpacker.TryOpen(_payloads, _payloadBytes, out var texts, out _)) damage ??= "the payloads of its block cannot be read";
         else texts.FindEarlier = new MentionedHashResolver(_session, Place).HashAtDistance;
-        // If the hashes are damaged and too many, the extra records would overlap the next block.
+        // If the payloads are intact, limit the entry count to theirs.
+        // Count comes from the list of hashes, and a damaged list that is too long would yield entries that overlap the next block.
         int count = _payloadsIntact && texts is not null ? Math.Min(Count, texts.Count) : Count;
         for (int i = 0; i < count; i++)
         {
@@ -192,7 +201,7 @@ internal sealed class SqliteBlock
 
     private ContentHash HashAt(int index) => ContentHash.FromDigest(_hashes.AsSpan(index * ContentHash.SizeBytes, ContentHash.SizeBytes));
 
-    /// <summary>A record of a block, in the form that an index scan reads.</summary>
+    /// <summary>One entry of a compressed block, presented as a row for the integrity scan.</summary>
     internal sealed class Record(long place, ContentHash entry, string? damage) : IIndexRow
     {
         private readonly byte[] _hash = entry.ToBytes();
@@ -242,7 +251,10 @@ internal sealed class UnpackedBlock(long place, byte[] hashes, ReadOnlyMemory<by
 
     internal bool Contains(long wanted) => wanted >= place && wanted < place + ends.Length;
 
-    /// <summary>Returns the payload at a place in memory that it shares with no other payload. Returns false if another entry is at that place.</summary>
+    /// <summary>
+    /// Returns the payload of the entry with the storage key <paramref name="wanted"/>, or false if a different entry has that key.
+    /// The returned memory is not shared with other payloads.
+    /// </summary>
     internal bool TryRead(long wanted, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
         int index = (int)(wanted - place);

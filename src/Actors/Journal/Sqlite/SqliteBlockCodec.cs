@@ -17,10 +17,10 @@ internal enum BlockPart
     Texts = 3,
 }
 
-/// <summary>Encodes and decodes the predecessors and tags in a block.</summary>
+/// <summary>Encodes and decodes the part of a block that lists each entry's predecessors and tags (the keys by which entries are looked up).</summary>
 /// <remarks>
-/// The format is the lengths of both lists as varints, and then the two lists of <see cref="LogBlock"/>, compressed with Brotli.
-/// Most entries follow the previous entry and have the same tags, so a list of 256 takes about ten bytes.
+/// The format is the byte lengths of the two lists as varints, followed by the lists of <see cref="LogBlock"/>, compressed with Brotli.
+/// Most entries follow the previous entry and have the same tags, so a list for 256 entries compresses to about ten bytes.
 /// </remarks>
 internal static class SqliteBlockCodec
 {
@@ -58,7 +58,9 @@ internal static class SqliteBlockCodec
         return new(count, all[..(int)prev], all[(int)prev..]);
     }
 
-    /// <summary>Splits a block's lists into the ranges of its entries. Returns false if the lists do not match the entry count.</summary>
+    /// <summary>
+    /// Computes each entry's byte range in the block's predecessor list and in its tag list. Returns false if the lists do not match the entry count.
+    /// </summary>
     internal static bool TrySplit(LogBlock block, [NotNullWhen(true)] out (Range Prev, Range Tags)[]? entries)
     {
         entries = null;
@@ -95,7 +97,8 @@ internal sealed class LinksWriter(int tagBytes = 256)
     internal void Add(ReadOnlySpan<byte> prev, ReadOnlySpan<byte> tags)
     {
         int links = 0;
-        foreach (byte digit in prev) if (digit < 0x80) links++;   // Each distance is a varint, whose last byte is below 0x80.
+        // Count the predecessors. Each is one varint, and only the last byte of a varint is below 0x80.
+        foreach (byte digit in prev) if (digit < 0x80) links++;
         Put(_prev, links, prev);
         Put(_tags, tags.Length, tags);
     }

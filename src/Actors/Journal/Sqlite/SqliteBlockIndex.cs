@@ -3,11 +3,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>An in-memory index that finds entries in blocks by their hash, with one table for each queried object. Thread-safe.</summary>
+/// <summary>
+/// An in-memory index that finds an entry by its hash in the store's compressed blocks. It has one hash table for each queried object. Thread-safe.
+/// </summary>
 /// <remarks>
-/// Blocks have no such index on disk, because it would be as large as all their other data except the hashes.
-/// It is rarely needed: reading a log uses none, and new entries build on recent ones.
-/// So a table is built on first use, such as when a peer announces heads of a passivated object, or a branch starts from an old entry.
+/// There is no such index on disk, because it would take much space and is rarely needed: a log is read in order, and new entries usually
+/// refer to recent ones.
+/// So an object's table is built on first use, such as when a peer announces heads of a passivated object, or a new entry has an old predecessor.
 /// A table takes about 12 to 24 bytes for each entry. Above <see cref="BytesMax"/>, the least recently used tables are evicted.
 /// </remarks>
 internal sealed class SqliteBlockIndex
@@ -15,16 +17,16 @@ internal sealed class SqliteBlockIndex
     private readonly LinkedList<Table> _leastRecentlyUsed = [];
     private readonly Dictionary<long, LinkedListNode<Table>> _tables = [];
 
-    /// <summary>Returns the arrival number of an entry, or null if the connection sees it in none of the object's blocks.</summary>
+    /// <summary>Looks for an entry in the object's compressed blocks. Returns its sequence number, or null if it is not there.</summary>
     /// <param name="session">The connection to query.</param>
     /// <param name="objectNumber">The object's number in the tables.</param>
     /// <param name="entry">The entry's hash.</param>
-    /// <param name="below">Blocks that begin at or after this arrival number are ignored.</param>
+    /// <param name="below">Blocks that begin at or after this sequence number are ignored.</param>
     /// <param name="isRecent">Whether the entry is likely to be in the last block, which is then searched first.</param>
     internal long? Find(SqliteSession session, long objectNumber, ContentHash entry, long below = RecordCodec.NumbersMax, bool isRecent = true)
     {
         long last = RecordCodec.Place(objectNumber, 0) + below - 1;
-        // A hit in the last block is common, and avoids building the table.
+        // Search the newest block first. The entry is often there, and then the object's hash table need not be built.
         if (isRecent && FindInBlock(session, objectNumber, last, entry, place: null) is { } recent) return recent;
         foreach (long number in Candidates(session, objectNumber, entry, below))
         {
@@ -33,14 +35,15 @@ internal sealed class SqliteBlockIndex
         return null;
     }
 
-    /// <summary>Returns whether a block of the object has the entry at that arrival number.</summary>
+    /// <summary>Returns whether the entry is stored in one of the object's compressed blocks under the sequence number <paramref name="number"/>.</summary>
     internal static bool IsAt(SqliteSession session, long objectNumber, long number, ContentHash entry)
     {
         long place = RecordCodec.Place(objectNumber, number);
         return FindInBlock(session, objectNumber, place, entry, place) is not null;
     }
 
-    // Searches the last block that begins at or before "from": only at "place" if that is given, and otherwise everywhere.
+    // Looks for the entry in one block: the last block that begins at or before the storage key `from`.
+    // If `place` is given, only that key is checked. Returns the entry's sequence number, or null.
     private static long? FindInBlock(SqliteSession session, long objectNumber, long from, ContentHash entry, long? place)
     {
         var row = session["SELECT place, names FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
@@ -65,7 +68,7 @@ internal sealed class SqliteBlockIndex
         return found < 0 ? null : RecordCodec.Number(first) + (found / ContentHash.SizeBytes);
     }
 
-    // Returns the arrival numbers at which the entry may be. False positives are rare.
+    // Returns the sequence numbers of the entries whose hash fingerprint matches `entry`. The caller must verify them, although false positives are rare.
     private long[] Candidates(SqliteSession session, long objectNumber, ContentHash entry, long below)
     {
         Table table;
@@ -105,19 +108,22 @@ internal sealed class SqliteBlockIndex
         }
     }
 
-    /// <summary>An open-addressing hash table. A slot holds a 32-bit fingerprint of the entry's hash and the arrival number, or 0 if it is empty.</summary>
+    /// <summary>
+    /// An open-addressing hash table from entry hashes to sequence numbers.
+    /// A slot holds a 32-bit fingerprint of the hash and the sequence number, or 0 if it is empty.
+    /// </summary>
     private sealed class Table(long objectNumber)
     {
         private ulong[] _slots = new ulong[64];
         private int _count;
-        private long _covered;   // The table contains all records below this arrival number, whether they were rows or in blocks.
+        private long _covered;   // All entries with a lower sequence number have been added to this hash table, whether they were compacted or not.
 
         internal long ObjectNumber => objectNumber;
 
         internal long Bytes => _slots.LongLength * sizeof(ulong);
 
-        // Adds the blocks that are not indexed yet. Rows between them are added too, because they may be compacted later.
-        // Until then, callers find those entries in the row tables.
+        // Adds the entries of the blocks that are not indexed yet.
+        // Uncompacted entries between those blocks are added too, because they may move into a block later, and this range is not scanned again.
         internal void Extend(SqliteSession session, long below)
         {
             if (below <= _covered) return;
@@ -169,7 +175,7 @@ internal sealed class SqliteBlockIndex
             _slots = new ulong[size];
             foreach (ulong slot in old)
             {
-                // The fingerprint contains the bits that select the slot, so the full hash is not needed.
+                // Rehash each used slot. Its stored fingerprint contains the bits that select the new slot, so the entry's full hash is not needed.
                 if (slot == 0) continue;
                 int at = (int)((slot >> 33) & (ulong)(size - 1));
                 while (_slots[at] != 0) at = (at + 1) & (size - 1);
@@ -177,7 +183,8 @@ internal sealed class SqliteBlockIndex
             }
         }
 
-        // Any bits of a digest are evenly distributed. The lowest bit is set, so that a used slot is never 0.
+        // The first 32 bits of the digest serve as the fingerprint, since a digest is evenly distributed.
+        // The lowest bit is set, because 0 marks an empty slot.
         private static uint FingerprintOf(ReadOnlySpan<byte> digest) => BinaryPrimitives.ReadUInt32LittleEndian(digest) | 1;
 
         private int SlotOf(ReadOnlySpan<byte> digest) => (int)((FingerprintOf(digest) >> 1) & (uint)(_slots.Length - 1));

@@ -20,7 +20,10 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
     /// <summary>A snapshot of all objects, in no particular order.</summary>
     internal ICollection<SqliteObject> All => _objects.Values;
 
-    /// <summary>All objects, without a snapshot. Use it at start-up, because a snapshot takes all locks and so starts lock tracing.</summary>
+    /// <summary>
+    /// Enumerates all objects without taking the dictionary's locks, so the result is not a snapshot.
+    /// Use it at start-up, where taking those locks would initialize .NET's lock tracing.
+    /// </summary>
     internal IEnumerable<KeyValuePair<ContentHash, SqliteObject>> AllWithoutLocking => _objects;
 
     internal SqliteObject this[ContentHash objectId] => _objects[objectId];
@@ -42,14 +45,15 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         var rows = Writer["SELECT id, hash, entries, next, frontier, folded FROM object ORDER BY id"];
         while (rows.Step())
         {
-            // No caller can request an object whose id is not a valid hash. Its records stay, for salvage by hand.
+            // Skip an object whose stored id is damaged, because no caller could request it. Its records stay in the file for manual recovery.
             if (rows.Blob(1) is not { Length: ContentHash.SizeBytes } hash) continue;
             var id = ContentHash.FromDigest(hash);
             bool trusted = FrontierCodec.TryRead(id, rows.Integer(2), rows.Blob(4), out var frontier);
             var o = new SqliteObject(rows.Integer(0), id, rows.Integer(2), rows.Integer(3), frontier) { CompactedBelow = rows.Integer(5) };
             Put(o);
             if (!trusted) untrusted.Add(o);
-            // Either a release without blocks wrote the object, or its compaction was interrupted.
+            // Compact the object at opening if it was written by a release that had no compaction (column 5 is null), or if an interrupted
+            // compaction left a large backlog.
             if (rows.IsNull(5) || o.Uncompacted > backlogMax) uncompacted.Add(id);
         }
         return (untrusted, uncompacted);
@@ -80,10 +84,13 @@ internal sealed class SqliteCatalog(SqliteConnections connections)
         });
     }
 
-    /// <summary>Returns whether the store behind a newly opened connection contains every entry that this journal has committed.</summary>
+    /// <summary>
+    /// Checks, when the store is reopened, that the database behind <paramref name="session"/> still contains every entry that this journal has committed.
+    /// </summary>
     /// <remarks>
-    /// An entry is stored only after its predecessors, so a store that has an object's heads has the whole object.
-    /// If the heads are too many to be recorded, only the number of entries is compared.
+    /// Only each object's entry count and heads are checked.
+    /// An entry is stored only after its predecessors, so a store that has the heads has the whole object.
+    /// For an object with too many heads to record, only the count is checked.
     /// </remarks>
     internal bool IsContainedIn(SqliteSession session)
     {

@@ -4,8 +4,8 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>Compaction of a SQLite store: replaces the oldest rows of an object with one compressed block.</summary>
 /// <remarks>
-/// One transaction deletes the rows and inserts the block, so after a crash each entry is in exactly one of the two.
-/// That transaction is not flushed until the next normal commit: a power failure loses only the compaction.
+/// One transaction deletes the rows and inserts the block, so after a crash each entry is stored exactly once.
+/// That transaction is not flushed to disk until the next normal commit. A power failure can undo the compaction, but loses no entries.
 /// All members except <see cref="IsBehind"/> need the journal's write lock.
 /// </remarks>
 internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatalog catalog, SqliteEntryLocator locator, SqliteOptions options)
@@ -24,7 +24,7 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
     /// <summary>Whether an object has so many rows that the next commit should wait until one block is compacted.</summary>
     internal bool IsBehind { get; set; }
 
-    /// <summary>The number of uncompacted entries of one object above which compaction is behind.</summary>
+    /// <summary>The maximum number of uncompacted entries that one object should have. Above it, compaction runs even while writes are waiting.</summary>
     internal long BacklogMax => (long)options.BlockEntries * PendingBlocksMax;
 
     /// <summary>Schedules the object for compaction if it has enough rows for a block.</summary>
@@ -46,7 +46,7 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
     internal void CompactNext()
     {
         var id = _pending.First();
-        // Remove the object first, so that a failure does not block the other objects.
+        // Take the object off the pending set first. If its compaction keeps failing, the other objects still get their turn.
         _pending.Remove(id);
         if (!catalog.TryGet(id, out var o)) return;
         connections.WithoutFlush(() => connections.Commit(() => o = CompactOldest(o, allowPartial: false)));
@@ -54,7 +54,10 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
         Schedule(o);
     }
 
-    /// <summary>Compacts rows that do not fill a block, so that an app with many short runs also ends up with few rows.</summary>
+    /// <summary>
+    /// Before the store closes, compacts leftover rows even if they do not fill a block.
+    /// An app that runs only briefly each time would otherwise keep many uncompacted rows.
+    /// </summary>
     /// <remarks>To keep closing fast, this covers only a limited number of the objects that were appended to.</remarks>
     internal void CompactBeforeClosing()
     {
@@ -73,7 +76,7 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
         }
         catch (JournalException)
         {
-            // The entries stay stored as rows. If the disk has a problem, a write has reported it or will report it.
+            // Ignore a failed compaction: the entries simply remain as uncompacted rows. A disk problem is reported by normal writes.
         }
     }
 
@@ -92,7 +95,9 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
         return o;
     }
 
-    /// <summary>Stores consecutive records as one block. The first has the arrival number <paramref name="first"/>.</summary>
+    /// <summary>
+    /// Stores consecutive entries as one compressed block. <paramref name="first"/> is the sequence number of the first entry within the object.
+    /// </summary>
     internal void WriteBlock(SqliteObject o, long first, List<BlockRecordData> records)
     {
         SqliteBlock.Write(Writer, o.Hash, RecordCodec.Place(o.Id, first), records, DistanceBeforeBlock);
@@ -104,11 +109,14 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
         }
     }
 
-    /// <summary>Reads the oldest uncompacted rows that fit into one block.</summary>
-    /// <remarks>A damaged row ends the run. It stays until a read finds it, because only then can the open object learn of the damage.</remarks>
+    /// <summary>Reads the oldest uncompacted rows of an object, as many as fit into one block.</summary>
+    /// <remarks>
+    /// The result ends before a damaged row. That row is left in place instead of being repaired here, because the loaded object learns of
+    /// damage only through its own reads.
+    /// </remarks>
     /// <param name="o">The object.</param>
-    /// <param name="allowPartial">Whether to return rows that do not fill a block. If false, the result is then empty.</param>
-    /// <param name="next">The arrival number after the returned rows and any skipped ones.</param>
+    /// <param name="allowPartial">Whether to return rows that do not fill a block. If false, too few rows give an empty result.</param>
+    /// <param name="next">The sequence number at which the next compaction continues.</param>
     internal List<BlockRecordData> ReadRun(SqliteObject o, bool allowPartial, out long next)
     {
         var run = new List<BlockRecordData>();
@@ -127,7 +135,7 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
             int size = rows.Blob(3).Length + rows.Blob(4).Length + rows.Blob(6).Length;
             if (run.Count > 0 && (number != next || !isIntact || bytes + size > options.BlockBytes))
             {
-                // The block ends before this row.
+                // End the block before this row, which follows a gap, is damaged, or does not fit.
                 isFull = true;
                 break;
             }
@@ -143,7 +151,9 @@ internal sealed class SqliteCompactor(SqliteConnections connections, SqliteCatal
         return [];
     }
 
-    /// <summary>Deletes the rows of consecutive records. The first has the arrival number <paramref name="first"/>.</summary>
+    /// <summary>
+    /// Deletes the uncompacted rows of consecutive entries. <paramref name="first"/> is the sequence number of the first entry within the object.
+    /// </summary>
     internal void DeleteRows(SqliteObject o, long first, List<BlockRecordData> run)
     {
         long place = RecordCodec.Place(o.Id, first);

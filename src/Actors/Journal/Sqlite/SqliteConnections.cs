@@ -25,7 +25,10 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
     /// <summary>Whether the store was opened as immutable, because it is a backup or its folder is read-only.</summary>
     internal bool IsReadOnly { get; init; }
 
-    /// <summary>Whether the store is read-only and predates blocks, so each reader needs <see cref="SqliteSchema.Overlay"/>.</summary>
+    /// <summary>
+    /// Whether the store is read-only and has the old schema without compressed blocks.
+    /// Each reading connection must then emulate the current schema with <see cref="SqliteSchema.Overlay"/>.
+    /// </summary>
     internal bool NeedsOverlay { get; init; }
 
     /// <summary>Whether a commit or a read has had an I/O error since the store was last opened.</summary>
@@ -54,7 +57,9 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         }
     }
 
-    /// <summary>Runs work whose commits are not flushed. A power failure can undo them until the next normal commit.</summary>
+    /// <summary>
+    /// Runs work whose commits are not flushed to disk. They become durable with the next normal commit, and a power failure before that can undo them.
+    /// </summary>
     internal void WithoutFlush(Action work)
     {
         Writer.Execute("PRAGMA synchronous = NORMAL");
@@ -75,7 +80,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         var readers = _readers;
         if (!readers.TryPop(out var session))
         {
-            // If the files have changed, a new connection would read a different store.
+            // Open no new connection if the store's files were deleted, moved or replaced. It would read a different database than the writer has open.
             if (!_files.IsInPlace) throw _files.MissingError("it was deleted, moved or replaced");
             var mode = IsReadOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWrite;
             session = new(path, mode, ReaderCacheKibibytes, immutable: IsReadOnly);
@@ -97,7 +102,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         bool isSameFile = _files.IsSameDatabase;
         if (isSameFile) TryRescueLog();
         SqliteSession? reopened = null;
-        // Release the old lock first, because it may be on the same file that is locked next.
+        // Release the old lock before taking the new one. If the lock file is still the same file, the new lock would otherwise fail.
         _lockFile.Dispose();
         try
         {
@@ -156,8 +161,8 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         long pageBytes = session.QueryNumber("PRAGMA page_size");
         if (bytesMax is { } max) session.QueryNumber($"PRAGMA max_page_count = {Math.Max(1, max / pageBytes)}");
 
-        // After a checkpoint, the file must be as long as its header says. SQLite notices only when it reads a missing page.
-        // Another reader of the file, or a full disk, can prevent the checkpoint. Then the lengths cannot be compared.
+        // Detect a truncated file now, because SQLite would notice only when it reads a missing page.
+        // The file has its full length only after a checkpoint. So skip the check if another reader or a full disk prevents the checkpoint.
         if (!TryCheckpoint(session)) return migratedFrom;
         long expected = session.QueryNumber("PRAGMA page_count") * pageBytes, length = new FileInfo(path).Length;
         if (length < expected) throw JournalFaults.Of(JournalFault.Corrupt, path, $"the file was cut short: {length} bytes of {expected}");
@@ -177,7 +182,8 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         }
     }
 
-    // A user may have deleted the write-ahead log. While that file is still open, a checkpoint can save its commits.
+    // Tries a checkpoint before the store is reopened, in case a user has deleted the write-ahead log.
+    // The writer still has the deleted file open, so the checkpoint can save its commits.
     private void TryRescueLog()
     {
         try
@@ -186,7 +192,7 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         }
         catch (JournalException)
         {
-            // The disk has failed. Reopening checks next whether all entries are still there.
+            // The checkpoint failed, probably because of the disk. Continue, because Reopen then checks whether any entries were lost.
         }
     }
 
@@ -204,7 +210,8 @@ internal sealed class SqliteConnections(string path, FileStream lockFile, Sqlite
         {
             session.EndRead();
             if (session.HasFailed) owner._hasDiskFailed = true;
-            // If the pool has been replaced, the store was reopened, and this connection still has the old files.
+            // Reuse the connection only if its pool is still the current one.
+            // Reopening the store replaces the pool, and older connections still point at the old files.
             bool isReusable = pool == owner._readers && !session.HasFailed && pool.Count < IdleReadersMax;
             if (isReusable) pool.Push(session);
             else session.Dispose();

@@ -38,8 +38,8 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
         SqliteConnections.TryCheckpoint(Writer);
     }
 
-    /// <summary>Rewrites the file and empties its log, to erase a recovery phrase that an older release stored in full.</summary>
-    /// <remarks>Overwritten values remain in unused pages, in gaps of used pages, and in the write-ahead log.</remarks>
+    /// <summary>Rewrites the database file and empties its write-ahead log, to erase a recovery phrase that an older release stored in full.</summary>
+    /// <remarks>Updating the row is not enough, because old values remain in unused pages, in gaps of used pages, and in the write-ahead log.</remarks>
     /// <exception cref="JournalException">The disk is too full, or a reader keeps the log from being emptied.</exception>
     internal void EraseOldValues()
     {
@@ -56,6 +56,6 @@ internal sealed class SqliteDiskSpace(SqliteConnections connections, SqliteOptio
 
     private const long FreeBytesMin = 1 << 20;
 
-    // A rewrite of more data than this takes long enough to be announced in the log.
+    // The user gets a log message before a VACUUM of more than this many bytes, because it takes noticeably long.
     private const long LogAboveBytes = 256 << 20;
 }

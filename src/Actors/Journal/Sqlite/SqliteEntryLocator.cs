@@ -2,7 +2,9 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Finds the arrival number of an entry by its hash: in a cache of recent entries, in the rows, or in the blocks.</summary>
+/// <summary>
+/// Finds an entry's sequence number within its object, given its hash. Searches a cache of recent entries, the uncompacted rows, and the compressed blocks.
+/// </summary>
 /// <remarks>
 /// Any thread may call <see cref="Contains(SqliteSession, long, ContentHash)"/> and <see cref="FindInBlocks"/> with its own connection.
 /// The other instance members need the journal's write lock.
@@ -11,22 +13,26 @@ internal sealed class SqliteEntryLocator(SqliteConnections connections, SqliteCa
 {
     private SqliteBlockIndex _blockIndex = new();
 
-    // Most predecessors are recent entries, so this cache saves a query for each. It includes the entries of the open transaction.
+    // The sequence numbers of recently used entries, including those of the open transaction.
+    // Most predecessors of a new entry are recent, so this saves a query for each.
     private readonly Dictionary<(long Object, ContentHash Entry), long> _recent = [];
 
-    /// <summary>Returns whether the connection sees the entry, as a row or in a block.</summary>
+    /// <summary>Returns whether the entry is stored, compacted or not, in the database state that <paramref name="session"/> sees.</summary>
     internal bool Contains(SqliteSession session, long objectNumber, ContentHash entry) =>
         Contains(session, _blockIndex, objectNumber, entry);
 
-    /// <summary>Returns whether the connection sees the entry, as a row or through the given index of blocks.</summary>
+    /// <summary>
+    /// Returns whether the entry is stored in the database state that <paramref name="session"/> sees.
+    /// Compacted entries are looked up in <paramref name="blockIndex"/>.
+    /// </summary>
     internal static bool Contains(SqliteSession session, SqliteBlockIndex blockIndex, long objectNumber, ContentHash entry) =>
         (FindInRows(session, objectNumber, entry) ?? blockIndex.Find(session, objectNumber, entry)) is not null;
 
-    /// <summary>Returns the arrival number of the entry, or null if the connection sees it in no block.</summary>
+    /// <summary>Looks for the entry in the object's compressed blocks. Returns its sequence number, or null if it is not there.</summary>
     internal long? FindInBlocks(SqliteSession session, long objectNumber, ContentHash entry) =>
         _blockIndex.Find(session, objectNumber, entry);
 
-    /// <summary>Returns the arrival number of an entry that is committed or in the open transaction, or else null.</summary>
+    /// <summary>Returns an entry's sequence number within its object, or null if it is not stored. Entries of the open transaction count as stored.</summary>
     internal long? NumberOf(SqliteObject o, ContentHash entry)
     {
         if (_recent.TryGetValue((o.Id, entry), out long cached)) return cached;
@@ -35,18 +41,21 @@ internal sealed class SqliteEntryLocator(SqliteConnections connections, SqliteCa
         return number;
     }
 
-    /// <summary>Returns the arrival number of an entry that a payload mentions, or null if it is neither cached nor in a block.</summary>
+    /// <summary>
+    /// Returns the sequence number of an entry whose hash appears in another entry's payload.
+    /// Searches only the cache and the compressed blocks, and returns null if it is in neither.
+    /// </summary>
     internal long? NumberOfMentioned(SqliteObject o, ContentHash entry) =>
         _recent.TryGetValue((o.Id, entry), out long number) ? number : FindInCommittedBlocks(o, entry, isRecent: false);
 
-    /// <summary>Caches the entry under the object's next arrival number. Returns false if the entry is already stored.</summary>
+    /// <summary>Checks whether an entry that is being appended is new. If so, caches it under the object's next sequence number and returns true.</summary>
     /// <param name="o">The object, including the entries of the open transaction.</param>
     /// <param name="entry">The hash of the entry that is being appended.</param>
-    /// <param name="lastPredecessor">The highest arrival number among its predecessors, or -1 if it has none.</param>
+    /// <param name="lastPredecessor">The highest sequence number among its predecessors, or -1 if it has none.</param>
     internal bool TryAddNew(SqliteObject o, ContentHash entry, long lastPredecessor)
     {
         if (!_recent.TryAdd((o.Id, entry), o.Next)) return false;
-        // An entry is stored after its predecessors. So if it builds on the latest entry, as most do, it must be new.
+        // Usually one predecessor is the last stored entry. Then this entry cannot be stored yet, because it would have to come after that predecessor.
         if (lastPredecessor == o.Next - 1) return true;
         long? found = FindInRows(connections.Writer, o.Id, entry);
         bool mayBeInBlock = lastPredecessor < o.CompactedBelow - 1;
@@ -56,10 +65,13 @@ internal sealed class SqliteEntryLocator(SqliteConnections connections, SqliteCa
         return false;
     }
 
-    /// <summary>Caches the arrival number of an entry.</summary>
+    /// <summary>Caches an entry's sequence number within its object.</summary>
     internal void AddRecent(SqliteObject o, ContentHash entry, long number) => _recent[(o.Id, entry)] = number;
 
-    /// <summary>Empties the cache if it is full. Call it only between transactions, which must find their own entries in it.</summary>
+    /// <summary>
+    /// Empties the cache of recent entries if it is full.
+    /// Do not call this during a transaction, because some of the transaction's entries can be found only in this cache.
+    /// </summary>
     internal void TrimRecent()
     {
         if (_recent.Count >= RecentMax) _recent.Clear();
@@ -87,7 +99,8 @@ internal sealed class SqliteEntryLocator(SqliteConnections connections, SqliteCa
         return row.First() is { } place ? RecordCodec.Number(place) : null;
     }
 
-    // Blocks of the open transaction must not get into the shared index, because they may be rolled back. Their entries are in the cache.
+    // Searches only the committed blocks. Blocks of the open transaction may be rolled back, so they must not enter the index that readers
+    // share. Their entries are found in the cache of recent entries instead.
     private long? FindInCommittedBlocks(SqliteObject o, ContentHash entry, bool isRecent = true) =>
         catalog.TryGet(o.Hash, out var committed) && committed.CompactedBelow > 0
             ? _blockIndex.Find(connections.Writer, o.Id, entry, committed.CompactedBelow, isRecent)

@@ -3,14 +3,19 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Reads the index records of one object in a SQLite store, from both blocks and rows.</summary>
-/// <remarks>The caller holds a transaction, and must not read another index on the same connection meanwhile.</remarks>
+/// <summary>
+/// Reads the index records (entry hashes, predecessors and other metadata) of one object in a SQLite store, from both compressed blocks and uncompacted rows.
+/// </summary>
+/// <remarks>The caller holds a transaction, and must not use another instance on the same connection meanwhile.</remarks>
 internal sealed class SqliteIndex(SqliteSession session, long objectNumber, ContentHash objectId)
 {
-    /// <summary>The payload of the record that was returned last, if that came from a block and so was already hashed. Null for a row.</summary>
+    /// <summary>
+    /// The payload of the most recently returned entry, if that entry came from a compressed block. Such a payload has already been hashed.
+    /// Null for an uncompacted entry.
+    /// </summary>
     internal ReadOnlyMemory<byte>? LastPayload { get; private set; }
 
-    /// <summary>The places of the blocks read so far that have a bad checksum, even if their records were intact.</summary>
+    /// <summary>The keys of the blocks read so far that failed a checksum. A block is listed even if all its entries turned out to be intact.</summary>
     internal List<long> DamagedBlocks { get; } = [];
 
     /// <summary>Creates an integrity scan for the object's records.</summary>
@@ -30,7 +35,7 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         return counts;
     }
 
-    /// <summary>Returns the records in arrival order, starting at an arrival number.</summary>
+    /// <summary>Returns the object's entries in the order in which they were stored, starting at the sequence number <paramref name="from"/>.</summary>
     internal IEnumerable<IIndexRow> Rows(long from = 0)
     {
         using var blocks = SqliteBlock.Read(session, objectNumber, objectId, from).GetEnumerator();
@@ -52,7 +57,7 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         }
     }
 
-    /// <summary>Returns the records in arrival order, and skips those on unreadable pages.</summary>
+    /// <summary>Returns the object's entries in the order in which they were stored, and skips those on unreadable database pages.</summary>
     internal IEnumerable<IIndexRow> RowsSkippingBadPages(bool hasBlocks)
     {
         long next = ReadCounts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false).Next;
@@ -95,11 +100,15 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         }
     }
 
-    /// <summary>Reads the log without hashing the entries of blocks again. Returns null if the object needs a repair.</summary>
+    /// <summary>
+    /// Reads the object's log quickly, by trusting the checksums of compressed blocks instead of rehashing their entries.
+    /// Returns null if the object needs a repair.
+    /// </summary>
     internal StoredLog? ReadLog()
     {
         var counts = ReadCounts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true);
-        if (!counts.Trusted || counts.Entries > Array.MaxLength) return null;   // Without a trusted entry count, the buffer cannot be sized.
+        // The buffer is sized from the stored entry count, so give up if that count is unreliable or too large.
+        if (!counts.Trusted || counts.Entries > Array.MaxLength) return null;
         var buffer = new LogReadBuffer((int)counts.Entries);
         var names = new EntryHashIndex(buffer.Hashes);
         var numbers = new LogRenumbering();
@@ -123,8 +132,8 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         }
     }
 
-    // Reads the rows in a gap between blocks. Such rows were damaged during compaction, and may be intact now.
-    // Returns null unless the whole range consists of intact rows.
+    // Reads the uncompacted rows between two blocks, and returns them in the form of a block.
+    // Compaction skipped those rows because they appeared damaged then. Returns null unless every row in the range exists and is intact now.
     private LogBlock? RowsAsBlock(long from, long to, LogReadBuffer buffer)
     {
         if (to - from > SqliteBlockCodec.EntriesMax) return null;

@@ -165,10 +165,11 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         }
     }
 
-    /// <summary>Commits a single entry on the caller's thread. Returns false if the caller must send it to <see cref="JournalActor"/>.</summary>
+    /// <summary>Commits a single entry on the caller's thread. Returns false if the caller must send it to <see cref="JournalActor"/> instead.</summary>
     /// <remarks>
-    /// Waking another thread costs as much as the write. The actor is still needed while another thread writes or compaction is pending,
-    /// and after a slow or failed commit. An error is not reported here, because the actor's attempt reports it.
+    /// This saves a thread switch, which costs as much as the write itself.
+    /// It returns false while another thread writes or compaction is pending, and after a slow or failed commit.
+    /// It also returns false on an error, which the actor then reports when it tries the same write.
     /// </remarks>
     internal bool TryAppendInline(ObjectBatch batch)
     {
@@ -237,7 +238,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
-        // An object's id is the hash of its first entry.
+        // Guess the entry's position. An entry whose hash equals the object's id is the first one. Any other probably follows the entry that was read last.
         long likelyNumber = entry == objectId ? 0 : _payloads.NextNumber;
         return ((IBlockJournal)this).TryReadPayload(objectId, entry, likelyNumber, out payload);
     }
@@ -268,7 +269,7 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
                 {
                     if (++seen % 1000 == 0) progress?.Report(seen);
                     int length = index.LastPayload?.Length ?? 0;
-                    // The scan has already hashed the payloads in blocks.
+                    // Verify only the payloads of uncompacted rows here. The scan has already verified those in compressed blocks.
                     if (index.LastPayload is null && SqlitePayloadReader.VerifyRow(reader.Session, o.Id, place, entry, out length) is { } fault)
                         damaged[place] = fault;
                     bytes += length;
@@ -373,7 +374,10 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
 
     bool ICompactingJournal.IsCompactionBehind => _compactor.IsBehind;
 
-    /// <summary>The free bytes on the disk plus the unused bytes in the file, which does not shrink when an object is dropped. Null if unknown.</summary>
+    /// <summary>
+    /// The bytes available for new data: the free disk space plus the unused space inside the database file, such as that of dropped
+    /// objects. Null if unknown.
+    /// </summary>
     internal long? FreeBytes
     {
         get
@@ -406,7 +410,8 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         try
         {
             reader = new(path, SqliteOpenMode.ReadOnly, SqliteConnections.WriterCacheKibibytes, immutable: true);
-            // A read-only store cannot be migrated. Temporary tables make the last version without blocks readable.
+            // A read-only store cannot be migrated. If it has the last schema version before compressed blocks were added, temporary tables
+            // make it look like a current store.
             bool predatesBlocks = SqliteSchema.VersionOf(reader, path) == SqliteSchema.BlocksSince - 1;
             if (predatesBlocks) SqliteSchema.Overlay(reader);
             int? migratedFrom = predatesBlocks ? null : SqliteSchema.Migrate(reader, path);
@@ -444,7 +449,8 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         }
     }
 
-    // Call this under the write lock before reading any state for a write, because a reopening replaces that state.
+    // Reopens the store if a disk error or a replaced file requires it.
+    // Every write calls this first, under the write lock, because reopening replaces the connections and the cached objects.
     private void BeginWriting()
     {
         _connections.ThrowIfClosed();
@@ -461,7 +467,8 @@ public sealed class SqliteJournal : IBlockJournal, IMonitoredJournal, IInlineApp
         _connections.MarkOpened();
     }
 
-    // Scans the object again under the write lock, because successors of the damaged records may have been appended since the read.
+    // Moves an object's damaged records and their successors to the quarantine.
+    // It scans the object again under the write lock, because more successors may have been appended since the damage was found.
     private List<QuarantinedRecord> Repair(SqliteObject o, IReadOnlyDictionary<long, string> damaged)
     {
         lock (_writeLock)

@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Writes a large batch directly as blocks, which costs less than writing rows and compacting them later.</summary>
-/// <remarks>A batch of an attachment always counts as large, because a block holds raw bytes where a row holds Base64, a third more.</remarks>
+/// <summary>Writes a large batch of entries directly as compressed blocks, which costs less than writing rows and compacting them later.</summary>
+/// <remarks>Attachments are always written this way. A block stores their raw bytes, whereas a row would store Base64, which is a third larger.</remarks>
 internal sealed class SqliteLargeBatch
 {
     private readonly SqliteCompactor _compactor;
@@ -12,7 +12,10 @@ internal sealed class SqliteLargeBatch
     private readonly int _entriesPerBlock;
     private int _bytes;
 
-    /// <summary>Begins a batch of <paramref name="entries"/> new entries. The object's former rows, <paramref name="tail"/>, precede them.</summary>
+    /// <summary>
+    /// Begins a batch of <paramref name="entries"/> new entries.
+    /// <paramref name="tail"/> holds the object's existing uncompacted entries, which are written into the blocks before the new ones.
+    /// </summary>
     internal SqliteLargeBatch(SqliteCompactor compactor, SqliteOptions options, List<BlockRecordData> tail, int entries)
     {
         (_compactor, _records, _blockBytes) = (compactor, tail, options.BlockBytes);

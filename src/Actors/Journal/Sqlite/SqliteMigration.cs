@@ -4,8 +4,11 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Data migration when a SQLite store is opened: compacts the rows that a release without blocks wrote.</summary>
-/// <remarks>An interrupted migration continues at the next opening. <see cref="SqliteSchema"/> has migrated the tables before.</remarks>
+/// <summary>
+/// Data migration that runs when a SQLite store is opened.
+/// Older releases stored every entry as its own row, and this compacts those rows into compressed blocks.
+/// </summary>
+/// <remarks>An interrupted migration continues at the next opening. It runs after <see cref="SqliteSchema"/> has migrated the tables.</remarks>
 internal sealed class SqliteMigration(SqliteConnections connections, SqliteCatalog catalog, SqliteCompactor compactor, SqliteOptions options)
 {
     /// <summary>Compacts all full blocks of these objects, and logs the progress if that takes long.</summary>

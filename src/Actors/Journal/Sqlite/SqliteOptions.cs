@@ -9,10 +9,14 @@ internal sealed record SqliteOptions
     /// <summary>The number of entries in a full block.</summary>
     internal int BlockEntries { get; init; } = 256;
 
-    /// <summary>The bytes of payloads, tags and predecessors at which a block is full, even with fewer entries. A single entry may be larger.</summary>
+    /// <summary>
+    /// The maximum size of a compressed block's content before compression, in bytes. An entry that is larger on its own gets a block to itself.
+    /// </summary>
     internal int BlockBytes { get; init; } = 128 << 10;
 
-    /// <summary>The most data, in bytes, that a store may hold to be shrunk at opening. A larger rewrite would take minutes.</summary>
+    /// <summary>
+    /// The size limit, in bytes of data, for shrinking the file with VACUUM at opening. A larger store is not shrunk, because that would take minutes.
+    /// </summary>
     internal long RewrittenBytesMax { get; init; } = 1L << 30;
 
     /// <summary>Whether a file of 0 bytes is refused as a lost store. If false, a new store is created in it.</summary>

@@ -15,10 +15,15 @@ internal sealed class SqlitePayloadReader(
     UnpackedBlockCache cache,
     Func<SqliteObject, IReadOnlyDictionary<long, string>, List<QuarantinedRecord>> repair)
 {
-    /// <summary>The arrival number after the last payload read. It is only a hint: a wrong value costs one more lookup.</summary>
+    /// <summary>
+    /// The sequence number that follows the most recently read entry. It predicts the next read, and a wrong prediction costs only one more lookup.
+    /// </summary>
     internal long NextNumber { get; private set; }
 
-    /// <summary>Reads the payload of an entry whose arrival number is probably <paramref name="hint"/>. Returns false if it is not stored.</summary>
+    /// <summary>
+    /// Reads an entry's payload. <paramref name="hint"/> is the entry's likely sequence number, which speeds up the lookup.
+    /// Returns false if the entry is not stored.
+    /// </summary>
     /// <exception cref="JournalException">The payload is damaged.</exception>
     internal bool TryRead(SqliteObject o, ContentHash entry, long hint, out ReadOnlyMemory<byte> payload)
     {
@@ -29,7 +34,9 @@ internal sealed class SqlitePayloadReader(
             NextNumber = hint + 1;
             return true;
         }
-        // After records were removed, the caller's numbers are lower than the stored ones. A sequential read still hits the cache this way.
+        // The hint missed, so try the position after the previous read.
+        // Once damaged entries have been removed, the caller's hints are too low, because the stored numbers have gaps.
+        // This keeps sequential reads in the cache anyway.
         long next = NextNumber;
         if (!cache.TryRead(o.Id, next, entry, out payload) && !TryReadStored(o, entry, hint, out next, out payload)) return false;
         NextNumber = next + 1;
@@ -62,7 +69,8 @@ internal sealed class SqlitePayloadReader(
             number = RecordCodec.Number(place);
             if (damage is null) return true;
             payload = default;
-            // Only the repair finds out which records of a damaged block are affected. If none are, the read is tried once more.
+            // Repair the object. For a damaged block, the repair must find out itself which entries are affected.
+            // If it removes no entry, the loop tries the read once more.
             var damaged = damage == BlockDamage ? SqliteRepair.NoKnownDamage : new Dictionary<long, string> { [place] = damage };
             if (repair(o, damaged).Count > 0 || isRetry)
                 throw JournalFaults.Of(JournalFault.DamagedRecord, connections.Path, $"entry {entry} of object {o.Hash}: {damage}");
@@ -84,14 +92,15 @@ internal sealed class SqlitePayloadReader(
         if (TryFindRow(session, o.Id, entry, out place, out payload, out damage)) return true;
         if (locator.FindInBlocks(session, o.Id, entry) is not { } number)
         {
-            // The entry may be in the hinted block, with its stored hash damaged.
+            // The hash was not found. Still try the block at the hinted position, because it may hold the entry with a damaged hash.
             return isHintInBlock && TryReadBlock(session, o, entry, hint, out place, out payload, out damage);
         }
         place = RecordCodec.Place(o.Id, number);
         return cache.TryRead(o.Id, number, entry, out payload) || TryReadBlock(session, o, entry, number, out place, out payload, out damage);
     }
 
-    // Returns false if no block has the entry at that number. For a damaged block it returns true with the damage, because the entry may be in it.
+    // Reads a payload from the block that covers the sequence number. Returns false if the entry is not there.
+    // If the block is damaged, the entry might be in it, so this returns true and sets `damage`.
     private bool TryReadBlock(
         SqliteSession session,
         SqliteObject o,

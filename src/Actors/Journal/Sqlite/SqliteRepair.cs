@@ -4,7 +4,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The quarantine of a SQLite store: moves damaged records and their successors there, and recounts the object.</summary>
+/// <summary>Repairs objects in a SQLite store. Moves damaged entries and their successors to a quarantine table, and updates the object's counts.</summary>
 /// <remarks>The methods that write need the journal's write lock.</remarks>
 internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog catalog)
 {
@@ -91,7 +91,7 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
                 }
                 catch (JournalException e) when (e.Fault == JournalFault.Corrupt)
                 {
-                    // The unreadable page is reported when the object is read. Until then, the object's heads are unknown.
+                    // A database page of this object is unreadable. Mark its heads as unknown and continue: the error is reported when the object is read.
                     catalog.Put(o with { Frontier = null });
                 }
             }
@@ -131,11 +131,11 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
             """].Bind(o.Hash.ToBytes()).Bind(condemned.Reason).Bind(condemned.Place).Run();
         Writer["DELETE FROM entry WHERE place = ?"].Bind(condemned.Place).Run();
         Writer["DELETE FROM payload WHERE place = ?"].Bind(condemned.Place).Run();
-        // Delete by place instead of by hash, because the hash may be the damaged part.
+        // Delete by the row's key (`place`) instead of by the entry's hash, because the hash may be the damaged part.
         Writer["DELETE FROM entry_name WHERE object = ? AND place = ?"].Bind(o.Id).Bind(condemned.Place).Run();
     }
 
-    // Moves the condemned records of a block to the quarantine, and writes each remaining run of records as a new block.
+    // Rewrites a damaged block. The entries in `condemned` move to the quarantine, and each consecutive stretch of the other entries becomes a new block.
     private void Repack(SqliteObject o, long place, IReadOnlyDictionary<long, string> condemned)
     {
         if (SqliteBlock.At(Writer, o.Hash, place) is not { } block) return;
@@ -174,13 +174,13 @@ internal sealed class SqliteRepair(SqliteConnections connections, SqliteCatalog 
         long next = last.IsNull(0) ? 0 : RecordCodec.Number(last.Integer(0)) + 1;
         last.Reset();
         var current = catalog.TryGet(o.Hash, out var known) ? known : o;
-        // The next arrival number never decreases, so that a new entry cannot be confused with a removed one.
+        // Never lower the object's next sequence number, even if the last entries were removed. A new entry could otherwise be confused with a removed one.
         var counted = current with { Entries = entries, Next = Math.Max(current.Next, next), Frontier = frontier, Bytes = catalog.Measure(o.Id) };
         catalog.WriteCounts(counted);
         catalog.WriteSize(counted);
         return counted;
     }
 
-    /// <summary>The argument for a scan that has to find all damage by itself.</summary>
+    /// <summary>An empty set of known damaged records. Pass it to a scan or repair if no specific record is known to be damaged.</summary>
     internal static readonly IReadOnlyDictionary<long, string> NoKnownDamage = new Dictionary<long, string>();
 }

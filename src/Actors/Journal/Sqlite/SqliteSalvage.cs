@@ -52,7 +52,7 @@ namespace Hhs.Actors.Journal;
         return objects;
     }
 
-    // Quarantined entries are counted separately, because their object's count no longer includes them.
+    // Counts the entries that the old store had already quarantined as damaged. They count as lost too, but are no longer part of any object's entry count.
     private static long CountQuarantined(SqliteSession old)
     {
         try

@@ -2,15 +2,12 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>The tables of a SQLite journal and their migrations.</summary>
 /// <remarks>
-/// <para>
-/// A record's key is called its place. It has the object's number in the upper 32 bits, and the entry's arrival number in the lower.
-/// So an object's records are adjacent and in arrival order, and appending is sequential.
-/// Payloads have their own table with the same key, so reading the index does not load them.
-/// </para>
-/// <para>
-/// New records are rows of these tables. Compaction later turns up to 256 consecutive records into one row of <c>block</c>, keyed by the first place.
-/// The column <c>folded</c> is the arrival number below which nothing is left to compact.
-/// </para>
+/// <para>An entry's key is called its place. It has the object's number in the upper 32 bits, and the entry's sequence number (or arrival
+/// number) in the lower. So an object's entries are adjacent and in the order of storing, and appending is sequential.
+/// Payloads have their own table with the same key, so reading the other columns does not load them.</para>
+/// <para>Each new entry is stored as its own row.
+/// Compaction later turns up to 256 consecutive entries into one row of <c>block</c>, with the key of the first entry.
+/// The column <c>folded</c> is the sequence number below which nothing is left to compact.</para>
 /// </remarks>
 internal static class SqliteSchema
 {
@@ -33,7 +30,8 @@ internal static class SqliteSchema
         """,
         "ALTER TABLE object ADD COLUMN frontier BLOB",   // A null frontier is computed when the store is opened.
         "ALTER TABLE object ADD COLUMN bytes INTEGER",   // A null size is measured when the store is opened.
-        $"{BlockTable}; ALTER TABLE object ADD COLUMN folded INTEGER",   // Null means that a release without blocks wrote the object.
+        // `folded` tracks compaction. It is null if a release without compaction wrote the object.
+        $"{BlockTable}; ALTER TABLE object ADD COLUMN folded INTEGER",
     ];
 
     /// <summary>The first schema version that has blocks.</summary>
@@ -76,7 +74,8 @@ internal static class SqliteSchema
     }
 
     /// <summary>
-    /// Creates a temporary table and view, so that this connection reads a read-only store of the version before blocks like a current one.
+    /// Makes a read-only store with the last schema before compressed blocks look like a current store to this connection.
+    /// It adds an empty temporary <c>block</c> table and a temporary view.
     /// </summary>
     internal static void Overlay(SqliteSession session) => session.Execute(
         $"""

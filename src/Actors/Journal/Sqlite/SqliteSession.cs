@@ -23,7 +23,7 @@ internal sealed class SqliteSession : IDisposable
             SqliteOpenMode.ReadWrite => raw.SQLITE_OPEN_READWRITE,
             _ => raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE,
         };
-        // In WAL mode, SQLite must create files beside the database, unless it is opened as immutable.
+        // Immutable mode lets a database on a read-only medium be opened. Otherwise SQLite must create its -wal and -shm files beside it.
         int code = immutable
             ? raw.sqlite3_open_v2($"{new Uri(path).AbsoluteUri}?immutable=1", out _handle, flags | raw.SQLITE_OPEN_URI, null)
             : raw.sqlite3_open_v2(path, out _handle, flags, null);
@@ -32,7 +32,7 @@ internal sealed class SqliteSession : IDisposable
             Check(code);
             Check(raw.sqlite3_busy_timeout(Handle, BusyMilliseconds));
             Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _));
-            // SQLite refuses a file that is shorter than its header says, unless this is set before the first read.
+            // For salvaging, this pragma makes SQLite accept a file that is shorter than its header says. It must be set before the first read.
             if (salvage) Execute("PRAGMA writable_schema = 1");
             // Without these, a commit on macOS reaches only the drive's cache. They have no effect on other systems.
             Execute("PRAGMA fullfsync = 1; PRAGMA checkpoint_fullfsync = 1");
@@ -64,7 +64,10 @@ internal sealed class SqliteSession : IDisposable
         }
     }
 
-    /// <summary>Enables the checkpoint when the last connection closes. Call it only after checking that the log belongs to this database.</summary>
+    /// <summary>
+    /// Lets SQLite copy the write-ahead log into the database when the last connection closes.
+    /// Call it only after checking that the log belongs to this database.
+    /// </summary>
     internal void EnableCheckpointOnClose() => Check(raw.sqlite3_db_config(Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, out _));
 
     /// <summary>Aborts the running statement. Another thread may call this.</summary>
@@ -87,7 +90,8 @@ internal sealed class SqliteSession : IDisposable
         }
         catch
         {
-            // After some errors, such as a full disk, SQLite has already rolled back. A second rollback would hide the first error.
+            // Roll back only if the transaction is still open.
+            // After some errors, such as a full disk, SQLite has already rolled back, and a failing second rollback would hide the original error.
             foreach (var statement in _prepared.Values) statement.Reset();
             if (raw.sqlite3_get_autocommit(Handle) == 0) raw.sqlite3_exec(Handle, "ROLLBACK");
             throw;

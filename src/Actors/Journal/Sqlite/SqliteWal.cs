@@ -2,11 +2,11 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Checks that the write-ahead log which a crash left beside a store belongs to that store.</summary>
+/// <summary>Checks that a write-ahead log which a crash left beside a store really belongs to that store.</summary>
 /// <remarks>
-/// If a user copies a backup over a crashed node's store, the old log remains, and SQLite applies its pages to the backup.
-/// Neither file records that they do not belong together. So after a crash both get an integrity check, which reads the file once.
-/// The log is set aside if the database is intact only without it.
+/// If a user copies a backup over a crashed node's store, the old log remains, and SQLite would apply its pages to the backup.
+/// Nothing in the two files reveals the mismatch.
+/// So the database gets an integrity check together with the log. If that fails but the database is intact without the log, the log is renamed.
 /// </remarks>
 internal static class SqliteWal
 {
@@ -27,7 +27,8 @@ internal static class SqliteWal
         }
         finally
         {
-            // The database is also damaged without the log, so put the log back. It replaces the empty log that the check created.
+            // If the database is damaged even without the write-ahead log, the log was not the cause, so move it back.
+            // This overwrites the empty log that the integrity check created.
             if (!isIntact) File.Move(aside, log, overwrite: true);
         }
     }
@@ -47,7 +48,7 @@ internal static class SqliteWal
         }
     }
 
-    /// <summary>Returns the path with the lowest numeric suffix for which no file exists.</summary>
+    /// <summary>Appends "-1", "-2" and so on to the path, and returns the first such path at which no file exists.</summary>
     internal static string UnusedPath(string path)
     {
         int number = 1;
@@ -55,7 +56,8 @@ internal static class SqliteWal
         return $"{path}-{number}";
     }
 
-    // Returns whether the header says WAL mode. A store sets that before it writes its first log, but a fresh backup does not have it.
+    // Returns whether the database header says WAL mode.
+    // If it does not, as in a fresh backup, a write-ahead log beside it cannot be its own, because a store sets that mode before it writes a log.
     private static bool IsInWalMode(string path)
     {
         Span<byte> header = stackalloc byte[WriteVersionAt + 1];

@@ -9,7 +9,7 @@ internal sealed class StoreFileIdentity(string path)
 {
     private FileIdentity?[] _numbers = [];
 
-    /// <summary>Whether the database, its log, its shared memory and its lock are still the recorded files.</summary>
+    /// <summary>Whether the database, -wal, -shm and lock files are still the ones that were opened. False if any was deleted, moved or replaced.</summary>
     internal bool IsInPlace
     {
         get
@@ -22,10 +22,10 @@ internal sealed class StoreFileIdentity(string path)
         }
     }
 
-    /// <summary>Whether the database file itself is still the recorded file.</summary>
+    /// <summary>Whether the database file is still the one that was opened, regardless of its side files.</summary>
     internal bool IsSameDatabase => FileIdentity.Of(path) == _numbers[0];
 
-    /// <summary>Records which files the paths lead to now.</summary>
+    /// <summary>Remembers the file system identities of the store's files, so that a later deletion or replacement can be detected.</summary>
     internal void Record() => _numbers = Array.ConvertAll(Suffixes, suffix => FileIdentity.Of(path + suffix));
 
     /// <summary>Creates the error for a store whose files are missing. It is transient, because they may be put back.</summary>

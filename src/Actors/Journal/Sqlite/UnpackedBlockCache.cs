@@ -9,7 +9,10 @@ internal sealed class UnpackedBlockCache
     private readonly List<UnpackedBlock> _blocks = [];
     private long _generation;
 
-    /// <summary>The number of times that the cache was cleared. Read it before reading a block for <see cref="Add"/>.</summary>
+    /// <summary>
+    /// The number of times that the cache was cleared.
+    /// Get it before loading a block from the store and pass it to <see cref="Add"/>, which uses it to reject a stale block.
+    /// </summary>
     internal long Generation
     {
         get
@@ -18,7 +21,10 @@ internal sealed class UnpackedBlockCache
         }
     }
 
-    /// <summary>Reads a payload from a cached block. Returns false if no such block is cached, or another entry has that arrival number.</summary>
+    /// <summary>
+    /// Reads a payload from a cached block. Returns false if no cached block covers the sequence number <paramref name="number"/>, or if a
+    /// different entry has that number.
+    /// </summary>
     internal bool TryRead(long objectNumber, long number, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
         long place = RecordCodec.Place(objectNumber, number);
@@ -37,7 +43,10 @@ internal sealed class UnpackedBlockCache
         }
     }
 
-    /// <summary>Adds a block. It is ignored if the cache was cleared since <paramref name="generation"/>, because it may no longer exist.</summary>
+    /// <summary>
+    /// Adds a block to the cache. Does nothing if the cache was cleared since the caller got <paramref name="generation"/>, because the
+    /// block may have been removed from the store since.
+    /// </summary>
     internal void Add(UnpackedBlock block, long generation)
     {
         lock (_blocks)
@@ -63,6 +72,6 @@ internal sealed class UnpackedBlockCache
         }
     }
 
-    // This is enough for a map of 100,000 items, which are read in key order instead of log order.
+    // Large enough for all blocks of a map with 100,000 items. A map is read in key order, which jumps between blocks, so they must all stay cached.
     private const int BytesMax = 32 << 20;
 }

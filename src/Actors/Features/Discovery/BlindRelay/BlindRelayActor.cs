@@ -9,8 +9,13 @@ using Hhs.Protocols.Handshake;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>Server side of a blind relay. Registers nodes that stand by for connections, and notifies a node when a peer calls it.</summary>
-/// <remarks><see cref="BlindRelayRegistry{TNode}"/> enforces the limits. <see cref="BlindRelayRequests"/> handles the listener's WebSocket requests.</remarks>
+/// <summary>
+/// Server side of a blind relay, which forwards connections to nodes that cannot be dialled directly.
+/// Such a node keeps a stand-by connection open to the relay. This actor registers the node, and notifies it when a peer wants to connect.
+/// </summary>
+/// <remarks>
+/// <see cref="BlindRelayRegistry{TNode}"/> enforces the limits. <see cref="BlindRelayRequests"/> handles the listener's WebSocket requests.
+/// </remarks>
 internal sealed class BlindRelayActor : HandlerActor, IWithTimers
 {
     private readonly BlindRelaySetup _setup;
@@ -33,11 +38,13 @@ internal sealed class BlindRelayActor : HandlerActor, IWithTimers
         Receive<CallTimedOut>(call => CancelCall(call.Ticket));
     }
 
-    /// <summary>Reports a new connection from a node that wants to stand by.</summary>
+    /// <summary>Reports a new connection from a node that wants to register at this relay, so that peers can reach the node through the relay.</summary>
     internal sealed record StandbyConnected(IFrameConnection Connection);
 
     /// <summary>
-    /// Registers a node that has proved its key and sent its secret. Sent by the node's connection actor. The reply is a <see cref="BlindRelayMessage"/>.
+    /// Registers an authenticated node, so that peers can reach it through this relay.
+    /// The node's address at the relay is derived from its key and <paramref name="Secret"/>. Sent by the actor of the node's connection.
+    /// The reply is a <see cref="BlindRelayMessage"/>.
     /// </summary>
     internal sealed record RegisterStandby(KeyId Key, string Remote, ReadOnlyMemory<byte> Secret);
 
@@ -50,15 +57,16 @@ internal sealed class BlindRelayActor : HandlerActor, IWithTimers
         public string? Ticket { get; set; }
     }
 
-    /// <summary>Reports that a caller has stopped waiting.</summary>
+    /// <summary>Reports that a peer has stopped waiting for the relay to connect it to a node.</summary>
     internal sealed record CallerLeft(Call Call);
 
     /// <summary>Reports that a node has opened a connection to answer the call with this ticket.</summary>
     internal sealed record Answer(string Ticket)
     {
         /// <summary>
-        /// Completes with the waiting caller, and with the token to pass to <see cref="RelayedConnectionEnded"/> later.
-        /// The result is null if no caller is waiting or the node has disconnected.
+        /// Completes when the relay has matched a node's answer to the peer that called the node.
+        /// <c>Caller</c> is the peer's pending result. <c>Answered</c> is a token to send in <see cref="RelayedConnectionEnded"/> when the
+        /// connection ends. The result is null if no peer is waiting or the node has disconnected.
         /// </summary>
         public TaskCompletionSource<(TaskCompletionSource<CallOutcome> Caller, object Answered)?> Caller { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -10,13 +10,18 @@ internal abstract record CallOutcome
 {
     private CallOutcome() { }   // The private constructor limits the subtypes to the records below.
 
-    /// <summary>The node has answered on this WebSocket. Completing <paramref name="Done"/> ends the node's connection.</summary>
+    /// <summary>
+    /// The called node has accepted the call by opening this WebSocket to the relay. Completing <paramref name="Done"/> closes that WebSocket.
+    /// </summary>
     public sealed record Answered(WebSocket Socket, ReadCountingStream Bytes, TaskCompletionSource Done) : CallOutcome;
 
     public sealed record Refused(CallRefusal Why) : CallOutcome;
 }
 
-/// <summary>Handler for the three WebSocket requests of a blind relay: stand by, call a node, and answer a call.</summary>
+/// <summary>
+/// Handles the three WebSocket requests of a blind relay, which forwards connections to nodes that cannot be dialled.
+/// A node registers to wait for calls, a peer calls a registered node, and the node answers that call.
+/// </summary>
 /// <param name="relay">The <see cref="BlindRelayActor"/>.</param>
 /// <param name="settings">The limits of the blind relay.</param>
 /// <param name="limits">The limits of each connection.</param>
@@ -67,7 +72,8 @@ internal sealed class BlindRelayRequests(IActorRef relay, DoorSettings settings,
         }
         finally
         {
-            // Cancel the call or release the node, so that the node does not wait for a caller that has disconnected.
+            // The calling peer's request has ended, so the called node must not wait for it.
+            // Cancel the call if it is still unanswered, and otherwise let the node's connection close.
             bool wasCancelled = call.Outcome.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
             if (wasCancelled) relay.Tell(new BlindRelayActor.CallerLeft(call));
             else if (await outcome.ConfigureAwait(false) is CallOutcome.Answered node) node.Done.SetResult();
@@ -78,7 +84,8 @@ internal sealed class BlindRelayRequests(IActorRef relay, DoorSettings settings,
     {
         var answer = new BlindRelayActor.Answer(ticket);
         relay.Tell(answer);
-        // If the node disconnects, either the actor sees the null result and frees the slot, or the finally block below frees it.
+        // If the answering node disconnects, the relay must free its connection slot.
+        // If this callback sets the result first, the relay actor notices and frees the slot. Otherwise the finally block below does.
         using var abortRegistration = request.Aborted.Register(() => answer.Caller.TrySetResult(null));
         if (await answer.Caller.Task.ConfigureAwait(false) is not var (caller, answered))
         {
@@ -94,13 +101,14 @@ internal sealed class BlindRelayRequests(IActorRef relay, DoorSettings settings,
         }
         finally
         {
-            caller.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));   // This has no effect if the caller was already connected.
+            // Refuse the calling peer if it is still waiting. This does nothing if it was already connected.
+            caller.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
             relay.Tell(new BlindRelayActor.RelayedConnectionEnded(answered));
         }
     }
 
-    // A browser opens only one WebSocket to a server at a time.
-    // While one page's request is pending, no other page of that browser can answer a call.
-    // So a page's request is accepted after this delay, even if the node has not answered yet.
+    // How long a call from a browser waits for the called node, before the relay accepts the caller's WebSocket anyway.
+    // A browser runs only one WebSocket handshake per server at a time.
+    // If the called node is another page of the same browser, it cannot answer while the caller's handshake is pending.
     private static readonly TimeSpan BrowserWaitMax = TimeSpan.FromMilliseconds(500);
 }

@@ -20,14 +20,14 @@ internal sealed class RelayedConnections(int bytesPerSecond, TimeSpan keepAlive)
     public async Task RunAsync((WebSocket Socket, ReadCountingStream Bytes) one, (WebSocket Socket, ReadCountingStream Bytes) other)
     {
         using var end = new CancellationTokenSource();
-        // The callback can run after the source has been disposed. Cancel would then throw on a timer thread and terminate the process, so use CancelAsync.
+        // Use CancelAsync, because this callback can run after `end` has been disposed. Cancel would then throw on a timer thread and terminate the process.
         void OnDead() => _ = end.CancelAsync();
         using DeadPeerDetector fromOne = new(one.Socket, one.Bytes, keepAlive, OnDead), fromOther = new(other.Socket, other.Bytes, keepAlive, OnDead);
         TokenBucket share;
         lock (_lock) share = _bandwidth.AddConnection();
         Task forward = ForwardAsync(fromOne, other.Socket, share, end.Token), backward = ForwardAsync(fromOther, one.Socket, share, end.Token);
         await Task.WhenAny(forward, backward).ConfigureAwait(false);
-        end.CancelAfter(CloseTimeout);   // The other end has been sent a close frame, but may still have data to send.
+        end.CancelAfter(CloseTimeout);   // One direction has ended. Give the other direction a short time to deliver its remaining data.
         await Task.WhenAll(forward, backward).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock) _bandwidth.RemoveConnection();
     }
@@ -47,7 +47,7 @@ internal sealed class RelayedConnections(int bytesPerSecond, TimeSpan keepAlive)
         }
         catch (Exception failure) when (failure is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // One end has failed. The close frame below notifies the receiving end.
+            // One of the two WebSockets has failed. The code below still tries to send a close frame to the destination socket.
         }
         await to.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -9,7 +9,9 @@ using Hhs.Protocols.Handshake;
 namespace Hhs.Actors.BlindRelay;
 
 /// <summary>
-/// A node's stand-by connection to a blind relay. Answers each call, and passes the resulting connection to the mesh as an inbound connection.
+/// Keeps a connection open from this node to a blind relay, so that peers can reach the node through the relay.
+/// When the relay reports a calling peer, this actor opens a new connection to the relay, and hands it to the connection manager as an
+/// inbound connection.
 /// </summary>
 /// <remarks>The actor stops when its connection ends. Its parent then starts a new actor.</remarks>
 internal sealed class StandbyActor : SecureLinkActor
@@ -111,7 +113,8 @@ internal sealed class StandbyActor : SecureLinkActor
         });
     }
 
-    // Limits concurrent dials. A relay that invents callers can make this node dial only the relay itself, and only this many times at once.
+    // The maximum number of concurrent dials to the relay that answer incoming calls.
+    // It limits the harm from a malicious relay that reports fake calls. Such a relay cannot make this node dial any other host.
     private const int PendingAnswersMax = 16;
 }
 

@@ -7,7 +7,7 @@ using Hhs.Protocols.Pool;
 namespace Hhs.Actors.BlindRelay;
 
 /// <summary>
-/// Maintains a node's stand-by connection to one blind relay.
+/// Keeps this node connected to one blind relay, through which peers can reach the node.
 /// Starts a new <see cref="StandbyActor"/> after each failure, with back-off from its <see cref="Dialler"/>.
 /// </summary>
 internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
@@ -54,7 +54,8 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
 
     protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("The connection to a relay failed");
 
-    // Only timer and dial effects need handling, because the child actor connects, watches the network and reports errors itself.
+    // Executes the dialler's requests to set a timer or to dial.
+    // Its other requests are ignored, because the child StandbyActor watches the network and reports errors itself.
     private void ExecuteEffects()
     {
         while (_dialler.TryTake(out var effect))

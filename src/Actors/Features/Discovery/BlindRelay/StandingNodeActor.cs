@@ -6,7 +6,9 @@ using Hhs.Protocols.Handshake;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>A blind relay's connection to one node that stands by. Authenticates the node, and notifies it of calls.</summary>
+/// <summary>
+/// Relay-side actor for the connection of one node that waits for incoming calls at a blind relay. Authenticates the node, and notifies it when a peer calls.
+/// </summary>
 internal sealed class StandingNodeActor(BlindRelaySetup setup, IFrameConnection connection) : SecureLinkActor("tells a node that stands by of callers")
 {
     private readonly IActorRef _relay = Context.Parent;

@@ -6,7 +6,8 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.LocalDiscovery;
 
 /// <summary>
-/// Stores the keys of the peers that synced each object, so that local discovery can recognize them later. Uses the store settings <c>met/ID</c>.
+/// Stores the keys of the peers that synced each object, so that local discovery can recognize those peers later.
+/// The keys are saved in the store's settings, under <c>met/</c> followed by the object's id.
 /// </summary>
 internal sealed class KnownPeerStore(IJournal journal)
 {
@@ -34,5 +35,5 @@ internal sealed class KnownPeerStore(IJournal journal)
         return keys;
     }
 
-    private const int KeysMax = 64;   // The limit applies to each object.
+    private const int KeysMax = 64;   // The maximum number of peer keys that are stored for each object.
 }

@@ -32,7 +32,8 @@ internal sealed class LanSocket : IDisposable
     }
 
     /// <summary>
-    /// Receives the next announcement. Call this again only after handling the result, so that excess packets are dropped instead of queued.
+    /// Receives the next discovery announcement. Call this again only after handling the result.
+    /// During a flood, the operating system then drops excess packets, and no queue grows in memory.
     /// </summary>
     public Task<(Announcement Said, IPAddress From)> ReceiveAsync() => ReceiveAsync(_socket);
 
@@ -52,13 +53,14 @@ internal sealed class LanSocket : IDisposable
             }
             catch (SocketException failure) when (failure.SocketErrorCode is SocketError.MessageSize or SocketError.ConnectionReset or SocketError.NetworkReset)
             {
-                // Windows reports an oversized packet, and an ICMP reply to a sent packet, as a receive error.
+                // Ignore the error and keep receiving. Windows raises it for an oversized packet, and when an earlier send has caused an ICMP error reply.
             }
         }
     }
 
     /// <summary>
-    /// Broadcasts a packet on a network, and joins its multicast group for IPv6. Returns false if sending fails. Skips a network of the other address family.
+    /// Broadcasts a packet on a network. For IPv6, it first joins the discovery multicast group. Returns false if sending fails.
+    /// Does nothing and returns true if the network's address family differs from the socket's.
     /// </summary>
     public bool TryBroadcast(LocalNetwork network, ReadOnlySpan<byte> bytes)
     {

@@ -14,11 +14,10 @@ using Hhs.Protocols.LocalDiscovery;
 
 namespace Hhs.Actors.LocalDiscovery;
 
-/// <summary>
-/// Discovery source for the local network. Broadcasts this node's announcements, and reports nearby peers that are known to sync an object.
-/// </summary>
+/// <summary>Finds peers on the local network. Broadcasts UDP announcements of this node, and reports nearby peers that are known to sync an object.</summary>
 /// <remarks>
-/// Nearby peers connect to a separate listener, which refuses clients that have not received an announcement. Source: docs/protocol/local-discovery.md.
+/// Nearby peers connect to a separate listener. It accepts only clients whose request path has a token derived from this node's announcements.
+/// Source: docs/protocol/local-discovery.md.
 /// </remarks>
 internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 {
@@ -29,7 +28,8 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     private readonly Listeners _listeners = new();
     private readonly List<LanSocket> _sockets = [];
     private readonly NetworkMonitor _networkMonitor;
-    private volatile Announcer? _announcer;   // Null until there is a port to announce. Volatile, because the listener's threads read it.
+    // Creates this node's announcements. Null until there is a port to announce. Volatile, because the listener's threads read it.
+    private volatile Announcer? _announcer;
     private IReadOnlyList<LocalNetwork> _networks = [];
     private HashSet<ContentHash> _carried = [];
     private Dictionary<ContentHash, HashSet<KeyId>> _unsaved = [];
@@ -48,7 +48,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         ReceiveKnown();
         Receive<GetNearbyNodes>(_ => Sender.Tell(new NearbyNodes(_port, [.. _networks.Select(network => network.LocalAddress)], _localPeers.All(Now))));
         Receive<DiscoveryProtocol.Find>(find => ReportCandidates(find.Topic));
-        Receive<MeshProtocol.TopicLeft>(_ => { });   // A peer that has left is remembered, because it may return.
+        Receive<MeshProtocol.TopicLeft>(_ => { });   // Ignored: a peer that stops syncing an object stays known, because it may return.
         Receive<MeshProtocol.Introduced>(_ => { });
         Receive<StartWebServer>(_ => OnStartWebServer());
         Receive<WebServerStarted>(_ => { });
@@ -66,7 +66,10 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     /// <param name="StartsDiscovery">True to start local discovery for this search even if the settings do not enable it.</param>
     internal sealed record Seek(ContentHash Topic, IReadOnlyList<KeyId> Keys, bool StartsDiscovery);
 
-    /// <summary>Reports the objects that a key syncs, according to peer exchange. An empty list means that the key has been forgotten.</summary>
+    /// <summary>
+    /// Reports which objects the peer with this key syncs, as learned from other peers (peer exchange).
+    /// An empty list means that peer exchange has forgotten the peer.
+    /// </summary>
     internal sealed record Introduced(KeyId Key, IReadOnlyList<ContentHash> Topics);
 
     /// <summary>Asks for the nodes that were seen on the local network. The reply is <see cref="NearbyNodes"/>.</summary>
@@ -182,7 +185,8 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         {
             foreach (var (topic, keys) in batch) _storedPeers.Add(topic, keys);
             return new PeersSaved();
-        }).PipeTo(Self, failure: _ => new PeersSaved());   // A failed write is not retried, because the peers will be met again.
+        // A failed save is not retried. The peers' keys can be learned again when those peers next sync.
+        }).PipeTo(Self, failure: _ => new PeersSaved());
     }
 
     private void ReportCandidates(ContentHash topic)
@@ -263,7 +267,8 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         if (_localPeers.Receive(host, announcement, Now) is { } key)
         {
             _log.Info("{0} was found on this network, at {1}", key.Short, host);
-            _setup.Mesh.Tell(new MeshProtocol.ProbePeer(key));   // The peer may have left the network over which it is currently connected.
+            // The peer was seen at a new address, so check whether the existing connections to it still work.
+            _setup.Mesh.Tell(new MeshProtocol.ProbePeer(key));
             foreach (var topic in _carried.Where(topic => _localPeers.SyncsTopic(key, topic))) ReportCandidates(topic);
         }
         if (!announcement.IsQuery || _announcer?.IsOwn(announcement) != false) return;
@@ -283,7 +288,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 
     private void Announce()
     {
-        if (_networks.Count == 0) return;   // The announcement is sent as soon as a network is available.
+        if (_networks.Count == 0) return;   // There is no network to announce on. RefreshNetworks schedules an announcement when one appears.
         if (_announcer?.Next(Now) is { } announcement)
             foreach (var network in _networks) foreach (var socket in _sockets) socket.TryBroadcast(network, announcement.Bytes.Span);
         ScheduleAnnouncement();
@@ -312,6 +317,9 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 internal sealed record LocalDiscoverySetup(
     KeyId Self, IReadOnlyList<KeyId> ConfiguredPeers, IRandomSource Random, ConnectionLimits Limits, IActorRef Mesh, IActorRef Discovery, IJournal Journal)
 {
-    /// <summary>The delay before the web server starts to accept connections. A node that starts with a search uses it to run that search first.</summary>
+    /// <summary>
+    /// The delay before the web server for nearby peers is started.
+    /// A node that searches for an object right at startup sets a delay, so that the search runs first.
+    /// </summary>
     public TimeSpan WebServerDelay { get; init; }
 }

@@ -23,8 +23,8 @@ internal static class ExchangeAddresses
             .Take(Introduction.AddressesMax),
     ];
 
-    // A wildcard listener can be dialled at each address of the machine.
-    // A wildcard TLS listener is omitted, because it can be dialled only by the names in its certificate.
+    // Expands a wildcard listening address, such as 0.0.0.0, into the machine's actual addresses.
+    // For a wildcard TLS address the result is empty, because a TLS listener can be dialled only by the names in its certificate.
     private static IReadOnlyList<Uri> Expand(Uri listening, IReadOnlyList<AddressRange> networks)
     {
         if (!DialableAddresses.IsUnspecified(listening)) return [listening];

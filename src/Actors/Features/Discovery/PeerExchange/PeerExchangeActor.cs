@@ -72,7 +72,10 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     /// <summary>Reports that local discovery has started, and names its actor.</summary>
     internal sealed record LocalDiscoveryStarted(IActorRef LocalDiscovery);
 
-    /// <summary>Waits until the dialled peers have sent their first introductions or have timed out. The reply is <see cref="Status.Success"/>.</summary>
+    /// <summary>
+    /// Waits until each dialled peer has sent its first introduction (the key and addresses of a peer to connect to), or has timed out.
+    /// The reply is <see cref="Status.Success"/>.
+    /// </summary>
     internal sealed record WaitForIntroductions;
 
     /// <summary>Forgets the peers of an object that this node has dropped.</summary>
@@ -84,8 +87,9 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     }
 
     /// <summary>
-    /// Result of the privacy check before introductions are sent to a peer.
-    /// Maps each object to the keys that may learn of each other, or to null if any key may.
+    /// Says which peers may be introduced to <paramref name="Peer"/>, for each object.
+    /// A private object maps to the keys of its members, because only members may learn of each other.
+    /// Any other object maps to null, which means no restriction.
     /// </summary>
     private sealed record IntroductionAudience(PeerId Peer, IReadOnlyDictionary<ContentHash, IReadOnlySet<KeyId>?> Members);
 
@@ -109,7 +113,8 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         }
     }
 
-    // Any such message may require sending introductions, dialling or saving. A short delay lets one poll handle a burst of messages.
+    // Registers a handler that also schedules a poll, because the message may make it necessary to introduce, dial or save peers.
+    // The poll is slightly delayed, so that it handles a whole burst of messages.
     private void ReceiveNews<T>(Action<T> handler) => Receive<T>(message =>
     {
         _introducer.SetDay(Today);
@@ -136,7 +141,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
             _isSaving = true;
             NotifyLocalDiscovery(_introducer.Changed);
             var changed = TakeChanged();
-            // A failed write is not retried, because the peers will be met again.
+            // A failed save of the known peers is not retried. They can be learned again when they next connect.
             StoreThreads.RunAsync(Context.System, () => SavePeers(changed)).PipeTo(Self, failure: _ => new PeersSaved());
         }
         if (_introducer.NextAt is { } next) SchedulePoll(next);
@@ -154,7 +159,8 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         if (!ContentHash.TryParse(joined.Topic, out var id)) return;
         _introducer.Joined(joined.Peer, joined.KeyId, id, joined.Dialled, joined.IsThroughDoor, Now, Today, joined.TakesIntroductions);
         if (!_introducer.Has(joined.Peer)) return;
-        // Do not wait for a loopback peer, because peers that exist only on this machine have no addresses to share.
+        // Decide whether to wait for this peer to introduce other peers.
+        // A peer at a loopback address is not awaited, because peers that exist only on this machine have no addresses to share.
         bool mayIntroduce = joined is { TakesIntroductions: true, Dialled: { } at } && !new Uri(at).IsLoopback;
         if (mayIntroduce && !_sessions.ContainsKey(joined.Peer)) _pendingIntroductions.Expect(joined.Peer, Now);
         _sessions[joined.Peer] = Sender;
@@ -179,8 +185,9 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         _introducer.SetOwnAddresses(addresses, Now);
     }
 
-    // For a private object, only members are introduced, and only to members.
-    // The member list must be requested from the object, which may reactivate a passivated object.
+    // Determines, for each object, which peers may be introduced to `peer`.
+    // For a private object, only members are introduced, and only to other members.
+    // Its member list comes from the object's actor, so this may reactivate a passivated object.
     private async Task<IntroductionAudience> FindAudienceAsync(PeerId peer, IReadOnlyList<(ContentHash Object, bool HasOthers)> pending, ActorSystem system)
     {
         var members = new Dictionary<ContentHash, IReadOnlySet<KeyId>?>();
@@ -190,7 +197,8 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         int asked = 0;
         foreach (var (id, hasOthers) in pending.Where(one => isPrivate.GetValueOrDefault(one.Object)))
         {
-            // If the peer is to learn only about this node, one object is enough.
+            // The member list is needed if other peers of this object are to be introduced.
+            // To introduce only this node itself, one object in common is enough, so further lists are not requested.
             bool needsMembers = _setup.IsMember && (hasOthers || members.Count == 0);
             if (needsMembers && ++asked > PrivateObjectsMax) break;
             members.Add(id, needsMembers ? await MembersOfAsync(id).ConfigureAwait(false) : NoMembers);
@@ -208,7 +216,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
         }
         catch (AskTimeoutException)
         {
-            return NoMembers;   // The object is asked again when there is a new introduction to send.
+            return NoMembers;   // Treat a timeout as an empty member list. The list is requested again when there is next a peer to introduce.
         }
     }
 
@@ -238,7 +246,9 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     private static readonly IReadOnlySet<KeyId> NoMembers = new HashSet<KeyId>();
     private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
-    private const int PrivateObjectsMax = 32;   // The number of private objects that may be reactivated for one peer in each round of introductions.
+    // The maximum number of private objects that are asked for their members each time introductions are prepared for a peer.
+    // Each request may reactivate an object.
+    private const int PrivateObjectsMax = 32;
 }
 
 /// <summary>Dependencies and settings of a <see cref="PeerExchangeActor"/>.</summary>

@@ -3,7 +3,10 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.PeerExchange;
 
-/// <summary>Waits for the first introductions from dialled peers. Without this wait, a short command would exit before the introductions arrive.</summary>
+/// <summary>
+/// Lets callers wait until newly dialled peers have sent their first introductions (the keys and addresses of peers to connect to).
+/// Without this wait, a short command-line run would exit before they arrive.
+/// </summary>
 internal sealed class PendingIntroductions
 {
     private readonly Dictionary<PeerId, TimeSpan> _deadlines = [];   // The deadline of each peer that has not sent an introduction yet.
@@ -16,7 +19,8 @@ internal sealed class PendingIntroductions
     public void Done(PeerId peer) => _deadlines.Remove(peer);
 
     /// <summary>
-    /// Replies to the actor with <see cref="Status.Success"/>: immediately if no peer is pending, or else during a later <see cref="Poll"/>.
+    /// Sends <see cref="Status.Success"/> to <paramref name="requester"/> once no peer's introduction is awaited any more.
+    /// That happens either immediately or during a later <see cref="Poll"/>.
     /// </summary>
     public void Await(IActorRef requester, TimeSpan now)
     {
@@ -24,7 +28,10 @@ internal sealed class PendingIntroductions
         Poll(now);
     }
 
-    /// <summary>Replies to the waiting actors if no peer is pending any more. Returns the time of the next check, or null if no actor is waiting.</summary>
+    /// <summary>
+    /// Replies to the waiting actors once every awaited peer has sent its introduction or timed out.
+    /// Returns the time at which to call this again, or null if no actor is waiting.
+    /// </summary>
     public TimeSpan? Poll(TimeSpan now)
     {
         if (_waiting.Count == 0) return null;

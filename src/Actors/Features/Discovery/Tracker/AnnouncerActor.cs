@@ -5,12 +5,15 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Singleton that announces a group of nodes as one peer. Each tracker receives one announcement with the addresses of all running nodes.</summary>
+/// <summary>
+/// Cluster singleton that announces all nodes of the cluster as one peer. Each tracker receives one announcement with the addresses of all running nodes.
+/// </summary>
 /// <remarks>
 /// The nodes share one key, and a tracker stores only the latest announcement of a key.
 /// If each node announced itself, peers would find only the node that announced last.
-/// All nodes have the same topics, so the singleton announces the topics of its own node.
-/// After moving to another node, it starts again long before its announcements expire. It does not withdraw them while another node can take over.
+/// All nodes sync the same objects, so the singleton announces the objects of its own node.
+/// When the singleton moves to another node, the new instance announces again long before the old announcements expire.
+/// So a stopping instance does not withdraw them if another node can take over.
 /// </remarks>
 internal sealed class AnnouncerActor : HandlerActor, IWithTimers
 {
@@ -41,7 +44,7 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
             _carried = carried;
             foreach (var client in _clients.Values) client.Tell(carried);
         });
-        Receive<DiscoveryProtocol.Find>(_ => { });   // Each node queries the trackers itself.
+        Receive<DiscoveryProtocol.Find>(_ => { });   // Ignored: this actor only announces. Each cluster node searches the trackers for peers itself.
     }
 
     private sealed record UpdateTick
@@ -53,7 +56,7 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
 
     protected override void PreStart() => _discovery.Tell(new DiscoveryProtocol.AddSource(Self, Priority));
 
-    // Resume a failed client instead of restarting it, because a restart would lose the record of its announcements.
+    // Resume a failed tracker client instead of restarting it. A restart would make it forget what it has announced.
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(failure => failure is ActorInitializationException ? Directive.Stop : Directive.Resume);
 
@@ -67,7 +70,8 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
         ScheduleUpdate();
     }
 
-    // Wait for more changes, so that one announcement covers all nodes. After the announcer restarts, each node reports separately.
+    // Schedules a delayed update of the tracker announcement.
+    // After this actor restarts, the cluster nodes report their addresses one by one, and the delay lets one announcement include them all.
     private void ScheduleUpdate()
     {
         if (!Timers.IsTimerActive(nameof(UpdateTick))) Timers.StartSingleTimer(nameof(UpdateTick), UpdateTick.Instance, UpdateDelay);

@@ -26,7 +26,8 @@ namespace Hhs.Actors.Tracker;
     private readonly TrackerRegistry _registry;
     private readonly RequestQuota<KeyId> _perKey;
     private readonly RequestQuota<string> _perHost;
-    private readonly HashSet<IActorRef> _connections = [];   // Includes evicted connections that are still closing.
+    // The actors of all client connections, including evicted connections that are still closing.
+    private readonly HashSet<IActorRef> _connections = [];
     private readonly ConnectionPlaces<IActorRef> _slots;
     private readonly Listeners _listeners = new();
     private readonly TimeProvider _clock;
@@ -47,7 +48,8 @@ namespace Hhs.Actors.Tracker;
         FrameBytesMax = TrackerLimits.RequestBytesMax + SecureChannel.Overhead,
         ReceiveWindowBytes = TrackerLimits.RequestBytesMax,
         SendQueueBytesMax = 2 * TrackerLimits.ResponseBytesMax,
-        InboundMax = 2 * settings.ConnectionsMax,   // Excess connections need a transport slot until the tracker has refused them.
+        // Twice the tracker's limit, because the transport must accept a surplus connection before the tracker can refuse it.
+        InboundMax = 2 * settings.ConnectionsMax,
     };
 
     /// <summary>Creates the actor. Start it through <see cref="Props"/> instead of calling this constructor.</summary>
@@ -96,7 +98,7 @@ namespace Hhs.Actors.Tracker;
             if (_setup.DataDirectory is { } directory) Load(directory);
             foreach (var address in _setup.Listen) Listen(address);
         }
-        catch (Exception failure)   // Any startup failure becomes the reply to all later requests.
+        catch (Exception failure)   // Keep the actor alive after a failed start, so that it can answer every later request with this failure.
         {
             Fail(failure);
             return;

@@ -11,11 +11,13 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Discovery source for one tracker. Announces the node's topics, withdraws closed topics, and queries the tracker for peers.</summary>
+/// <summary>
+/// Client of one tracker. Announces the objects that the node syncs, withdraws those that it no longer syncs, and queries the tracker for peers.
+/// </summary>
 /// <remarks>
 /// <see cref="TrackerSchedule"/> decides which request to send and when.
-/// If the tracker's address has no key, the key from the first contact is pinned.
-/// A tracker that proves a different key receives no request, and is reported. The peers that a tracker returns are only candidates.
+/// If the tracker's address has no key, the key from the first contact is pinned. A tracker that proves a different key receives no request, and is reported.
+/// The peers that a tracker returns are unverified until this node has connected to them.
 /// When the actor stops, it withdraws its announcements, and waits up to <see cref="TrackerClientSettings.LeaveTimeout"/> for that.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class TrackerClientActor : HandlerActor, IWithTimers
@@ -60,8 +62,9 @@ namespace Hhs.Actors.Tracker;
     protected override void PostStop()
     {
         if (_schedule.Goodbye() is not { } goodbye || _schedule.Failures > 0 || _setup.HasSuccessor()) return;
-        // Block briefly to withdraw the announcements, because peers would otherwise dial this node in vain until they expire.
-        // Use a system actor, because this actor's children have stopped, and the user guardian may be about to stop its children.
+        // Withdraw the announcements from the tracker, and block briefly for that.
+        // Otherwise peers would dial this stopped node until the announcements expire.
+        // The request runs in a system actor, because during shutdown neither this actor nor Akka's user guardian can keep a child alive.
         var completed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
@@ -75,7 +78,7 @@ namespace Hhs.Actors.Tracker;
         completed.Task.Wait(_setup.Settings.LeaveTimeout);
     }
 
-    // An exchange actor that throws is stopped, and reports its own failure when it stops.
+    // A child actor that throws during a tracker request is stopped. The child reports the failed request itself, from its PostStop.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("An exchange with a tracker failed");
 
@@ -169,7 +172,7 @@ namespace Hhs.Actors.Tracker;
     TrackerAddress Tracker, HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, IJournal Journal,
     IReadOnlyList<string> Announce, TrackerClientSettings Settings)
 {
-    /// <summary>See <see cref="TrackerSchedule.Instance"/>.</summary>
+    /// <summary>An id that distinguishes this node from other nodes with the same key, or null. See <see cref="TrackerSchedule.Instance"/>.</summary>
     internal string? Instance { get; init; }
 
     /// <summary>Returns true if another node will continue the announcements after this client stops, so that they must not be withdrawn.</summary>

@@ -31,7 +31,8 @@ internal sealed class TrackerConnectionActor : SecureLinkActor
 
     protected override void PostStop()
     {
-        // TypeScript peers test whether a tracker is reachable by connecting and closing without sending anything. That is not a fault.
+        // Log a fault if the connection ended before its request, unless the client closed it without sending anything.
+        // Peers that run the TypeScript implementation do that to test whether a tracker is reachable.
         if (!_hasRequest && (HasReceived || CloseReason is not null))
         {
             TrackerMetrics.Fault(CloseReason?.Code.ToString() ?? "Remote");

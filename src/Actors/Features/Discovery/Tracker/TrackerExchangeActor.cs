@@ -20,7 +20,8 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
     private bool _reported;
 
     /// <summary>
-    /// Returns the props of an exchange. The callback is called once, on the actor's thread, with <see cref="Answered"/> or <see cref="Failed"/>.
+    /// Returns the props of an actor that sends one request to a tracker.
+    /// <paramref name="report"/> is called once, on the actor's thread, with <see cref="Answered"/> or <see cref="Failed"/>.
     /// </summary>
     public static Props Props(TrackerClientSetup setup, KeyId? expected, TrackerRequest request, Action<object> report) =>
         Akka.Actor.Props.Create(() => new TrackerExchangeActor(setup, expected, request, report));
@@ -36,7 +37,7 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
     /// <summary>The tracker has proved its key and sent a response.</summary>
     public sealed record Answered(KeyId KeyId, TrackerResponse Response);
 
-    /// <summary>The exchange ended without a valid response.</summary>
+    /// <summary>The request to the tracker ended without a valid response.</summary>
     public sealed record Failed(Reject? Why, string Detail);
 
     private sealed record Dialled(DialledConnection Connection);

@@ -5,7 +5,8 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Tracker;
 
 /// <summary>
-/// Trust on first use for a tracker's key. The expected key comes from the tracker's address, or else from the first contact, and is then saved in the store.
+/// Holds the key that a tracker must prove. If the tracker's address names a key, that key is expected.
+/// Otherwise the key from the first contact is saved in the store, and is expected from then on (trust on first use).
 /// </summary>
 internal sealed class TrackerKeys
 {

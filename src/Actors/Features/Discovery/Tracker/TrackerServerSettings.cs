@@ -7,8 +7,9 @@ public sealed record TrackerServerSettings
 {
     /// <summary>The maximum number of concurrent connections.</summary>
     /// <remarks>
-    /// At the limit, a new connection evicts the oldest connection that has not sent its request, from the network with the most such
-    /// connections. If all connections have sent their requests, the new connection is closed.
+    /// At the limit, a new connection evicts an idle one, which is a connection that has not sent its request yet.
+    /// The tracker picks the client network with the most idle connections, and evicts the oldest of them.
+    /// If no connection is idle, the new connection is closed.
     /// </remarks>
     public int ConnectionsMax { get; init; } = 1024;
 

@@ -105,5 +105,6 @@ internal sealed class TrackerStore : IDisposable
     public const string Name = "tracker.announcements";
 
     private const string Header = "hhs tracker announcements, version 1";
-    private const double RemainingMillisecondsMax = 1e9;   // In milliseconds. This only prevents an overflow: the registry applies the real limit.
+    // Caps the remaining lifetime of a loaded announcement, only to prevent an overflow. TrackerRegistry applies the real lifetime limit.
+    private const double RemainingMillisecondsMax = 1e9;
 }
