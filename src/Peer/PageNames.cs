@@ -8,8 +8,8 @@ using Hhs.Model.Types;
 
 namespace Hhs.Peer;
 
-/// <summary>Manages the local names of a page's objects, and the peers that the page dials again after a restart.</summary>
-/// <remarks>A name can be given to another object as long as nothing has been written to the object that has the name.</remarks>
+/// <summary>Manages the local names under which a web page stores its objects. It also stores the peers to dial again after a restart.</summary>
+/// <remarks>A name can be reassigned to another object as long as the object that currently has the name has never been written to.</remarks>
 internal sealed class PageNames(LoopPeer peer)
 {
     private readonly LocalNames _names = new(peer.Journal);
@@ -40,18 +40,24 @@ internal sealed class PageNames(LoopPeer peer)
         return await peer.Device.JoinAsync(parsed, name, part, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>Opens the object of an invitation. The first call waits until all entries of the connected peers have arrived.</summary>
+    /// <summary>
+    /// Opens the object that an invitation refers to. The first time, it waits until the object's entries have arrived from the connected peers.
+    /// </summary>
     /// <param name="invitation">The invitation.</param>
     /// <param name="name">The preferred local name. A number is appended if the name belongs to another object that has been written to.</param>
-    /// <param name="requireAsync">Throws if the object is not of the kind that the page expects. The object then gets no name.</param>
-    /// <param name="withItems">Whether the page's own items under that name are copied into the object, so that the object can take the name.</param>
-    /// <exception cref="HhsException">The invitation is invalid, or does not admit this device.</exception>
+    /// <param name="requireAsync">Throws if the object is not of the kind that the web page expects. The object then gets no name.</param>
+    /// <param name="withItems">
+    /// Whether to copy the items of the local object that already has the name into the invited object, which then takes over the name.
+    /// </param>
+    /// <exception cref="HhsException">The invitation is invalid, or does not give this device access.</exception>
     public async Task<(ObjectHandle Handle, string Name)> OpenInvitedAsync(
         string invitation, string name, Func<ObjectHandle, Task> requireAsync, bool withItems)
     {
         ValidateName(name);
         var handle = await peer.Device.DownloadAsync(ObjectInvitations.Read(invitation), requireAsync, CancellationToken.None).ConfigureAwait(false);
-        // The invitation comes from the page's URL. Opening a second link must not pass the first inviter's items to the second inviter.
+        // Copy the local items only if the local object was not itself joined by an invitation.
+        // An invitation comes from the web page's URL, so opening a second person's link would otherwise send the first inviter's items to
+        // that person.
         if (withItems && _names.TryFind(name, out var ownId) && new StoredInviters(peer.Journal).Of(ownId) is null)
             await peer.Device.TakeNameWithItemsAsync(name, handle, CancellationToken.None).ConfigureAwait(false);
         await peer.Loop.InvokeAsync(() => name = AssignFreeName(name, handle.Id)).ConfigureAwait(false);
@@ -102,7 +108,8 @@ internal sealed class PageNames(LoopPeer peer)
         return name;
     }
 
-    // An object that was never written to gives up its name, because apps create their objects at startup and may join a shared object later.
+    // Returns true if the name belongs to another object that has been written to.
+    // An unwritten object does not block its name: apps create empty objects at startup, and may later join a shared object under the same name.
     private bool IsTaken(string name, ContentHash id) =>
         _names.TryFind(name, out var namedId) && namedId != id && peer.Objects.Any(stored => stored.ObjectId == namedId && stored.EntryCount > 1);
 }

@@ -7,8 +7,13 @@ namespace Hhs.Protocols;
 [JsonConverter(typeof(NamedEnumConverter<PeerKind>))]
 public enum PeerKind
 {
-    /// <summary>An Hhs.Actors node. It uses this library's key agreement, and needs no workarounds for the TypeScript version.</summary>
+    /// <summary>
+    /// A peer that runs this C# library, recognized by this library's key agreement. It needs none of the workarounds for the TypeScript implementation.
+    /// </summary>
     Native,
-    /// <summary>A peer that may run the TypeScript version. This node works around that version's race conditions (docs/protocol/original.md).</summary>
+    /// <summary>
+    /// A peer that may run the TypeScript implementation of the protocol.
+    /// This node works around that implementation's race conditions (docs/protocol/original.md).
+    /// </summary>
     Original,
 }

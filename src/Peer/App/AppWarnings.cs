@@ -13,7 +13,7 @@ internal sealed class AppWarnings(Action<string> callback)
         {
             callback(warning);
         }
-        catch (Exception failure)   // The app's callback can throw any exception.
+        catch (Exception failure)   // Catch every exception type, because the callback is app code and can throw anything.
         {
             Console.Error.WriteLine($"{warning} (HhsPeer.Warn has failed: {failure.Message})");
         }

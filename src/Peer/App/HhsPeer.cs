@@ -28,9 +28,7 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Peer;
 
-/// <summary>
-/// A complete peer for a desktop or phone app. It stores data in a folder, and syncs with relays or your server. Source: docs/devices.md.
-/// </summary>
+/// <summary>A complete peer for a desktop or phone app. It stores data in a folder, and syncs with relays or your server. Source: docs/devices.md.</summary>
 /// <remarks>
 /// <para>
 /// Set <see cref="Folder"/>, and choose how to sync with <see cref="Peers"/>, <see cref="Via"/> or <see cref="Server"/>.
@@ -56,10 +54,12 @@ namespace Hhs.Peer;
 public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 {
     private readonly Lock _lock = new();
-    // Maps the name of each collection of the server to its kind, such as "map".
+    // The collections that are hosted on the app's server. Maps each collection's name to its kind, such as "map" or "list".
     private readonly ConcurrentDictionary<string, string> _serverKinds = new(StringComparer.Ordinal);
     private Task<LoopPeer>? _opening;
-    private LoopPeer? _opened;   // This is set before the warnings about the store are sent, because the Warn callback may call this peer.
+    // The running peer, once the store is open. The field is set before warnings about the store go to the app's Warn callback.
+    // If that callback calls this HhsPeer, the call then does not wait for the opening to finish.
+    private LoopPeer? _opened;
     private Task? _closing;
     private Task _erasing = Task.CompletedTask;
     private AppServerClient? _server;
@@ -75,11 +75,14 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <summary>Relays and other nodes to stay connected to, each as <c>KEYID@wss://host</c>.</summary>
     public IReadOnlyList<string> Peers { get; init; } = [];
 
-    /// <summary>Blind relays at which other devices can reach this one.</summary>
+    /// <summary>
+    /// The addresses of blind relays at which other devices can reach this device. A blind relay forwards encrypted connections and stores no data.
+    /// </summary>
     public IReadOnlyList<string> Via { get; init; } = [];
 
     /// <summary>
-    /// The <c>MapHhs</c> endpoint of your server; null for none. If it is set, maps, lists, logs and texts that are not private belong to the server.
+    /// The URL of your server's <c>MapHhs</c> endpoint; null for no server.
+    /// If it is set, the server hosts all maps, lists, logs and texts that are not end-to-end encrypted, and controls the access to them.
     /// </summary>
     public Uri? Server { get; init; }
 
@@ -125,11 +128,12 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     public UserDevices Devices =>
         LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened.PrivateIndex, ThrowIfUnusable));
 
-    /// <summary>Manages the members of your private objects.</summary>
+    /// <summary>Manages the members of your private (end-to-end encrypted) objects.</summary>
     public PrivateMembers Members =>
         LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened, ThrowIfUnusable));
 
-    // Typed collections. Maps, lists and logs return at once and open on first use, because the start of an app cannot wait.
+    // Typed collections. The methods for maps, lists and logs are synchronous, because an app's startup code cannot await.
+    // The collection is opened later, on its first use.
 
     /// <summary>Returns the map with the given name. The map is opened or created on its first use.</summary>
     /// <remarks>Reuse the returned instance, because calls keep their order only within one instance.</remarks>
@@ -152,7 +156,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         new ReplicatedLog<T>(name, this, CreateSerializer(name, "log", type, isPrivate), isPrivate);
 
     /// <summary>
-    /// Opens or creates the space with the given name. The class <typeparamref name="T"/> declares the objects in the space. Source: docs/shop.md.
+    /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
+    /// The class <typeparamref name="T"/> declares those objects. Source: docs/shop.md.
     /// </summary>
     [RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
@@ -162,9 +167,12 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         return space;
     }
 
-    // Handles of the other data types, named as in HhsNode. Source: docs/types/README.md.
+    // Methods that return handles for the other data types. The methods have the same names as in HhsNode. Source: docs/types/README.md.
 
-    /// <summary>Opens or creates the text with the given name. If <see cref="Server"/> is set, a text that is not private belongs to the server.</summary>
+    /// <summary>
+    /// Opens or creates the collaborative text with the given name.
+    /// If <see cref="Server"/> is set, the server hosts the text, unless <paramref name="isPrivate"/> makes it end-to-end encrypted.
+    /// </summary>
     public Task<TextHandle> TextAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
         RegisterIfOfServer(name, "text", isPrivate)
             ? TypedHandles.NamedAsync<TextHandle>(this, name, TextPayloads.Create, isPrivate, null, cancel)
@@ -198,7 +206,10 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     public Task<GrowSetHandle> GrowSetAsync(string name, bool isPrivate = false, CancellationToken cancel = default) =>
         OpenNamedAsync<GrowSetHandle>(name, seed => GrowSetPayloads.Create(seed, []), isPrivate, cancel);
 
-    /// <summary>Opens or creates the space with the given name, for transactions. This device is the creator of a new space.</summary>
+    /// <summary>
+    /// Opens or creates the space with the given name. A space is a group of objects that a transaction can change together.
+    /// A new space records this device as its creator.
+    /// </summary>
     public Task<SpaceHandle> SpaceAsync(string name, CancellationToken cancel = default) =>
         OpenNamedAsync<SpaceHandle>(name, seed => SpacePayloads.Create(new() { Seed = seed, Creators = [PublicKey] }), isPrivate: false, cancel);
 
@@ -303,7 +314,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     internal Connect Connect { get; init; } = WebSocketFrames.ConnectAsync;
 
     /// <summary>
-    /// The maximum size of the store in bytes. The store is read into one array, and takes up to three times this size while it is compacted.
+    /// The maximum size of the store in bytes. A limit is needed because the store file is read into one array, and compacting the store
+    /// takes up to three times this size.
     /// </summary>
     internal long StoreBytesMax { get; init; } = 512 << 20;
 
@@ -347,7 +359,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         return new(RegisterIfOfServer(name, kind, isPrivate) ? ItemOptions.ForWeb(type) : type);
     }
 
-    // Also registers a collection of the server, so that SyncAsync fetches the collection even before its first use.
+    // Returns true if the app's server hosts the collection.
+    // In that case it also records the name, so that SyncAsync fetches the collection even before its first use.
     private bool RegisterIfOfServer(string name, string kind, bool isPrivate)
     {
         if (LocalNames.WhyInvalid(ArgumentChecks.NotNull(name)) is { } error) throw new ArgumentException(error, nameof(name));
@@ -418,14 +431,18 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         try
         {
             _guard = _server is null ? null : new(store, RequireLogin);
-            _guard?.ExemptCurrentTask();   // The event loop and the background work start below, and inherit the exemption.
+            // Exempt the current task from the login check.
+            // The event loop and the background work start below and inherit the exemption, so they can use the store even while the app's
+            // calls are refused.
+            _guard?.ExemptCurrentTask();
             var peer = new LoopPeer(store, ConnectAsync, environment: environment)
             {
                 NoPeerMessage = NoPeerMessage,
                 CheckCaller = () => _guard?.ThrowIfRefused(),
             };
             peer.Logged += onLoopWarning;
-            if (_server is not null) _ = peer.Login;   // Create the login client now, before two threads can race to create it.
+            // The Login property creates the login client on first access. Access it now, so that two threads cannot race to create the client later.
+            if (_server is not null) _ = peer.Login;
             peers.ForEach(peer.AddPeer);
             relays.ForEach(peer.AddBlindRelay);
             _server?.Start(peer, _guard!);
@@ -438,7 +455,8 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         }
     }
 
-    // Waits for the server's first answer, because another user could otherwise write to the store before being refused.
+    // Opens the store, and waits until the server has reported who is logged in.
+    // Without the wait, a user who does not own the store could write to it before the login check refuses that user.
     private async Task<LoopPeer> EnsureOpenForUserAsync(CancellationToken cancel)
     {
         var peer = await EnsureOpenAsync(cancel).ConfigureAwait(false);
@@ -457,9 +475,11 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         if (_opened is not null) await _opened.DisposeAsync().ConfigureAwait(false);
         _server?.Dispose();
         if (_server is null || _opened?.Login.IsSignedOut != true) return;
-        // The files are erased only in this method, which runs once. After the disposal, the folder may hold the store of the next user.
+        // Erase the store's files after a sign-out. This is done only here, because this method runs exactly once.
+        // A repeated erase after the disposal could delete the store that the next user has created in the same folder.
         _erasing = Task.Run(() => new StoreFolder(Folder).Erase());
-        await _erasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // SignOutAsync reports a failure to the app.
+        // An erase error is suppressed here, because SignOutAsync awaits the same task and throws the error to the app.
+        await _erasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_closing is not null, this);

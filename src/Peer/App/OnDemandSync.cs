@@ -7,10 +7,10 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.App;
 
-/// <summary>One run of <see cref="HhsPeer.SyncAsync"/>: reconnects, then waits until all named objects are in sync.</summary>
-/// <param name="app">The public peer, which knows the collections of the server.</param>
-/// <param name="peer">Its running peer.</param>
-/// <param name="server">The server of the app; null if the app has none.</param>
+/// <summary>Performs one call of <see cref="HhsPeer.SyncAsync"/>: it reconnects, then waits until all objects that have a local name are in sync.</summary>
+/// <param name="app">The app's <c>HhsPeer</c>, which knows the collections that the server hosts.</param>
+/// <param name="peer">The internal peer that does the work for <paramref name="app"/>.</param>
+/// <param name="server">The client for the app's server; null if the app has no server.</param>
 [UnsupportedOSPlatform("browser")]
 internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? server)
 {
@@ -27,7 +27,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             if (server is not null) serverNames = [.. peer.Login.OpenedNames.Union(app.ServerCollections.Select(NameNormalizer.Composed))];
         }).ConfigureAwait(false);
         if (!hasOtherPeers && server is null) return false;
-        // The server is dialled only once its key is known, and an earlier request for the key may have failed.
+        // If the server is not being dialled yet, ask for its key again. Dialling needs that key, and the earlier HTTP request for it may have failed.
         if (server is not null && !peer.Login.IsDialling) _ = server.CheckLoginAsync(peer, CancellationToken.None);
         await peer.PrivateIndex.UpdateAsync().ConfigureAwait(false);
         var others = new LocalNames(peer.Journal).All.Where(named => !serverNames.Contains(named.Name)).Select(named => named.Id);
@@ -54,7 +54,7 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined)
             {
-                // Retry other refusals, because the network may return.
+                // Give up if the user has no access to the collection. Any other refusal is retried, because it may be a temporary network failure.
                 if (refused.Message.EndsWith(Login.LoginClient.NoAccess, StringComparison.Ordinal)) return;
             }
         }
@@ -64,7 +64,8 @@ internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServerClient? 
     {
         try
         {
-            // The check and the request run in one step of the loop. Otherwise the request could fetch an object that another thread has just deleted.
+            // Check that the object still exists, and request it, in one work item of the event loop.
+            // Otherwise another thread could delete the object in between, and the request would download the deleted object again.
             if (!await peer.RunAndCommitAsync(FollowIfStillNamedAsync).ConfigureAwait(false)) return;
             await new SyncWait(SyncGoal.Both).WaitAsync(new(peer, id), cancel).ConfigureAwait(false);
             while ((await peer.Attachments.LocalOnlyAsync(id, cancel).ConfigureAwait(false)).Count > 0)

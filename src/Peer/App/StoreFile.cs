@@ -35,7 +35,7 @@ internal sealed class StoreFile : IStoreFile
             if (!IsWriteThrough) FileFlush.Flush(_file);
             ThrowIfReplaced();   // The file may have been replaced during the write.
         }
-        // These exceptions mean a limit on file sizes, or a locked phone.
+        // .NET throws ArgumentOutOfRangeException at a file size limit, and UnauthorizedAccessException on a locked phone. Report both as I/O errors.
         catch (Exception failure) when (failure is ArgumentOutOfRangeException or UnauthorizedAccessException)
         {
             throw new IOException($"{_file.Name} cannot be written: {failure.Message}", failure);
@@ -50,14 +50,15 @@ internal sealed class StoreFile : IStoreFile
 
     public void Dispose() => _file.Dispose();
 
-    // On Unix, a write to a deleted file succeeds, but the data is gone at the next start.
+    // Throws if the file was deleted, moved or replaced since it was opened.
+    // On Unix, a write to a deleted file still succeeds, so the data would be lost silently at the next start.
     private void ThrowIfReplaced()
     {
         if (FileIdentity.Of(_file.Name) == _fileId) return;
         throw new IOException($"{_file.Name} was deleted, moved or replaced while it was open: put it back, or restart the app");
     }
 
-    // On Linux, a write with O_SYNC needs no flush.
-    // Other systems keep the flush: on macOS, only the flush empties the drive's cache.
+    // Whether the file is opened write-through (O_SYNC), so that a write needs no separate flush. This is used only on Linux.
+    // Other systems flush after each write, because on macOS only a flush empties the drive's cache.
     private static bool IsWriteThrough => OperatingSystem.IsLinux();
 }

@@ -46,7 +46,7 @@ internal sealed class StoreFolder(string folder)
         }
     }
 
-    /// <summary>Deletes the files of a closed store. The file of records is deleted last, because it contains the key.</summary>
+    /// <summary>Deletes the files of a closed store. The main file is deleted last, because it contains the device's key.</summary>
     public void Erase()
     {
         KeyFile.In(_path)!.Erase();
@@ -70,7 +70,7 @@ internal sealed class StoreFolder(string folder)
 
     private string DamageWarning(IReadOnlyList<QuarantinedRecord> quarantine)
     {
-        // A quarantine record without an entry id can stand for many changes.
+        // Each quarantine record describes one loss. A record without an entry id may cover many lost changes, so the count is then only a lower bound.
         string qualifier = quarantine.Any(record => record.Entry is null) ? "at least " : "";
         return $"{RecordsPath} is damaged. Missing changes: {qualifier}{quarantine.Count}. They will be fetched again from a peer that has them.";
     }
@@ -83,9 +83,10 @@ internal sealed class StoreFolder(string folder)
         _ => new(JournalFault.Unwritable, $"The folder {_path} cannot be written: {failure.Message}", failure),
     };
 
-    /// <summary>The name of the file that holds the records.</summary>
+    /// <summary>The name of the store's main file, which holds the entries and settings.</summary>
     public const string RecordsName = "store.hhs";
 
-    private const long ReservedBytes = 2 << 20;   // Attachments leave this much disk space free for other objects.
+    // The disk space that attachments must leave free, so that changes to ordinary objects can still be stored.
+    private const long ReservedBytes = 2 << 20;
     private const int LockedOnLinux = 11, LockedOnApple = 35, LockedOnWindows = unchecked((int)0x80070020);
 }

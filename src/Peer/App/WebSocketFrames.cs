@@ -22,7 +22,8 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
     /// </summary>
     public static async Task<IFrameTransport> ConnectAsync(Uri address, string? origin)
     {
-        var client = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };   // The session sends its own pings.
+        // WebSocket keep-alive is turned off, because the sync protocol sends its own pings.
+        var client = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };
         if (origin is not null) client.Options.SetRequestHeader("Origin", origin);
         using var timeout = new CancellationTokenSource(ConnectTimeout);
         await client.ConnectAsync(address, timeout.Token).ConfigureAwait(false);
@@ -60,7 +61,9 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
         }
     }
 
-    // Errors after the close are replaced by the reason for the close, because users read them, and "Cannot access a disposed object" names no cause.
+    // Returns true if an exception is only a consequence of closing the socket.
+    // The caller then reports the close reason instead, because users see the message, and "Cannot access a disposed object" does not tell
+    // them the cause.
     private bool IsCausedByClose(Exception failure) => _closeReason is not null || failure is ObjectDisposedException or OperationCanceledException
         or WebSocketException { WebSocketErrorCode: WebSocketError.InvalidState };
 
@@ -86,9 +89,11 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrameTransport
     private async Task CloseAsync(string why)
     {
         _closeReason ??= why;
-        _closed.CancelAfter(CloseTimeout);   // A dead connection would never accept the close message.
+        // Limit the wait for sending the close message, because on a dead connection that send would never complete.
+        _closed.CancelAfter(CloseTimeout);
         string reason = Encoding.ASCII.GetString(Encoding.ASCII.GetBytes(why[..Math.Min(why.Length, ReasonBytesMax)]));
-        await SendCloseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // The other end may have closed first.
+        // Ignore a failure to send the close message, because the other end may have closed the connection already.
+        await SendCloseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _closed.CancelAsync().ConfigureAwait(false);
         socket.Dispose();
 

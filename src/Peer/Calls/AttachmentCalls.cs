@@ -10,10 +10,10 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for attachments.</summary>
+/// <summary>Handles the calls that a web page's JavaScript makes for attachments.</summary>
 /// <remarks>
-/// Adding and reading are not in <see cref="CallTable"/>, because they take long, report progress, and can be cancelled.
-/// Errors are thrown as <see cref="HhsException"/>.
+/// Adding and reading an attachment are not dispatched through <see cref="CallTable"/>, because they take long, report progress, and can be
+/// cancelled. Errors are thrown as <see cref="HhsException"/>.
 /// </remarks>
 internal static class AttachmentCalls
 {
@@ -35,7 +35,10 @@ internal static class AttachmentCalls
         return Literal.Map.Of(("attachment", added.ToLiteral()));
     }
 
-    /// <summary>Reads the call's whole <c>attachment</c>, waiting for pieces that have not arrived yet. Returns its safe name and media type.</summary>
+    /// <summary>
+    /// Reads the whole file that the argument <c>attachment</c> refers to, and waits for pieces that have not arrived yet.
+    /// Returns the file's sanitized name and media type.
+    /// </summary>
     /// <param name="call">The arguments.</param>
     /// <param name="consume">Receives the bytes in order. It must copy them, because the buffer is reused.</param>
     /// <param name="report">Receives the progress, from 0 to 1.</param>
@@ -56,7 +59,9 @@ internal static class AttachmentCalls
         }
         return Literal.Map.Of(("name", attachment.SafeName), ("type", attachment.SafeType));
 
-        // The attachment manager checks for missing pieces only when a read starts, but a peer's request can reveal damage later.
+        // Requests the download again if the store discards damaged pieces during this read.
+        // The attachment manager looks for missing pieces only when a read starts.
+        // But damage can be found later, when a piece is read for another peer.
         void RequestAgain(ContentHash id)
         {
             if (id == attachment.Id) call.Peer.Attachments.RequestDownload(attachment).Dispose();
@@ -80,7 +85,8 @@ internal static class AttachmentCalls
             }
             catch (JournalException damage) when (damage.Fault == JournalFault.DamagedRecord && done > damagedAt)
             {
-                damagedAt = done;   // The store has discarded the damaged piece, so opening the attachment again fetches the piece.
+                // Retry from this position. The store has discarded the damaged piece, so reopening the attachment downloads that piece again.
+                damagedAt = done;
             }
         }
     }
@@ -109,7 +115,8 @@ internal static class AttachmentCalls
         ? attachment
         : throw CallArguments.InvalidArgument("attachment", "is not a reference to an attachment, as hhs.attach returns it");
 
-    // Reports each new whole percent, synchronously and in order. The page itself reports 100 percent.
+    // Reports progress each time it reaches a new whole percent, synchronously and in order.
+    // It never reports 100 percent, because the web page's JavaScript does that.
     private sealed class PercentProgress(long size, Action<double> report) : IProgress<long>
     {
         private long _lastPercent;
@@ -122,6 +129,7 @@ internal static class AttachmentCalls
         }
     }
 
-    private const int PiecesPerBatch = 2;   // The batches are small, because other calls wait while pieces are validated and stored.
+    // The number of attachment pieces stored per commit. It is small, because all other calls must wait while a batch is validated and stored.
+    private const int PiecesPerBatch = 2;
     private const long BlobBytesMax = 64 << 20;
 }

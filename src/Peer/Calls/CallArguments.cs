@@ -35,7 +35,8 @@ internal sealed class CallArguments(LoopPeer peer, Literal.Map arguments)
         Literal.Map.Of(("id", CallResults.Of(handle.Id)), ("type", TypeNameOf(handle.TypeId)), ("name", CallResults.OrNull(name)));
 
     /// <summary>
-    /// Returns a handle at the version in the argument <c>at</c>, if there is one. A write at that version does not override later changes.
+    /// Returns a handle for the call's object, pinned to the version in the argument <c>at</c> if that is given.
+    /// A write through a pinned handle counts as concurrent with newer changes, instead of overwriting them.
     /// </summary>
     public async Task<ObjectHandle> GetObjectAtVersionAsync()
     {

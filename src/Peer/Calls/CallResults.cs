@@ -6,7 +6,7 @@ using Hhs.Model.Types;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Converts the results of calls into literals, which the page reads as JSON.</summary>
+/// <summary>Converts the results of a web page's calls into <c>Literal</c> values, which the page's JavaScript receives as JSON.</summary>
 internal static class CallResults
 {
     public static Literal Null => ItemJson.Null;

@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Dispatches the calls from a page by name.</summary>
+/// <summary>Dispatches each call from a web page's JavaScript to the handler with that name.</summary>
 internal static class CallTable
 {
     private static readonly Dictionary<string, PageCall> ByName = ((IEnumerable<PageCall>)
@@ -41,11 +41,12 @@ internal static class CallTable
     }
 }
 
-/// <summary>The definition of one call that a page can make.</summary>
+/// <summary>The definition of one call that a web page's JavaScript can make.</summary>
 /// <param name="Name">The name that the page sends, such as "map.add".</param>
 /// <param name="InvokeAsync">Runs the call, and returns the result for the page.</param>
 /// <param name="IsIdempotent">
-/// Whether repeating the call has no further effect. Such a call is sent again if the tab that owned the store closed before it responded.
+/// Whether repeating the call has no further effect. One browser tab owns the store and runs the calls of all tabs.
+/// If that tab closes before it responds, an idempotent call is sent again to the next owner.
 /// </param>
 internal sealed record PageCall(string Name, Func<CallArguments, Task<Literal>> InvokeAsync, bool IsIdempotent)
 {

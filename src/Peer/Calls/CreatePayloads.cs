@@ -10,7 +10,7 @@ namespace Hhs.Peer.Calls;
 /// <summary>Parses a page's request for a new object: <c>{ type, seed, initial, governedBy, requires }</c>.</summary>
 internal static class CreatePayloads
 {
-    /// <summary>Returns the create payload for the object that a call requests.</summary>
+    /// <summary>Returns the payload of the first log entry (the create entry) for the new object that a call describes.</summary>
     public static Literal.Map Create(CallArguments call)
     {
         string name = call.Text("type");
@@ -25,7 +25,10 @@ internal static class CreatePayloads
             ?? SystemRandom.NewSeed(), initialValue, call.Peer.Identity.PublicKey, ParsePermissions(call), forOriginals));
     }
 
-    /// <summary>Returns the rule set of the TypeScript version in the argument <c>original</c>; null if the argument is missing.</summary>
+    /// <summary>
+    /// Returns the validation rules for the release of the TypeScript implementation that the argument <c>original</c> names.
+    /// Returns null if the argument is missing.
+    /// </summary>
     public static RuleSet? ParseRuleSet(CallArguments call)
     {
         if (call.TextOrNull("original") is not { } version) return null;

@@ -8,7 +8,10 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for the history and the authors of changes. Times are milliseconds since 1970. Source: docs/history.md.</summary>
+/// <summary>
+/// Handles the calls that a web page makes to read an object's history and the authors of changes. Times are milliseconds since 1970.
+/// Source: docs/history.md.
+/// </summary>
 internal static class HistoryCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

@@ -4,7 +4,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for the login at an app's server. Source: docs/login.md.</summary>
+/// <summary>Handles the calls that a web page makes for the login at an app's server. Source: docs/login.md.</summary>
 internal static class LoginCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -25,7 +25,8 @@ internal static class LoginCalls
         ("unsaved", state.Unsaved),
         ("rejected", CallResults.List(state.Rejected.Select(run => CallResults.List([CallResults.Version(run.Before), CallResults.Version(run.Version)])))));
 
-    // The page has already asked the server for the logged-in user, and passes the result. The worker's script sends the token.
+    // Starts connecting to the app's server. The web page has already asked the server who is logged in, and passes the answer in the
+    // arguments. No login token is passed, because the web worker's JavaScript sends the token itself.
     private static Literal Begin(CallArguments call)
     {
         if (call.Flag("isNew")) call.Peer.Login.Reconnect();

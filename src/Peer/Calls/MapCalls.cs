@@ -9,7 +9,10 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for maps of items. A map is stored as a record, in the same format as a map of a C# app. Source: docs/types/collections.md.</summary>
+/// <summary>
+/// Handles the calls that a web page makes on maps of items.
+/// A map is stored in the record data type, in the same format that a C# app uses. Source: docs/types/collections.md.
+/// </summary>
 internal static class MapCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -59,8 +62,8 @@ internal static class MapCalls
         }
         catch (HhsException refused) when (refused.Why == AdditionMessages.NoSuchItem || refused.Why == MapMessages.NothingToDo)
         {
-            // The result shows a missing or unchanged item, so those cases are not errors.
-            // A plain value needs an error, because the result would not show it.
+            // The increment changed nothing. That is no error if the item is missing or the amounts have no effect, because the caller sees
+            // this in the returned item. But throw if the item is a plain value, such as a number, which has no properties to increment.
             if (await ReadStoredItemAsync(call).ConfigureAwait(false) is { } item && (item.Itself is not Literal.Boolean { Value: true } || IsNull(item)))
                 throw CallArguments.InvalidArgument(Reject.Excerpt(add.Key), "is a plain value: only properties can be incremented, as in { count: 1 }");
         }
@@ -89,8 +92,9 @@ internal static class MapCalls
         return await GetAsync(call).ConfigureAwait(false);
     }
 
-    // Edits a list in the format of a C# app. It removes 'count' items at 'index', or moves them 'before' another item, and inserts 'items'.
-    // The indices refer to the keys in 'shown', or to the current keys if 'shown' is missing.
+    // Edits a list that is stored in the format of a C# app. It removes 'count' items starting at 'index'.
+    // If 'before' is given, it moves those items in front of that index instead. It also inserts 'items'.
+    // The indices refer to 'shown', the item keys that the web page displays, or to the current list if 'shown' is missing.
     private static async Task<Literal> SpliceAsync(CallArguments call)
     {
         List<string> currentKeys = [.. (await call.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get()).ConfigureAwait(false)).Select(item => item.Key)];
@@ -127,7 +131,8 @@ internal static class MapCalls
     private static async Task<Literal> FindAsync(CallArguments call) =>
         new PageItems(call).ToJson((await call.AskAsync<FoundItems>(ParseFind(call, isLive: false)).ConfigureAwait(false)).Items);
 
-    // Null is stored as an object with one marker property, which must not be merged with other properties.
+    // Returns true if the item is JSON null. Null is stored as an object with one marker property.
+    // So an update must replace such an item, instead of merging properties into it.
     private static bool IsNull(StoredItem item) => item.Properties.Equals(ItemJson.Null);
 
     private static StoredItem ParseItem(CallArguments call, string key) => new PageItems(call).ParseItem(key);

@@ -7,7 +7,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for the members of private objects.</summary>
+/// <summary>Handles the calls that a web page makes to manage the members of private (end-to-end encrypted) objects.</summary>
 internal static class MemberCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -72,7 +72,8 @@ internal static class MemberCalls
     private static Literal LinkToJson(ObjectLink link) => Literal.Map.Of(
         ("link", link.Link.ToString()), ("right", NameOf(link.Right)), ("uses", link.Uses), ("used", link.Used), ("openedBy", link.OpenedBy.ToString()));
 
-    // Commits first, because the undo reads the store, which may still lack the page's latest writes.
+    // Creates the helper that undoes membership changes.
+    // It commits pending writes first, because the helper reads from the store and would otherwise miss the web page's latest writes.
     private static async Task<MemberChangeUndo> CreateUndoAsync(CallArguments call)
     {
         await call.Peer.CommitAsync().ConfigureAwait(false);

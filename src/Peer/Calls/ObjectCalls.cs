@@ -7,7 +7,9 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls that work on objects of every data type, such as those for the status, the value, the log and conflicts.</summary>
+/// <summary>
+/// Handles the calls from a web page that work on objects of every data type, such as reading the status, the value, the log or the conflicts.
+/// </summary>
 internal static class ObjectCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -17,7 +19,8 @@ internal static class ObjectCalls
         Idempotent("object.whenHere", async call => call.Describe(await WaitForObjectAsync(call).ConfigureAwait(false))),
         Idempotent("object.whenSynced", async call =>
             await CallResults.DoneAsync((await WaitForObjectAsync(call).ConfigureAwait(false)).WhenSyncedAsync()).ConfigureAwait(false)),
-        // These two calls use the description that each data type provides, so a page needs no code for a specific type.
+        // The next two calls read a value and apply an operation for any data type.
+        // They rely on each type's description of itself, so the web page needs no type-specific code.
         Idempotent("object.value", call => call.ValueAsync()),
         Once("object.do", call => call.ApplyOperationAsync(call.Text("what"), call.List("with"))),
         Idempotent("object.log", LogAsync),
@@ -26,7 +29,7 @@ internal static class ObjectCalls
         Once("object.advance", AdvanceAsync),
         Once("object.drop", DropAsync),
         Idempotent("object.original", OriginalAsync),
-        // The argument 'to' lists the key ids of the allowed peers. Without it, all peers are allowed.
+        // Sets which peers may sync the object. The argument 'to' lists their key ids. If 'to' is missing, all peers are allowed.
         Once("object.offer", SetAllowListAsync),
     ];
 
@@ -70,7 +73,8 @@ internal static class ObjectCalls
     /// <summary>Returns this device's access to a private object, as the lower-case text that pages use.</summary>
     public static string AccessOf(ObjectProtocol.Status status) => status.Access.ToString().ToLowerInvariant();
 
-    // The argument 'version' sets the TypeScript version to share the object with. Without it, the call only reads the setting.
+    // Returns the release of the TypeScript implementation that the object is kept compatible with.
+    // If the argument 'version' is given, the call first sets that release.
     private static async Task<Literal> OriginalAsync(CallArguments call)
     {
         var handle = await call.GetObjectAsync().ConfigureAwait(false);
@@ -79,7 +83,8 @@ internal static class ObjectCalls
         return Literal.Map.Of(("version", CallResults.OrNull(version)), ("isAssumed", isAssumed));
     }
 
-    // Each entry has the flag 'counts'. It is false if the author concurrently lost the permission, or if the transaction lost a conflict.
+    // Returns a range of the object's log. Each entry has the flag 'counts', which says whether the entry takes effect.
+    // The flag is false if the author's permission was revoked concurrently, or if the entry is a transaction that lost a conflict.
     private static async Task<Literal> LogAsync(CallArguments call)
     {
         var handle = await call.GetObjectAsync().ConfigureAwait(false);
@@ -102,7 +107,8 @@ internal static class ObjectCalls
     private static async Task<Literal> ResolveAsync(CallArguments call)
     {
         var handle = await call.GetObjectAsync().ConfigureAwait(false);
-        // The conflict must still have the candidates that the page showed. Otherwise it is a different conflict, which the user has to review again.
+        // The argument 'entries' lists the competing writes that the web page showed to the user.
+        // The conflict is resolved only if it still consists of exactly those writes. Otherwise the user has to review it again.
         string[] shown = [.. call.Texts("entries")];
         var conflicts = await handle.ConflictsAsync(null, default).ConfigureAwait(false);
         var conflict = conflicts.FirstOrDefault(c =>

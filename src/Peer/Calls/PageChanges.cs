@@ -42,7 +42,9 @@ internal static class PageChanges
             await foreach (var update in PresenceCalls.ChangesAsync(call, handle, cancel).ConfigureAwait(false)) yield return update;
             yield break;
         }
-        // A private object that cannot be read yet reports its whole contents as one change, once it becomes readable.
+        // Choose the version from which changes are reported.
+        // For an encrypted object that this device cannot read yet, the default is the empty version.
+        // The listener then receives the whole contents as one change, once the object becomes readable.
         var since = call.Flag("all") ? Position.Empty : call.Version("since");
         if (handle.TypeId == SealedType.Id) since ??= Position.Empty;
         await peer.Device.Entrance.WaitForAccessAsync(handle, cancel).ConfigureAwait(false);
@@ -56,7 +58,8 @@ internal static class PageChanges
         {
             "map" => items.WithVersions(new ItemChanges()),
             "set" => new SetMessages.Changes(),
-            // This form is for a page that reads everything again. It also reports an empty object, and conflicts.
+            // "any" only signals that something has changed, for a web page that then reloads the whole value.
+            // It also fires for an empty object, and for conflicts.
             "any" => new ObjectMessages.Something(),
             _ => new ObjectMessages.Changes(),
         };
@@ -90,7 +93,8 @@ internal static class PageChanges
     private static Literal SpliceToJson(int index, int removed, Literal inserted) =>
         Literal.Map.Of(("index", index), ("removed", removed), ("inserted", inserted));
 
-    // Reports the initial change even for an empty map, so that a page that waits for the items does not wait forever.
+    // Computes the changed items of a map. For the initial state of an empty map, it returns an empty list instead of "no change".
+    // Otherwise a web page that waits for its first list of items would wait forever.
     private sealed record ItemChanges : IObjectDelta
     {
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>

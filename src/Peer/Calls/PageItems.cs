@@ -35,7 +35,10 @@ internal sealed class PageItems(CallArguments call)
     /// <summary>Wraps a query so that its items include their versions, if the page has asked for versions.</summary>
     public IObjectQuery WithVersions(IObjectQuery query) => VersionProperty is null ? query : new FormMessages.WithVersions(query);
 
-    /// <summary>Wraps a delta so that its items include their versions, if the page has asked for versions.</summary>
+    /// <summary>
+    /// Wraps a delta (a query for the changes between two versions), so that each changed item includes its version.
+    /// Returns the delta unchanged if the web page has not asked for versions.
+    /// </summary>
     public IObjectDelta WithVersions(IObjectDelta delta) => VersionProperty is null ? delta : new FormMessages.ChangesWithVersions(delta);
 
     /// <summary>Converts items into a JSON array of <c>{ item, key }</c>. A removed item becomes <c>{ key, removed: true }</c>.</summary>

@@ -11,7 +11,10 @@ internal sealed class PageQuery(CallArguments call)
 {
     private readonly string? _versionProperty = new PageItems(call).VersionProperty;
 
-    /// <summary>Parses the call's <c>query</c> argument. A live query has stricter limits.</summary>
+    /// <summary>
+    /// Parses the call's <c>query</c> argument. Stricter limits apply if <paramref name="isLive"/> is true, which means that the results
+    /// are kept up to date as the data changes.
+    /// </summary>
     public ItemQuery Parse(bool isLive = false)
     {
         var queryJson = call.Map("query");

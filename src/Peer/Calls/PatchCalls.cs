@@ -4,7 +4,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for undo, revert and restore. Each call returns the entries that it wrote.</summary>
+/// <summary>Handles the calls that a web page makes to undo, revert or restore changes. Each call returns the ids of the log entries that it wrote.</summary>
 internal static class PatchCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

@@ -8,7 +8,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for the peer itself: its named objects, invitations and connections.</summary>
+/// <summary>Handles the calls from a web page that concern the peer as a whole: its named objects, invitations and connections.</summary>
 internal static class PeerCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -18,7 +18,7 @@ internal static class PeerCalls
             ("publicKey", call.Peer.Identity.PublicKey.ToBase64())))),
         Idempotent("peer.objects", call => Task.FromResult(ListObjects(call))),
         Once("peer.create", CreateAsync),
-        // Opens the object of the invitation if there is one. Otherwise it opens or creates the object with the name.
+        // If the call has an invitation, opens the object that the invitation refers to. Otherwise opens or creates the object with the given name.
         Idempotent("peer.named", call => call.TextOrNull("invitation") is { Length: > 0 } invitation ? OpenInvitedAsync(call, invitation) : OpenAsync(call)),
         Idempotent("peer.open", async call => call.Describe(await call.Peer.FollowAsync(call.Id("id")).ConfigureAwait(false))),
         Once("peer.join", JoinAsync),
@@ -67,7 +67,9 @@ internal static class PeerCalls
 
         Task RequireAsync(ObjectHandle handle)
         {
-            // A list of a C# app is stored as a record, so a record is accepted as a list. But the items of a page's own list cannot be copied into it.
+            // Refuse an object of the wrong type. A C# app stores its lists in the record data type, so a record is accepted where a list
+            // is expected. That exception does not apply with 'withItems', because the items of the web page's own list cannot be copied
+            // into a record.
             if (call.TypeNameOf(handle.TypeId) is { Length: > 0 } type && type != expectedType
                 && (type, expectedType, call.Flag("withItems")) is not ("record", "list", false))
                 throw CallArguments.InvalidArgument("invitation", $"is to an object of the type {Reject.Excerpt(type)}, not {expectedType}");

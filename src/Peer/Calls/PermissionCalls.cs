@@ -5,7 +5,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for permissions objects.</summary>
+/// <summary>Handles the calls that a web page makes on a permissions object, which records the permissions that each key holds.</summary>
 internal static class PermissionCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

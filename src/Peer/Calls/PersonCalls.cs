@@ -6,7 +6,7 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for the user who owns this store: the recovery phrase and the user's devices.</summary>
+/// <summary>Handles the calls that a web page makes to manage the user's recovery phrase and devices.</summary>
 internal static class PersonCalls
 {
     public static readonly IReadOnlyList<PageCall> All =

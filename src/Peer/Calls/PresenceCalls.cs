@@ -7,9 +7,9 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for presence.</summary>
+/// <summary>Handles the calls that a web page makes for presence, which shows who currently has an object open.</summary>
 /// <remarks>
-/// A page is present for as long as it listens. So a tab that is closed or killed disappears with its listeners, without sending a message.
+/// A page counts as present for as long as it has a presence listener. Closing or killing a tab ends its listeners, so the tab needs no goodbye message.
 /// </remarks>
 internal static class PresenceCalls
 {
@@ -19,7 +19,7 @@ internal static class PresenceCalls
         Idempotent("presence.set", SetAsync),
     ];
 
-    /// <summary>Returns the changes of the people who are present.</summary>
+    /// <summary>Returns a stream of updates about the people who currently have the object open.</summary>
     /// <remarks>The first update lists all people and sets <c>isWhole</c>. Each later update lists the people who joined, changed or left.</remarks>
     public static async IAsyncEnumerable<Literal> ChangesAsync(CallArguments call, ObjectHandle handle, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -46,7 +46,7 @@ internal static class PresenceCalls
         {
             peer.Loop.Post(() =>
             {
-                // The page has started a new listener, which has replaced this one.
+                // Skip the cleanup if the web page has already replaced this listener with a new one.
                 if (peer.PresenceByPage.GetValueOrDefault(name) != presence) return;
                 peer.PresenceByPage.Remove(name);
                 presence.Leave();
@@ -54,7 +54,8 @@ internal static class PresenceCalls
         }
     }
 
-    // The call is ignored if the page is not listening yet. The page sets its value again when it receives the first update.
+    // Sets the web page's presence value. The call is ignored if the page has no presence listener yet.
+    // Nothing is lost, because the page sets its value again when its listener receives the first update.
     private static async Task<Literal> SetAsync(CallArguments call)
     {
         var value = call.Has("value") ? call.Map("value") : null;

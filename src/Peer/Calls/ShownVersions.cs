@@ -5,10 +5,11 @@ using Hhs.Model.Json;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Applies index-based edits at the version that a page shows, so that newer changes do not shift the indices.</summary>
+/// <summary>Applies index-based edits to the version of an object that a web page displays, so that newer changes do not shift the indices.</summary>
 /// <remarks>
-/// The page passes the version that it shows in <c>at</c>. The page's own later writes are added to that version, because the page may write again
-/// before it receives them. The peer remembers each page's last write under the id that the page passes in <c>by</c>.
+/// The page passes the displayed version in <c>at</c>, and its own id in <c>by</c>.
+/// A page may edit again before it is notified of its previous edit.
+/// So the peer remembers each page's last write, and adds that write to the displayed version.
 /// </remarks>
 internal static class ShownVersions
 {
@@ -29,7 +30,9 @@ internal static class ShownVersions
         await write(handle).ConfigureAwait(false);
         lastWrites.Remove(pageId);
         lastWrites.Add(pageId, handle.Version!);
-        if (lastWrites.Count > PagesMax) lastWrites.RemoveAt(0);   // Forget the least recent writer, which has long since received its own writes.
+        // Limit memory by forgetting the web page that wrote least recently.
+        // That page was notified of its last write long ago, so the version that it passes already includes the write.
+        if (lastWrites.Count > PagesMax) lastWrites.RemoveAt(0);
         return CallResults.Version(handle.Version!);
     }
 

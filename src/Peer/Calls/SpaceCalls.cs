@@ -8,7 +8,10 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for spaces: the objects in a space, transactions over those objects, and the outcome of each transaction.</summary>
+/// <summary>
+/// Handles the calls that a web page makes on a space, which is a group of objects that a transaction can change together.
+/// The calls cover the objects, the transactions and their outcomes.
+/// </summary>
 internal static class SpaceCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -48,7 +51,8 @@ internal static class SpaceCalls
         return await CallResults.EntryAsync(write(space)).ConfigureAwait(false);
     }
 
-    // Each item of 'require' is [member, condition, argument], and each item of 'do' is [member, operation, ...]. Source: docs/protocol/types.md.
+    // Runs a transaction over the objects in a space. Each item of 'require' is a precondition: [object, condition, argument].
+    // Each item of 'do' is a write: [object, operation, ...]. Source: docs/protocol/types.md.
     private static async Task<Literal> TransactAsync(CallArguments call)
     {
         var space = await GetSpaceAsync(call).ConfigureAwait(false);

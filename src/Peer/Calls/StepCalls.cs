@@ -7,7 +7,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for undo steps. The page holds the undo stack (undo.js), so the steps outlive the tab that owns the store.</summary>
+/// <summary>
+/// Handles the calls that a web page makes to record and undo steps.
+/// The undo stack lives in the page (undo.js), so it survives if another browser tab, which runs the store, is closed.
+/// </summary>
 internal static class StepCalls
 {
     /// <summary>Runs a call as one undo step. Returns the call's result in <c>answer</c>, and its undoable entries in <c>wrote</c>.</summary>
@@ -19,9 +22,11 @@ internal static class StepCalls
         return Literal.Map.Of(("answer", result), ("wrote", CallResults.List(parts.SelectMany(part => part.Entries).Select(CallResults.Of))));
     }
 
-    /// <summary>Undoes the <c>entries</c>, and returns the new entries in <c>written</c>.</summary>
+    /// <summary>Undoes the log entries in the argument <c>entries</c>. Returns the ids of the entries that the undo wrote, in <c>written</c>.</summary>
     /// <remarks>
-    /// With <c>isRepeated</c>, it first searches for an earlier attempt with the same <c>stamp</c>, because a counter would undo the step twice.
+    /// The argument <c>isRepeated</c> marks a retry.
+    /// The method then first looks for entries with the same <c>stamp</c>, the random id of this undo, and returns them if they exist.
+    /// Otherwise a retry could, for example, subtract from a counter twice.
     /// </remarks>
     public static async Task<Literal> UndoAsync(CallArguments call)
     {
@@ -34,7 +39,7 @@ internal static class StepCalls
         return Literal.Map.Of(("written", CallResults.List(written.Select(CallResults.Of))));
     }
 
-    // Finds the entries that have the mark and follow the given entries in the log.
+    // A query for the entries that carry Mark, the random id of one undo call. It searches only the part of the log that follows the entries in After.
     private sealed record EntriesWithMark(string Mark, IReadOnlyList<ContentHash> After) : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at)

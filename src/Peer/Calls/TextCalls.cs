@@ -7,12 +7,13 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for text editors: edits and cursors.</summary>
+/// <summary>Handles the calls that a text editor in a web page makes for edits and cursor positions.</summary>
 internal static class TextCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Idempotent("text.edit", EditAsync),   // The stamp of an edit identifies a repetition.
+        // Retrying is safe: each edit carries a random id ('stamp'), by which an edit that was already applied is recognized.
+        Idempotent("text.edit", EditAsync),
         Idempotent("text.cursor", CursorAsync),
         Idempotent("text.indexOf", IndexOfAsync),
     ];
@@ -46,7 +47,8 @@ internal static class TextCalls
         return element is { } id ? CallResults.List([CallResults.Of(id.Entry), id.Offset, letter]) : CallResults.List([letter]);
     }
 
-    // Cursors come from other users through presence. A malformed cursor gets the index null, so that the other cursors are still shown.
+    // Converts cursors into indices in the text. The cursors come from other users, so they may be malformed.
+    // A malformed cursor gets the index null instead of failing the call, so that the other cursors are still shown.
     private static async Task<Literal> IndexOfAsync(CallArguments call)
     {
         var text = new TextHandle(await ShownVersions.GetObjectAsync(call).ConfigureAwait(false));
@@ -62,6 +64,6 @@ internal static class TextCalls
         return ElementId.TryRead(new Literal.Array([.. position]), out var element) ? new(element, side) : InvalidCursor;
     }
 
-    // This cursor is never found, because no entry has a hash of zeros.
+    // The substitute for a malformed cursor. It never resolves to an index, because it points to an entry whose hash is all zeros, and no such entry exists.
     private static readonly SequenceCursor InvalidCursor = new(default(ElementId), TreeSide.Left);
 }

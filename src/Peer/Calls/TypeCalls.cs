@@ -7,7 +7,10 @@ using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
 
-/// <summary>Page calls for the data types that have their own class in JavaScript. <see cref="ObjectCalls"/> has the calls for all types.</summary>
+/// <summary>
+/// Handles the calls that a web page makes on specific data types, such as sets, counters and texts.
+/// <see cref="ObjectCalls"/> has the calls that work on every type.
+/// </summary>
 internal static class TypeCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -58,7 +61,7 @@ internal static class TypeCalls
             ("value", record.Value))));
     }
 
-    // A deletion can write several entries, so no entry id is returned to the page.
+    // Awaits a deletion, and returns the default hash in place of an entry id. A deletion can write several entries, so there is no single id to return.
     private static async Task<ContentHash> WithoutEntryAsync(Task deleted)
     {
         await deleted.ConfigureAwait(false);

@@ -11,11 +11,15 @@ internal sealed class EventLoop
     private readonly long _started;
     private readonly Action _onIdle;
     private readonly Action<Exception> _onFailure;
-    private readonly Lock _serialLock = new();   // In serial mode, this lock lets only one posting thread at a time run the queue.
+    // In serial mode, the thread that posts a work item also runs the queue. This lock keeps two such threads from running it at once.
+    private readonly Lock _serialLock = new();
     private int _thread;
     private Action? _last;
 
-    /// <summary>Starts the loop, unless the environment is stepped or serial.</summary>
+    /// <summary>
+    /// Creates the loop and starts it. In stepped mode the loop does not start, because the owner runs it by calling <c>Step</c>.
+    /// In serial mode it does not start either, because each posting thread runs it.
+    /// </summary>
     /// <param name="onIdle">Called each time the queue has become empty.</param>
     /// <param name="onFailure">Called with the exception of a work item. The loop then continues with the next item.</param>
     /// <param name="environment">The clock, and the mode in which the loop runs.</param>
@@ -44,7 +48,10 @@ internal sealed class EventLoop
     /// <summary>Whether work items are waiting for <see cref="Step"/>.</summary>
     public bool HasWork => _queue.Reader.TryPeek(out _);
 
-    /// <summary>Completes when the loop has run its last work item after <see cref="End()"/>. In stepped and serial mode, it is always complete.</summary>
+    /// <summary>
+    /// Completes when the loop has run its last work item after <see cref="End()"/>.
+    /// If the loop has no task of its own (stepped or serial mode), this task is complete from the start.
+    /// </summary>
     public Task Ended { get; }
 
     /// <summary>Queues a work item. Returns false, without running the item, if the loop has ended.</summary>
@@ -99,7 +106,9 @@ internal sealed class EventLoop
     public void End(Action last)
     {
         if (_environment.IsStepped || IsSerial) Post(last);
-        else _last = last;   // A posted action might not be last, because another thread could post after it.
+        // Store the action for RunAsync to run after the queue has drained.
+        // Posting it would not guarantee that it runs last, because another thread could post after it.
+        else _last = last;
         End();
     }
 
@@ -111,7 +120,10 @@ internal sealed class EventLoop
     /// <summary>Returns the failed or cancelled task for a call that is made after the loop has ended.</summary>
     public Task<T> EndedResult<T>() => DisposedError() is { } error ? Task.FromException<T>(error) : Task.FromCanceled<T>(new(canceled: true));
 
-    /// <summary>Runs all queued work items and then the idle callback, in stepped or serial mode. Returns false if the queue was empty.</summary>
+    /// <summary>
+    /// Runs all queued work items and then the idle callback, on the calling thread. Returns false if the queue was empty.
+    /// It is used only when the loop does not run by itself (stepped or serial mode).
+    /// </summary>
     public bool Step()
     {
         if (!_queue.Reader.TryRead(out var next)) return false;
@@ -120,7 +132,8 @@ internal sealed class EventLoop
         return true;
     }
 
-    // In stepped mode, continuations run inline, because a simulation must stay on its single thread.
+    // Creates the completion source for a caller that awaits the loop. Continuations normally run on the thread pool.
+    // When a simulation steps the loop by hand, they run inline, because the simulation must stay on one thread.
     private TaskCompletionSource NewCompletion() => new(_environment.IsStepped ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
     private static void Complete(Action work, TaskCompletionSource completion)

@@ -20,16 +20,22 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>The limits and intervals of sync.</summary>
     public SyncSettings Sync { get; init; } = SyncSettings.Default;
 
-    /// <summary>The limits and intervals of dialling. The defaults are the same as for a node.</summary>
+    /// <summary>The limits and intervals of dialling. The defaults are those of a server node (Hhs.Actors).</summary>
     public DialSettings Dialling { get; init; } = new MeshSettings().Dialling;
 
     /// <summary>Whether the peer never connects to other peers, so that it can skip all preparation for sync.</summary>
     public bool IsOffline { get; init; }
 
-    /// <summary>Whether the thread that posts a work item also runs it. This mode starts no thread, but needs one commit for each write.</summary>
+    /// <summary>
+    /// Whether the event loop runs in serial mode, in which the thread that posts a work item also runs it.
+    /// This mode needs no background thread, but each write is committed separately instead of in a batch.
+    /// </summary>
     public bool IsSerial { get; init; }
 
-    /// <summary>The delay before a call completes, for a simulation on one thread. If it is null, calls complete on the thread pool.</summary>
+    /// <summary>
+    /// A delay before each call returns its result. A single-threaded simulation sets it, so that calls complete on a simulated timer.
+    /// If it is null, calls complete on the thread pool.
+    /// </summary>
     public TimeSpan? ResultDelay { get; init; }
 
     /// <summary>The key that signs writes; null to use the key in the journal.</summary>
@@ -47,20 +53,27 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <inheritdoc cref="AttachmentManagerSetup.FreeBytes"/>
     public Func<long?> FreeBytes { get; init; } = () => null;
 
-    /// <summary>The rank of this peer's copies of attachments. A simulated hub gets the rank of a listening node.</summary>
+    /// <summary>
+    /// The kind of device that this peer counts as when peers decide whose copy of an attachment to rely on: a dial-only device, a
+    /// listening node, or a relay. Simulations set it for a peer that accepts connections.
+    /// </summary>
     public CopyRank Rank { get; init; }
 
     /// <inheritdoc cref="AttachmentManagerSetup.IsShared"/>
     public bool IsStoreShared { get; init; }
 
-    /// <summary>Wakes the background work after an event, so that an idle app needs no polling; null to poll at intervals.</summary>
+    /// <summary>
+    /// A signal that wakes the background maintenance when something has happened, so that an idle app needs no polling.
+    /// If it is null, the maintenance polls at intervals.
+    /// </summary>
     public WakeUp? WakeUp { get; init; }
 
     /// <summary>
-    /// The object name in the <see cref="ObjectDisposedException"/> for calls after the disposal. If it is null, those calls are cancelled or declined.
+    /// The object name for the <see cref="ObjectDisposedException"/> that calls throw after the peer is disposed of.
+    /// If it is null, such calls are cancelled or throw <c>HhsException</c> instead.
     /// </summary>
     public string? DisposedName { get; init; }
 
-    /// <summary>The default environment: the system's clock and randomness, and the dial settings of a page.</summary>
+    /// <summary>The default environment: the system's clock and randomness, and the dial settings that suit a web page.</summary>
     public static readonly PeerEnvironment Default = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };
 }

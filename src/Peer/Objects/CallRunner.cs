@@ -13,24 +13,32 @@ namespace Hhs.Peer.Objects;
 internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? resultDelay)
 {
     private readonly AsyncLocal<CallWrites?> _currentWrites = new();   // The writes of the call that is currently running.
-    private readonly CancellationTokenSource _ended = new();   // This is cancelled in the last step of the loop, after the last commit.
+    // Cancelled when the peer shuts down. That happens in the event loop's last work item, after the final commit.
+    private readonly CancellationTokenSource _ended = new();
 
     /// <summary>Cancelled by <see cref="End"/>.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Runs a call on the event loop, and completes after the commit. A call that is already on the loop runs at once.</summary>
-    /// <param name="work">The call. It runs again if it only read, and the commit failed.</param>
-    /// <param name="stamps">The author name and time settings for its writes; null for those of the outer call or the peer.</param>
+    /// <summary>
+    /// Runs a call on the event loop, and completes when its writes are stored. If the caller is already on the loop, the call runs at once.
+    /// </summary>
+    /// <param name="work">
+    /// The call. If it wrote nothing and the commit fails, it is run again, because it may have read data that the commit discarded.
+    /// </param>
+    /// <param name="stamps">The author name and time settings for its writes; null to use those of the enclosing call, or else those of the peer.</param>
     public Task<T> RunAsync<T>(Func<Task<T>> work, StampSettings? stamps)
     {
-        if (loop.IsOnLoop) return work();   // The outer call waits for the commit.
+        if (loop.IsOnLoop) return work();   // This is a nested call, so run it directly. The enclosing call waits for the commit.
         var response = new TaskCompletionSource<T>(loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
         var writes = new CallWrites(_currentWrites.Value) { Stamps = stamps };
         return loop.Post(() => _ = RunUntilStoredAsync(work, writes, response)) ? response.Task : loop.EndedResult<T>();
     }
 
     /// <summary>Sends a request to an object and waits for the response. Call it on the event loop.</summary>
-    /// <remarks>The caller continues inline, before the next waiting request is answered, because that request may read the caller's writes.</remarks>
+    /// <remarks>
+    /// When the response arrives, the caller resumes synchronously, before the object answers its next waiting request.
+    /// That way, the next request sees whatever the caller goes on to write.
+    /// </remarks>
     public async Task<T> RequestAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> send, TimeSpan timeout, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
@@ -48,7 +56,7 @@ internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? 
         }
         finally
         {
-            // An object that still holds the request can then see that the caller has stopped waiting.
+            // Cancel the response if it is still pending. An object that has the request queued can then see that nobody waits for it any more.
             response.TrySetCanceled(CancellationToken.None);
         }
     }
@@ -74,7 +82,8 @@ internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? 
                 // Run the call again, because it may have read entries that the failed commit discarded.
                 if (error is not null && !writes.HasWritten) continue;
                 if (resultDelay is { } delay) await Task.Delay(delay, loop.Time).ConfigureAwait(false);
-                else if (!loop.IsSerial) await Task.Yield();   // Complete the calls outside the loop, one after another.
+                // Leave the event loop before completing the call, so that the caller's code does not run on the loop.
+                else if (!loop.IsSerial) await Task.Yield();
                 if (writes.StoreError is { } refused && task.IsCompletedSuccessfully) response.SetException(new HhsException(refused));
                 else response.SetFromTask(task);
                 return;
@@ -82,7 +91,8 @@ internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? 
         }
         catch (Exception failure)
         {
-            if (loop.IsOnLoop && resultDelay is null && !loop.IsSerial) await Task.Yield();   // The caller must not continue on the loop.
+            // Leave the event loop before failing the call, so that the caller's code does not run on the loop.
+            if (loop.IsOnLoop && resultDelay is null && !loop.IsSerial) await Task.Yield();
             response.TrySetException(failure);
         }
     }

@@ -11,13 +11,17 @@ internal sealed class CallWrites(CallWrites? outer)
     /// <summary>Whether the call has written an entry. Such a call must not be run again.</summary>
     public bool HasWritten { get; private set; }
 
-    /// <summary>The author name and time settings of the calling page; null to use the peer's settings.</summary>
+    /// <summary>
+    /// The author name and time settings for this call's writes. They default to those of the enclosing call; null means that the peer's settings apply.
+    /// </summary>
     public StampSettings? Stamps { get => field ?? outer?.Stamps; init; }
 
     /// <summary>The reason why the store refused an entry of this call; null if no entry was refused.</summary>
     public Reject? StoreError { get; set; }
 
-    /// <summary>Returns the tracker of a request's sender; null if the sender is not a call.</summary>
+    /// <summary>
+    /// Returns the <c>CallWrites</c> of the call that sent a request to an object; null if the sender is something else, such as a subscription.
+    /// </summary>
     public static CallWrites? Of(object? sender) => (sender as TaskCompletionSource<object>)?.Task.AsyncState as CallWrites;
 
     public void MarkWritten()

@@ -45,7 +45,8 @@ internal sealed class FullCopyDriver : ObjectDriver
 
     public override void Handle(object message, object sender)
     {
-        // Register the call as a writer, so that it fails if the store refuses the entries.
+        // A Take request imports existing entries. Register the call as a writer in the next commit, so that the call fails if the store
+        // refuses those entries.
         if (message is ObjectProtocol.Take) Objects.OnWritten(this, [], sender);
         if (message is ObjectProtocol.ShareWith(var original)) Respond(sender, (object?)Objects.ShareWith(this, original) ?? new ObjectProtocol.Applied(Id));
         else base.Handle(message, sender);
@@ -81,10 +82,12 @@ internal sealed class FullCopyDriver : ObjectDriver
         switch (effect)
         {
             case ObjectEffect.ArmTimer(var timer, var after): _timers.Arm(timer, after); break;
-            // An answered call continues inline, which must not happen during a commit.
+            // Postpone the waiting requests until after the commit.
+            // Answering a request resumes its caller synchronously, and the caller's code must not run in the middle of a commit.
             case ObjectEffect.RetryWaiting when _isInCommit: Loop.Post(RetryWaiting); break;
             case ObjectEffect.Gossip(var judged, _): Gossip(judged); break;
-            case ObjectEffect.NotifyDependents: break;   // The dependent objects are notified later, after all objects have processed the commit.
+            // Nothing to do here: OpenObjects notifies the objects that depend on this one, once all objects have processed the commit.
+            case ObjectEffect.NotifyDependents: break;
             case ObjectEffect.RetryDeferred: Advance(new SyncInput.RetryDeferred(Loop.Now)); break;
             case ObjectEffect.Fetch: Seek(); break;
             case ObjectEffect.Store:

@@ -10,7 +10,7 @@ internal interface ISyncConnection
     /// <summary>The id of the connection, which is unique within the local peer.</summary>
     PeerId Peer { get; }
 
-    /// <summary>Returns the input that announces the remote peer to a sync state machine.</summary>
+    /// <summary>Returns the event that tells an object's sync state machine that the remote peer has joined.</summary>
     SyncInput.PeerJoined CreateJoinedInput(TimeSpan now);
 
     /// <summary>Sends a message on an object's topic, and calls <paramref name="onSent"/> when the message has been sent.</summary>

@@ -6,7 +6,9 @@ using Hhs.Model.Identity;
 namespace Hhs.Peer.Objects;
 
 /// <summary>Stores the allow list of each object. To a peer that is not on the list, the object appears not to exist.</summary>
-/// <remarks>The format is the same as on a node: a setting <c>audience/ID</c>. An object without that setting is offered to all peers.</remarks>
+/// <remarks>
+/// Each list is stored in the setting <c>audience/ID</c>, in the same format as on a server node. Any peer may sync an object that has no such setting.
+/// </remarks>
 internal sealed class ObjectAllowLists(IJournal journal)
 {
     /// <summary>The objects that were joined by an invitation, and have not been deleted since.</summary>
@@ -27,7 +29,7 @@ internal sealed class ObjectAllowLists(IJournal journal)
         else journal.PutSetting(StoreKeys.Audience + id, WithInviters(id, allowed).Write());
     }
 
-    /// <summary>Stores the peers in the invitation by which an object was joined.</summary>
+    /// <summary>Records which peers invited this device to an object, so that they are included whenever the object's allow list is set.</summary>
     public void SaveInviters(ContentHash id, IEnumerable<KeyId> peers) => journal.PutSetting(StoreKeys.JoinedBy + id, WithInviters(id, peers).Write());
 
     private Audience.Keys WithInviters(ContentHash id, IEnumerable<KeyId> peers) => new([.. peers.Concat(InvitersTo(id)).Distinct()]);

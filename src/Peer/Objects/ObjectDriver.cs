@@ -41,7 +41,7 @@ internal abstract class ObjectDriver
     /// <summary>The objects that this object depends on for validation, such as its permissions.</summary>
     public IEnumerable<ContentHash> References => Local?.Replica.References ?? [];
 
-    /// <summary>The <see cref="References"/> that are held open for this object.</summary>
+    /// <summary>The ids of those <see cref="References"/> that the peer has opened, and keeps open, because this object depends on them.</summary>
     public HashSet<ContentHash> OpenedDependencies { get; } = [];
 
     public bool IsStored => Local?.Durable.Count > 0;
@@ -52,7 +52,8 @@ internal abstract class ObjectDriver
     public bool WasUsed { get; set; } = true;
 
     /// <summary>
-    /// Whether the object is being requested from peers. A new local object is not requested, even before it is stored, because no peer has it.
+    /// Whether this peer is asking other peers for the object, because it is not stored locally.
+    /// It is false for an object that was just created here and is not stored yet, because no other peer can have it.
     /// </summary>
     public virtual bool IsRequested => !IsStored;
 
@@ -62,7 +63,8 @@ internal abstract class ObjectDriver
         if (message is ObjectProtocol.GetProgress) Respond(sender, GetProgress(null));
         else if (message is ObjectProtocol.GetProgressWith(var keys)) Respond(sender, GetProgress(keys));
         else if (message is ObjectProtocol.AwaitProgress request) _waiters.Add(request, sender);
-        else if (!Machine.Submit(message, sender)) throw new UnreachableException(message.GetType().Name);   // The machine must handle every new message.
+        // The state machine did not recognize the message, which means that a new message type has no handler yet.
+        else if (!Machine.Submit(message, sender)) throw new UnreachableException(message.GetType().Name);
     }
 
     public void OnPeerJoined(ISyncConnection connection)
@@ -103,7 +105,8 @@ internal abstract class ObjectDriver
     {
         if (!_isClosed) Step(input);
         if (input is not (SyncInput.TimerFired or SyncInput.Drained)) Objects.OnSyncActivity?.Invoke(Id);
-        // Answer later, because an answered call continues inline, which must not happen within a step.
+        // Answer the callers that wait for sync progress in a later work item.
+        // An answer resumes its caller synchronously, and the caller's code must not run while the sync state machine is handling an input.
         if (!_waiters.IsEmpty) Loop.Post(() => RespondToWaiters(isTimedOut: false));
     }
 
@@ -113,8 +116,10 @@ internal abstract class ObjectDriver
         {
             case ObjectEffect.Answer(var to, var message): Respond(to, message); break;
             case ObjectEffect.RetryWaiting: RetryWaiting(); break;
-            case ObjectEffect.GiveUp: break;   // The object stays open.
-            // No local write can be in transit on one thread.
+            // An attempt to fetch the object has failed. Nothing needs to be done, because this peer keeps the object open anyway.
+            case ObjectEffect.GiveUp: break;
+            // RefuseSoon allows a short wait before refusing, in case a local write is on its way that makes the request answerable.
+            // On the single-threaded event loop, no write can be on its way, so refuse at once.
             case ObjectEffect.RefuseSoon(var to, var refusal): Respond(to, refusal); break;
             case ObjectEffect.Notify(ChangeSubscription to, var change): to.Changes.Writer.TryWrite(change); break;
             case ObjectEffect.Warn(var text): Objects.Log($"object {Id.Short}: {text}"); break;
@@ -162,7 +167,8 @@ internal abstract class ObjectDriver
         if (!_isClosed) _waiters.Answer(isTimedOut);
     }
 
-    // The query excludes entries that are not stored yet, because they are reported as a change later.
+    // Runs the query that gives a new subscription its starting value. The query sees only stored entries.
+    // Entries that are not stored yet will reach the subscriber as a change, and would otherwise be seen twice.
     private void RunInitialQuery(ChangeSubscription reader)
     {
         if (reader.InitialQuery is { } first) Handle(new ObjectProtocol.Ask(first, Local!.HasUnstored ? Local.Durable.Frontier : null), reader);

@@ -30,7 +30,8 @@ internal sealed class OpenObjects(
     private readonly Dictionary<ContentHash, HashSet<ObjectDriver>> _dependents = [];
     private readonly HashSet<ContentHash> _dependenciesOnly = [];   // These objects are open only because other objects depend on them.
     private readonly HashSet<FullCopyDriver> _toStore = [];
-    // Each waiter has its own task, because the waiters of a shared task would continue in the wrong order.
+    // The callers that wait for the next commit, in order.
+    // Each has its own task, because the continuations of one shared task would not run in the order in which the callers started to wait.
     private readonly List<TaskCompletionSource<Reject?>> _commitWaiters = [];
     private readonly HashSet<CallWrites> _writers = [];   // The calls whose entries are in the next commit.
     private readonly HashSet<CallWrites> _pieceWriters = [];
@@ -57,7 +58,9 @@ internal sealed class OpenObjects(
     /// <summary>The allow list of each object.</summary>
     public ObjectAllowLists AllowLists { get; } = new(journal);
 
-    /// <summary>The memory budget for pending entries, which all objects share.</summary>
+    /// <summary>
+    /// The memory budget for received entries that cannot be applied yet, for example because a predecessor is missing. All objects share it.
+    /// </summary>
     public WaitingEntriesBudget WaitingEntriesBudget { get; } = new(environment.Sync.WaitingBytesOfAllMax);
 
     public TypeRegistry Types => types;
@@ -79,7 +82,8 @@ internal sealed class OpenObjects(
     public BoundedSet<ContentHash> OwnEntries { get; } = new(OwnEntriesMax);
 
     /// <summary>
-    /// Raised when the journal has refused a commit. The sessions must then sync the lost entries again, after a pause in which space may be freed.
+    /// Raised when the store has refused a commit, for example because it is full.
+    /// The handler should pause the connections, so that space can be freed before peers send the discarded entries again.
     /// </summary>
     public event Action<Reject>? Refused;
 
@@ -99,7 +103,9 @@ internal sealed class OpenObjects(
 
     // Opening and deleting
 
-    /// <summary>Opens an object for its own sake, so that it stays open even when no other object depends on it.</summary>
+    /// <summary>
+    /// Opens an object that is wanted directly, and not just as a dependency of another object. It then stays open even when no other object depends on it.
+    /// </summary>
     public ObjectDriver Follow(ContentHash id)
     {
         _dependenciesOnly.Remove(id);
@@ -142,7 +148,8 @@ internal sealed class OpenObjects(
     }
 
     /// <summary>
-    /// Sets the TypeScript version that an object is shared with, for a log that does not reveal the version. Returns the error, or null on success.
+    /// Sets the release of the TypeScript implementation that an object must stay compatible with.
+    /// This is for objects whose log does not show the release. Returns the error, or null on success.
     /// </summary>
     public ObjectProtocol.Refused? ShareWith(FullCopyDriver driver, string original)
     {
@@ -172,7 +179,8 @@ internal sealed class OpenObjects(
     }
 
     /// <summary>
-    /// Opens the partial copies, so that they stay in sync, and the joined objects that have not arrived yet. Other objects are opened on demand.
+    /// Opens the objects that must sync without waiting for a first use: all partial copies, and objects that were joined by invitation but
+    /// have not arrived yet. All other objects are opened on demand.
     /// </summary>
     public void OpenUnfinished()
     {
@@ -188,7 +196,8 @@ internal sealed class OpenObjects(
     }
 
     /// <summary>Opens the objects that an object depends on for validation, and requests the missing ones from peers.</summary>
-    // The number is limited, because any writer of a public set can name any number of objects. Entries that depend on an object over the limit wait.
+    // The number of dependencies is limited, because anyone who can write to a public set could make it refer to any number of objects.
+    // An entry that needs an object beyond the limit stays unvalidated.
     public void OpenDependencies(ObjectDriver dependent)
     {
         foreach (var id in dependent.References)
@@ -245,7 +254,8 @@ internal sealed class OpenObjects(
         if (!isAttachment) for (int i = 0; i < entries.Count; i++) OwnEntries.Add(entries[i]);
         if (CallWrites.Of(sender) is not { } call) return;
         call.MarkWritten();
-        if (target is FullCopyDriver) (isAttachment ? _pieceWriters : _writers).Add(call);   // A partial copy has already stored its entries.
+        // Remember the call, so that it fails if the next commit fails. A partial copy does not need this, because it has already stored its entries.
+        if (target is FullCopyDriver) (isAttachment ? _pieceWriters : _writers).Add(call);
     }
 
     /// <summary>Waits until all entries that have been accepted so far are stored. Returns the error of the commit, or null on success.</summary>
@@ -278,8 +288,9 @@ internal sealed class OpenObjects(
         return null;
     }
 
-    // Attachments are committed separately from other objects, and are closed when idle, because a page can have thousands of them.
-    // Their topics are called quiet, because sessions do not announce them.
+    // Attachments. They are committed separately from other objects.
+    // They are closed when idle, because a web page can have thousands of them.
+    // The code calls them "quiet", because connections do not announce them to peers.
 
     /// <summary>Raised when the journal has refused pieces of attachments. Other objects and the connections are not affected.</summary>
     public event Action? PiecesRefused;
@@ -295,7 +306,8 @@ internal sealed class OpenObjects(
     {
         PiecesLost?.Invoke(id);
         if (!_open.TryGetValue(id, out var open)) return;
-        if (open is FullCopyDriver changedObject) _toStore.Remove(changedObject);   // Its pending pieces follow the lost pieces, so they cannot be stored.
+        // Drop the attachment's uncommitted pieces. They come after the discarded pieces in its log, so they can no longer be stored.
+        if (open is FullCopyDriver changedObject) _toStore.Remove(changedObject);
         Reload(open, new(RejectCode.NotStored, "a piece of the attachment is damaged"));
     }
 
@@ -304,20 +316,22 @@ internal sealed class OpenObjects(
     /// <summary>Opens the object for a create entry that was made on this device.</summary>
     public ObjectDriver OpenNew(Entry create)
     {
-        // Mark an attachment before opening it, so that peers are not asked for it.
+        // If the new object is an attachment, record that before opening it. Opening an unstored object would otherwise request it from peers.
         if (AttachmentIndex.Fits(create, PieceCodec.CountMax)) AttachmentIds.Add(create.Hash);
         return Follow(create.Hash);
     }
 
-    /// <summary>Opens an attachment that is about to be fetched.</summary>
-    /// <remarks>If the attachment is not stored, peers can supply it until <see cref="EndExpecting"/>, but this method asks no peer for it.</remarks>
+    /// <summary>Opens an attachment that is about to be downloaded, so that its entries are accepted when they arrive.</summary>
+    /// <remarks>
+    /// This method does not contact any peer. If the attachment is not stored, it stays open for the download until <see cref="EndExpecting"/> is called.
+    /// </remarks>
     public ObjectDriver Expect(ContentHash id, int piecesMax)
     {
         if (!Has(id) || _expectedAttachments.ContainsKey(id)) _expectedAttachments[id] = piecesMax;
         return GetOrOpen(id);
     }
 
-    /// <summary>Stops expecting an attachment, and closes it if none of its entries has arrived.</summary>
+    /// <summary>Ends the download state that <c>Expect</c> started for an attachment. Closes the attachment if none of its entries has arrived.</summary>
     public void EndExpecting(ContentHash id)
     {
         if (!_expectedAttachments.ContainsKey(id)) return;
@@ -325,12 +339,15 @@ internal sealed class OpenObjects(
         {
             _open.Remove(id);
             sought.End(new(RejectCode.Declined, "the attachment is no longer requested"));
-            NotifySessions(sought);   // The sessions see that the attachment is gone, and leave its topic.
+            NotifySessions(sought);   // Notify the connections, so that they stop syncing the closed attachment.
         }
         _expectedAttachments.Remove(id);
     }
 
-    /// <summary>Returns false if an attachment is expected under this id, and the create entry is not an attachment of the allowed size.</summary>
+    /// <summary>
+    /// Checks a received create entry against the attachment download that is in progress for its id, if there is one.
+    /// Returns false if the entry is not an attachment, or has more pieces than expected.
+    /// </summary>
     public bool IsAsExpected(Entry create) => !_expectedAttachments.TryGetValue(create.Hash, out int piecesMax) || AttachmentIndex.Fits(create, piecesMax);
 
     /// <summary>Registers an object as an attachment if it is one. Call it when the object is loaded, or gets its create entry.</summary>
@@ -372,7 +389,8 @@ internal sealed class OpenObjects(
         foreach (var dependent in dependents) dependent.Machine.DependenciesChanged();
     }
 
-    // Closes an object, for example because its state in memory is ahead of the journal.
+    // Closes an object, so that it is next loaded from the store.
+    // This is needed, for example, when a failed commit leaves entries in memory that were never stored.
     // The object is reopened at once if it is still being requested from peers, or has subscribers.
     private void Reload(ObjectDriver lost, Reject reason)
     {
@@ -382,11 +400,13 @@ internal sealed class OpenObjects(
         lost.End(reason);
         if (!lost.IsRequested && subscribers.Count == 0) return;
         var reopened = GetOrOpen(lost.Id);
-        // The subscriptions can continue, because unstored entries were never reported.
+        // Move the subscribers to the reopened object.
+        // Their view is still correct, because the discarded entries were never stored, and subscribers are told only about stored entries.
         foreach (var (subscriber, subscribe) in subscribers) reopened.Handle(subscribe, subscriber);
     }
 
-    // Removes a dependency. An object that has not arrived, and was only open as a dependency, is closed with its last dependent.
+    // Records that 'dependent' no longer needs the object 'id'.
+    // If that was the last dependent, the object is closed, provided that it has not arrived yet and was opened only as a dependency.
     private void RemoveDependency(ContentHash id, ObjectDriver dependent)
     {
         _dependents[id].Remove(dependent);
@@ -395,10 +415,10 @@ internal sealed class OpenObjects(
         if (!_dependenciesOnly.Remove(id) || !_open.TryGetValue(id, out var sought) || sought.IsStored) return;
         _open.Remove(id);
         sought.End(new(RejectCode.Declined, "no local object depends on the object any more"));
-        notifySessions(sought);   // The sessions see that the object is gone, and leave its topic.
+        notifySessions(sought);   // Notify the connections, so that they stop syncing the closed object.
     }
 
-    // Returns false if no attachment has new entries.
+    // Commits the new entries of attachments, separately from other objects. Returns false if no attachment has new entries.
     private bool CommitAttachments()
     {
         if (!_toStore.Any(IsAttachment)) return false;
@@ -432,7 +452,9 @@ internal sealed class OpenObjects(
 
     private static bool IsAttachment(ObjectDriver driver) => driver is FullCopyDriver { Object: AttachmentObject };
 
-    private const int OwnEntriesMax = 16_384;   // A page's log does not mark older entries as its own.
+    // The number of recently written entries that are remembered.
+    // When a web page lists an object's log, only these entries are flagged as written by this peer.
+    private const int OwnEntriesMax = 16_384;
     private const int DependenciesMax = 64;
     private const int TotalDependenciesMax = 4096;
     private const int OpenAttachmentsMax = 16;   // Up to this many attachments stay open even when they are idle.

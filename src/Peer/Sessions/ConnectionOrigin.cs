@@ -2,7 +2,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Describes how a connection was established, and which topics to request on it.</summary>
+/// <summary>Describes how a connection was established, and which objects to request on it.</summary>
 /// <param name="ExpectedKey">The expected key of the other peer if this side starts the handshake; null if this side responds.</param>
 internal sealed record ConnectionOrigin(KeyId? ExpectedKey)
 {
@@ -12,6 +12,6 @@ internal sealed record ConnectionOrigin(KeyId? ExpectedKey)
     /// <summary>Whether the connection passes through a blind relay.</summary>
     public bool IsRelayed { get; init; }
 
-    /// <summary>The topics to request from the remote peer; null for all topics that are offered to that peer.</summary>
+    /// <summary>The ids of the objects to request from the remote peer; null to request every object that the remote peer is allowed to sync.</summary>
     public IReadOnlyCollection<string>? RequestedTopics { get; init; }
 }

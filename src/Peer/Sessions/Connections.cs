@@ -48,10 +48,14 @@ internal sealed class Connections
         if (clock is not null) PeerExchange = new(objects, clock, DialIntroduced);
     }
 
-    /// <summary>See <see cref="Actors.Attachments.IAttachmentPeers.PeerJoined"/>.</summary>
+    /// <summary>
+    /// Raised when a peer that supports attachments connects, or starts to sync an object. See <see cref="Actors.Attachments.IAttachmentPeers.PeerJoined"/>.
+    /// </summary>
     public event Action<KeyId>? PeerJoined;
 
-    /// <summary>See <see cref="SessionEffect.AttachmentRequested"/>.</summary>
+    /// <summary>
+    /// Called with a peer's key id and an attachment's id when that peer requests the attachment. See <see cref="SessionEffect.AttachmentRequested"/>.
+    /// </summary>
     public Action<KeyId, ContentHash>? Sought { get; set; }
 
     public EventLoop Loop => _loop;
@@ -79,7 +83,9 @@ internal sealed class Connections
     public LoopDialler NewDialler(Action<Destination> dial, Func<PeerId, IDialledConnection?> find) =>
         new(_loop, new(_objects.Identity.KeyId, Instance, _settings, _objects.Random), dial, find);
 
-    /// <summary>Returns the addresses of the permanent peers that are connected and sync an object.</summary>
+    /// <summary>
+    /// Returns the addresses of the peers that are currently connected and sync the given object. Only peers that were added with <c>Add</c> are considered.
+    /// </summary>
     public IReadOnlyList<PeerAddress> PeersWith(ContentHash id) =>
         [.. PermanentTargets.Where(target => SessionWith(target)?.HasJoined(id.ToString()) == true).Select(target => PeerAddress.Of(target.Where))];
 
@@ -103,7 +109,8 @@ internal sealed class Connections
     }
 
     /// <summary>
-    /// Starts a session with a caller from a blind relay. The caller may be a stranger, so it is asked only for the objects that this peer is missing.
+    /// Starts a session on an incoming connection that a relay has forwarded.
+    /// The remote peer may be a stranger, so this peer requests from it only the objects that it is still waiting for.
     /// </summary>
     public void AcceptRelayed(IFrameTransport frames) =>
         Accept(frames, new(null) { IsRelayed = true, RequestedTopics = [.. _objects.Open.Where(open => open.IsRequested).Select(open => open.Topic)] });
@@ -131,7 +138,7 @@ internal sealed class Connections
         if (isOnline) PeerExchange?.DialNow();
     }
 
-    /// <summary>Whether a connection attempt to a permanent peer is still in progress.</summary>
+    /// <summary>Whether a connection attempt is still in progress to any of the peers that this peer stays connected to.</summary>
     public bool IsDialling => PermanentTargets.Any(target => target.IsActive && !_sessions.Exists(session => session.Peer == target.Session && session.IsOpen));
 
     /// <summary>Dials without waiting for the back-off. Call it when the network may be available again.</summary>
@@ -155,14 +162,15 @@ internal sealed class Connections
         _dialler.Do((dialler, now) => dialler.TopicsOpened(areFirst: false, now));
     }
 
-    /// <summary>See <see cref="Dialler.Suspend"/>.</summary>
+    /// <summary>Closes all sessions and delays redialling, because received data cannot be stored at present. See <see cref="Dialler.Suspend"/>.</summary>
     public void Pause(Reject why) => _dialler.Do((dialler, now) => dialler.Suspend(why, now));
 
     /// <summary>Rebuilds <see cref="States"/> and notifies the owner, after a connection has opened or closed, or its status has changed.</summary>
     public void PublishStates()
     {
         States = [.. from target in PermanentTargets
-                     // Match by session and not by key, because another address with the same key may work.
+                     // Find the session that belongs to this particular address.
+                     // Matching by key would show a failing address as connected when the same peer is reachable at another address.
                      let open = _sessions.Find(session => session.IsOpen && session.Peer == target.Session)
                      select new PeerState($"{PeerAddress.Of(target.Where)}", open is not null, open is null ? target.LastError : open.Warning)];
         _onChanged();
@@ -208,7 +216,8 @@ internal sealed class Connections
 
     private void OnFailed(Destination where, string why)
     {
-        // A browser does not reveal the relay's response, so the message names both possible causes.
+        // The address leads through a relay. A browser hides the HTTP status of a failed WebSocket, so it is unknown whether the relay or
+        // the peer behind it is down. The message names both.
         if (RelayedAddress.IsDoor(where.Endpoint)) why = "the peer behind this relay is offline, or the relay does not answer";
         _dialler.Do((dialler, now) => dialler.Failed(where, $"{where.Endpoint} cannot be reached: {why}", now));
         if (PermanentTargets.Any(target => target.Where == where)) PublishStates();

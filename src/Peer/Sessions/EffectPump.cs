@@ -8,7 +8,8 @@ internal sealed class EffectPump<T>(Func<T?> dequeue, Action<T> execute) where T
     private bool _isExecuting;
 
     /// <summary>
-    /// Gives the machine an input, and executes its effects. In a nested call, the new effects run after the effects that are already queued.
+    /// Runs <paramref name="input"/>, which passes an input to the state machine, and then executes the queued effects.
+    /// If an effect calls this method again, the new effects run after those already queued.
     /// </summary>
     public void Apply(Action input)
     {

@@ -5,7 +5,7 @@ namespace Hhs.Peer.Sessions;
 /// <summary>A connection that carries whole messages in order.</summary>
 internal interface IFrameTransport
 {
-    /// <summary>Sends a frame, and completes when the frame has been sent. The next frame may be passed before then.</summary>
+    /// <summary>Sends a frame, and completes when the frame has been sent. The caller may send the next frame without awaiting this one.</summary>
     Task SendAsync(ReadOnlyMemory<byte> frame);
 
     /// <summary>Returns the next frame; null when the connection has closed.</summary>

@@ -5,7 +5,9 @@ using Hhs.Protocols.Pool;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>A connection that a <see cref="Dialler"/> controls: a session with a peer, or a waiting connection to a blind relay.</summary>
+/// <summary>
+/// A connection that a <see cref="Dialler"/> controls: either a sync session with a peer, or the connection on which a relay announces incoming callers.
+/// </summary>
 internal interface IDialledConnection
 {
     void Probe();
@@ -45,7 +47,8 @@ internal sealed class LoopDialler(EventLoop loop, Dialler machine, Action<Destin
             case DialEffect.Dial(var where): dial(where); break;
             case DialEffect.Offer(var id, var topics): (find(id) as SessionDriver)?.RequestTopics(topics); break;
             case DialEffect.Probe(var id): find(id)?.Probe(); break;
-            // A page has no discovery to inform, and its status already shows the errors.
+            // These effects are ignored. This peer runs no discovery service that needs to know who is reachable, and dial errors already
+            // appear in the connection states.
             case DialEffect.Reachable or DialEffect.ReportFailure or DialEffect.TopicUnreachable: break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
         }

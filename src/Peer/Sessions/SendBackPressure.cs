@@ -15,7 +15,8 @@ internal sealed class SendBackPressure(Func<double> unsentBytes, Action<string> 
         if (_capacity.IsCompleted)
         {
             if (bytes <= LowWaterBytes) return _capacity;
-            // All senders share one polling task, because a peer that reads nothing can make this side answer a hundred thousand pings.
+            // Start one polling task that all waiting senders share.
+            // A task per frame could exhaust memory: a peer that sends pings but never reads can make this side queue a hundred thousand replies.
             (_capacity, _waitingFrames) = (PollAsync(), 0);
         }
         if (bytes + (++_waitingFrames * FrameCost) > BytesMax) close("the peer does not read what it is sent");
@@ -30,6 +31,6 @@ internal sealed class SendBackPressure(Func<double> unsentBytes, Action<string> 
 
     private const int LowWaterBytes = 256 << 10;
     private const int BytesMax = 64 << 20;
-    private const double FrameCost = 256;   // The overhead in bytes that is counted for each frame, as in a node's connections.
+    private const double FrameCost = 256;   // The bytes that each queued frame counts for in addition to its size. Server nodes use the same value.
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 }

@@ -16,7 +16,7 @@ using Hhs.Protocols.Sync;
 namespace Hhs.Peer.Sessions;
 
 /// <summary>Drives one connection to one peer on the event loop, by executing the effects of its <see cref="PeerSession"/>.</summary>
-/// <remarks>The session offers every object whose allow list admits the remote peer.</remarks>
+/// <remarks>The remote peer may sync every object whose allow list permits that peer.</remarks>
 internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConnection
 {
     private readonly Connections _owner;
@@ -64,15 +64,15 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
 
     public bool IsOpen => _session.Phase == SessionPhase.Open;
 
-    /// <summary>See <see cref="PeerSession.PenaltyPoints"/>.</summary>
+    /// <summary>The penalty points that the remote peer currently has for misbehaviour. See <see cref="PeerSession.PenaltyPoints"/>.</summary>
     public int PenaltyPoints => _session.PenaltyPoints;
 
     public bool TakesPresence => _session.Abilities.TakesPresence;
 
-    /// <summary>See <see cref="PeerSession.SupportsAttachments"/>.</summary>
+    /// <summary>Whether the remote peer can be asked for attachments now. See <see cref="PeerSession.SupportsAttachments"/>.</summary>
     public bool TakesVisits => _session.SupportsAttachments;
 
-    /// <summary>Returns whether the session is open and the remote peer has joined the topic.</summary>
+    /// <summary>Returns whether the session is open and syncs the object whose id is <paramref name="topic"/>.</summary>
     public bool HasJoined(string topic) => IsOpen && _joined.ContainsKey(topic);
 
     /// <summary>A message that explains which objects cannot sync with the remote peer, and why; null if there is no problem.</summary>
@@ -89,7 +89,8 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
     /// <summary>Updates the session after an object was opened or deleted, or its allow list has changed.</summary>
     public void Offer(string topic)
     {
-        // Another partial copy may have replaced the joined one. The session switches over without notifying the remote peer.
+        // The object's driver may have been replaced, for example by a different partial copy. Attach this session to the new driver.
+        // The remote peer is not told, because the object's id is unchanged.
         if (_joined.TryGetValue(topic, out var previous) && IsReplaced(previous, topic))
         {
             previous.OnPeerLeft(Peer);
@@ -98,7 +99,10 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
         Apply(() => _session.OnTopicsChanged([topic], _loop.Now));
     }
 
-    /// <summary>Leaves a topic and joins it again. Otherwise the remote peer would assume that all entries that it has sent are still stored.</summary>
+    /// <summary>
+    /// Stops and restarts the sync of one object, so that the remote peer forgets what it has sent.
+    /// Use it after received entries were lost locally, because the remote peer would otherwise not send them again.
+    /// </summary>
     public void Reopen(string topic)
     {
         _hiddenTopic = topic;
@@ -139,13 +143,15 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
         _owner.PublishStates();
     }
 
-    /// <summary>Requests topics from the remote peer, including topics that were requested before; null requests all topics.</summary>
+    /// <summary>Asks the remote peer to sync the objects with the given ids, even those that were requested before. Null requests all objects.</summary>
     public void RequestTopics(IReadOnlyCollection<string>? topics) => Apply(topics is null ? _session.Topics.WantAll : () => _session.Topics.Want(topics));
 
-    /// <summary>See <see cref="PeerSession.AsSource"/>.</summary>
+    /// <summary>Describes the remote peer as a source of attachments; null if it is not a suitable source. See <see cref="PeerSession.AsSource"/>.</summary>
     public NearPeer? AsSource(string? topic) => _session.AsSource(topic, Origin.IsRelayed);
 
-    /// <summary>See <see cref="SessionTopics.Visit"/>.</summary>
+    /// <summary>
+    /// Starts or continues a request for one attachment on this session, and returns the request's state. See <see cref="SessionTopics.Visit"/>.
+    /// </summary>
     public Visit Visit(string topic, VisitKind kind)
     {
         Visit visit = null!;
@@ -155,13 +161,14 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
 
     public void EndVisit(string topic, VisitKind kind) => Apply(() => _session.Topics.EndVisit(topic, kind));
 
-    /// <summary>Sends the introduction of another peer, if the remote peer supports peer exchange.</summary>
+    /// <summary>Tells the remote peer how to reach a peer, if the remote peer supports peer exchange.</summary>
     public void Introduce(Introduction introduction) => Apply(() => _session.Introduce(introduction));
 
     public void Close(Reject why) => Apply(() => _session.Close(why));
 
-    // The index of private objects comes first, then the open objects, then the stored objects from small to large.
-    // A relay that runs out of space then has the data that the recovery phrase needs, and the data that the page shows.
+    // The ids of the objects to announce to the remote peer, most important first, in case that peer is a relay that runs out of space.
+    // First comes the user's index of encrypted objects, which an account recovery needs.
+    // Then come the open objects, which the app is showing, and then the other stored objects from small to large.
     IEnumerable<string> IOpenTopics.All
     {
         get
@@ -172,7 +179,7 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
         }
     }
 
-    // Prefers an object that this peer is still missing.
+    // The id of the object to request first on this connection. An object that this peer is still waiting for is preferred.
     string? IOpenTopics.First
     {
         get
@@ -197,7 +204,7 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
 
     private bool IsAnnounced(ContentHash id) => !_objects.IsQuiet(id) && IsOffered(id);
 
-    // If an object sends an input while an effect runs, the new effects run after the effects that are already queued.
+    // Passes an input to the session, and executes its effects. If an effect causes another input, the new effects run after those already queued.
     private void Apply(Action input) => _pump.Apply(input);
 
     private void Execute(SessionEffect effect)
@@ -227,7 +234,8 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
 
     private void Join(string topic)
     {
-        var joined = _joined[topic] = _objects.GetOrOpen(ContentHash.Parse(topic));   // This opens a stored object that was not needed before.
+        // GetOrOpen also loads an object that is stored but has not been opened on this device yet.
+        var joined = _joined[topic] = _objects.GetOrOpen(ContentHash.Parse(topic));
         _hasJoinedTopic = true;
         joined.OnPeerJoined(this);
         if (_objects.IsQuiet(joined.Id)) return;

@@ -46,7 +46,10 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         Opening = new(Version, null, Quarantine);
     }
 
-    /// <summary>The size of the live records, in bytes, above which new entries are refused. Objects can still be deleted then.</summary>
+    /// <summary>
+    /// The size limit of the store in bytes, not counting deleted data that is still in the file.
+    /// Above the limit, new entries are refused, but objects can still be deleted.
+    /// </summary>
     public long BytesMax { get; init; } = long.MaxValue;
 
     /// <inheritdoc cref="PieceStore.Truncated"/>
@@ -135,7 +138,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
     {
         using var locked = _lock.EnterScope();
         bool isSet = _memory.TryGetSetting(name, out var before);
-        // Skip an unchanged value, because a full disk would refuse even that write.
+        // Skip the write if the value is unchanged. Otherwise a call that changes nothing would fail on a full disk.
         if (value is { } bytes ? isSet && before.Span.SequenceEqual(bytes.Span) : !isSet) return;
         Write(new StoredChange.Setting(name, value));
         Apply(new StoredChange.Setting(name, value));
@@ -236,11 +239,14 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         _pieces.Dispose();
     }
 
-    /// <summary>Appends one record to the file, without applying it in memory. Only for the journal and its <see cref="PieceStore"/>.</summary>
+    /// <summary>
+    /// Appends one record to the file, without updating the contents in memory. Only this class and its <see cref="PieceStore"/> may call it.
+    /// </summary>
     public void Write(StoredChange change) => TranslateIoErrors(() =>
     {
         byte[] record = change.ToRecord(_format);
-        if (_file.Length > _end) _file.Truncate(_end);   // Remove the remains of a failed write, which would otherwise be read after this record.
+        // Cut off any bytes that an earlier failed write has left. They could otherwise remain behind this record, and be read at the next start.
+        if (_file.Length > _end) _file.Truncate(_end);
         _file.Write(_end, record);
         _end += record.Length;
     });
@@ -300,7 +306,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
                 _missing.RemoveSetting(name);
                 break;
             case StoredChange.Dropped(var id):
-                _garbageBytes += _memory.BytesOf(id);   // The space of a deleted object still counts as free after a restart.
+                _garbageBytes += _memory.BytesOf(id);   // Count the deleted object's bytes as reclaimable, as Drop did before the restart.
                 _memory.Drop(id);
                 _pieces.ReplayDrop(id);
                 _missing.RemoveObject(id);
@@ -339,16 +345,18 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         foreach (var entry in batch.Entries) if (_memory.Contains(batch.ObjectId, entry.Entry)) _missing.Remove(entry.Entry);
     }
 
-    // Returns whether the create entry of the batch's object was lost, which is always stored first.
-    // Checking predecessors is not enough, because the data types of the TypeScript version allow other entries without predecessors.
+    // Returns whether the first entry (the create entry) of the batch's object was lost through damage.
+    // That entry is always stored first, so it was lost if the object has no data yet and the batch starts with another entry.
+    // A check for missing predecessors would not find every case, because TypeScript data types allow other entries without predecessors.
     private bool IsCreateEntryLost(ObjectBatch batch)
     {
         if (_missing.IsEmpty || _memory.BytesOf(batch.ObjectId) > 0) return false;
         return batch.Entries is [var first, ..] && first.Entry != batch.ObjectId;
     }
 
-    // Compacts the file. The live records are first appended, then copied to the start, and then the file is truncated.
-    // A crash or failure in between leaves the old records, or both the old and the new records, and loading either gives the same contents.
+    // Compacts the file if at least half of it is deleted data.
+    // A copy of the current contents is first appended to the file, then written at the start, and then the file is truncated.
+    // After a crash in between, the file still has a complete set of old or new records, so it loads with the same contents.
     private void CompactIfNeeded()
     {
         if (_garbageBytes < CompactBytesMin || _garbageBytes < _end / 2) return;
@@ -357,8 +365,11 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         foreach (var stored in _memory.Objects) live.Add(RecordOfObject(stored.ObjectId).ToRecord(_format));
         if (!_missing.IsEmpty) live.Add(_missing.KnownIds.ToRecord(_format));
         byte[] all = [.. live.SelectMany(record => record)];
-        if (RecordFraming.FileHeaderBytes + all.Length > _end) return;   // The copy at the start would overwrite the appended copy.
-        _garbageBytes = 0;   // If the disk has no space for the copy, the next attempt waits until more data is deleted.
+        // Skip the compaction if the new contents would be longer than the current file.
+        // Writing them at the start would overwrite the safety copy at the end.
+        if (RecordFraming.FileHeaderBytes + all.Length > _end) return;
+        // Reset the counter before writing. If the compaction fails for lack of disk space, it is then retried only after more data has been deleted.
+        _garbageBytes = 0;
         try
         {
             _file.Write(_end, all);
@@ -369,7 +380,7 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         }
         catch (IOException)
         {
-            // The file keeps its length. The caller's change is already stored.
+            // A failed compaction is ignored: the file just stays large, and the change that triggered the compaction is already stored.
         }
     }
 

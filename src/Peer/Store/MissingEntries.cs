@@ -4,33 +4,36 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>Tracks the entries that were lost through damage in a store file, until peers supply them again.</summary>
+/// <summary>Tracks the log entries that were lost through damage in a store file, until peers supply them again.</summary>
 /// <remarks>
-/// Damaged bytes stay in the file, so each start finds them again, followed by the entries that peers have supplied since.
-/// The id of a lost entry comes from the remains of its record, or from a later entry that names it as a predecessor.
-/// A loss without an id is a gap, which counts as one entry. The remains of a record are used only for this count, and never as data.
-/// The journal's lock guards all calls.
+/// The list is rebuilt at each start: the damaged bytes are still in the file, and entries that were supplied again come later in the file.
+/// The id of a lost entry is read from its damaged record, or from a later entry that names it as a predecessor.
+/// A loss whose id is unknown is called a gap, and counts as one entry.
+/// Damaged records are read only to count the losses, and never used as data. The journal's lock guards all calls.
 /// </remarks>
 /// <param name="stored">The usable entries.</param>
 internal sealed class MissingEntries(MemoryJournal stored)
 {
-    // Keyed by the entry alone, because the object's id can be the damaged part of a record.
+    // Maps each missing entry to its object. The object's id is not part of the key, because that id may itself have been read from damaged bytes.
     private readonly Dictionary<ContentHash, ContentHash> _objectByEntry = [];
     private readonly List<Gap> _gaps = [];
 
     public bool IsEmpty => _objectByEntry.Count + _gaps.Count == 0;
 
-    /// <summary>One quarantine record for each missing entry and each gap.</summary>
+    /// <summary>One damage report for each missing entry, and one for each loss whose entry id is unknown.</summary>
     public IEnumerable<QuarantinedRecord> Records =>
         _gaps.Select(gap => new QuarantinedRecord(gap.ObjectId, null, "a part of the store is damaged"))
             .Concat(_objectByEntry.Select(pair => new QuarantinedRecord(pair.Value, pair.Key, "the entry is damaged, or depends on a damaged entry")));
 
-    /// <summary>The missing entries whose ids are known, for a file that is rewritten without its damaged records.</summary>
+    /// <summary>
+    /// A record that lists the missing entries whose ids are known.
+    /// Compaction writes it, because compaction removes the damaged records that showed these losses.
+    /// </summary>
     public StoredChange.Missing KnownIds => new([.. _objectByEntry.Select(pair => (pair.Value, pair.Key))]);
 
     public int CountOf(ContentHash objectId) => _objectByEntry.Values.Count(id => id == objectId) + _gaps.Count(gap => gap.ObjectId == objectId);
 
-    /// <summary>Records the contents of a record that fails its checksum as missing.</summary>
+    /// <summary>Takes the body of a file record that failed its checksum, and marks the entries or the setting in that record as lost.</summary>
     public void AddDamaged(ReadOnlyMemory<byte> body)
     {
         switch (TryRead(body))
@@ -63,17 +66,19 @@ internal sealed class MissingEntries(MemoryJournal stored)
         if (!stored.Contains(objectId, entry)) _objectByEntry[entry] = objectId;
     }
 
-    /// <summary>Removes an entry that is stored now, or an attachment that is complete now.</summary>
+    /// <summary>
+    /// Stops tracking an entry as missing, because it is stored again. For an attachment, pass its id once all its pieces are stored again.
+    /// </summary>
     public void Remove(ContentHash entry)
     {
         _objectByEntry.Remove(entry);
         if (_gaps.Count > 0) RemoveGapsWith(entry);
     }
 
-    /// <summary>Removes the gap of a setting that has a new value.</summary>
+    /// <summary>Stops tracking a setting as lost through damage, because the setting has been written again.</summary>
     public void RemoveSetting(string name) => _gaps.RemoveAll(gap => gap.Setting == name);
 
-    /// <summary>Removes the missing entries and the gaps of a deleted object.</summary>
+    /// <summary>Stops tracking all losses of an object, because the object was deleted.</summary>
     public void RemoveObject(ContentHash objectId)
     {
         foreach (var (entry, id) in _objectByEntry) if (id == objectId) _objectByEntry.Remove(entry);
@@ -91,14 +96,16 @@ internal sealed class MissingEntries(MemoryJournal stored)
         var objectId = ObjectOf(batch);
         foreach (var header in batch.Entries.Select(entry => entry.Header))
         {
-            // If the stored and computed hashes differ, either the id or the header is damaged, so both hashes are possible ids.
+            // The record is damaged, so recompute the entry's id from its header.
+            // If the result differs from the stored id, it is unknown which of the two is damaged, so both are kept as possible ids.
             var computed = new Header(header.PayloadHash, header.PrevEntryHashes).Hash;
             if (computed == header.Hash) Add(objectId, header);
             else _gaps.Add(new(objectId, [header.Hash, computed]));
         }
     }
 
-    // If the store lacks the batch's object, the damage may be in that id. The predecessor of its first entry then identifies the object.
+    // Returns the object that a damaged batch of entries belongs to. If the batch names an unknown object, that id may be the damaged part.
+    // The method then looks for the object that contains the predecessor of the batch's first entry.
     private ContentHash ObjectOf(ObjectBatch batch)
     {
         if (stored.BytesOf(batch.ObjectId) > 0 || batch.Entries is not [{ Header.PrevEntryHashes: [var prev, ..] }, ..]) return batch.ObjectId;
@@ -108,7 +115,8 @@ internal sealed class MissingEntries(MemoryJournal stored)
 
     private void RemoveGapsWith(ContentHash entry) => _gaps.RemoveAll(gap => gap.PossibleIds.Contains(entry));
 
-    // A newly discovered lost predecessor must have been in an earlier gap. Its id replaces that gap, so that the loss is not counted twice.
+    // Called when a later entry reveals the id of a lost predecessor. That loss was already counted as a gap (a loss with an unknown id).
+    // This removes the gap that fits best, so that the loss is not counted twice.
     private void RemoveGapOf(ContentHash objectId, List<ContentHash> lost)
     {
         int index = _gaps.FindLastIndex(gap => gap.PossibleIds.Any(lost.Contains));

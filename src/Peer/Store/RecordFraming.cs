@@ -4,10 +4,13 @@ using System.Security.Cryptography;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>The framing of records in a store file. A record consists of the file's marker, the body's length, a checksum and the body.</summary>
+/// <summary>
+/// The framing of records in a store file. A record consists of a marker (8 random bytes, fixed per file), the body's length, a checksum and the body.
+/// </summary>
 /// <remarks>
-/// A record that a crash has cut off fails its checksum. After a damaged record, the marker shows where the next record starts.
-/// Each file has its own random marker. Otherwise a peer could embed a fake record in an entry, which would be loaded once the enclosing record is damaged.
+/// A record that a crash has cut off fails its checksum.
+/// After a damaged record, the reader searches for the marker to find the next record. The marker is random so that peers cannot know it.
+/// Otherwise a peer could hide a fake record inside an entry, and the search after damage would load that fake record.
 /// </remarks>
 internal sealed class RecordFraming
 {
@@ -28,14 +31,15 @@ internal sealed class RecordFraming
     public static RecordFraming? FromFile(ReadOnlySpan<byte> file)
     {
         if (file.Length < FileHeaderBytes) return null;
-        // One copy of the marker may be damaged. The header has two copies, and the first record has a third copy.
+        // Read the marker that starts every record. The file header holds two copies, in case one is damaged.
+        // If they differ, the marker of the first record decides which copy is right.
         ReadOnlySpan<byte> first = file.Slice(MarkerBytes, MarkerBytes), second = file.Slice(2 * MarkerBytes, MarkerBytes);
         bool usesSecond = !first.SequenceEqual(second) && file[FileHeaderBytes..].StartsWith(second);
         if (!file.StartsWith(Magic) && !first.SequenceEqual(second)) return null;
         return new(usesSecond ? second.ToArray() : first.ToArray());
     }
 
-    /// <summary>The file's header: the name of the format, and two copies of the marker.</summary>
+    /// <summary>The file's header: the name of the format, and two copies of the random marker that starts every record.</summary>
     public byte[] FileHeader => [.. Magic, .. _marker, .. _marker];
 
     /// <summary>Fills in the header at the start of a record. The body must already follow the header.</summary>
@@ -65,7 +69,8 @@ internal sealed class RecordFraming
     }
 
     /// <summary>
-    /// Returns the unverified bodies of the records in a damaged range. A record whose marker is destroyed merges with the record before it.
+    /// Splits a damaged range of the file at the markers that start records, and returns the record bodies without checking them.
+    /// If a record's marker is destroyed, that record is returned as part of the previous one.
     /// </summary>
     public IEnumerable<ReadOnlyMemory<byte>> BodiesIn(ReadOnlyMemory<byte> damaged)
     {

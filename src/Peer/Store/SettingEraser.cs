@@ -22,7 +22,8 @@ internal static class SettingEraser
             earlier = start..offset;
         }
 
-        // A body of zeros is a record of an unknown kind, which every release skips.
+        // Overwrites a range with a valid record whose body is all zeros.
+        // Zero is not a known record kind, so every release of this library skips the record when loading.
         void Blank(Range range)
         {
             byte[] record = new byte[range.End.Value - range.Start.Value];

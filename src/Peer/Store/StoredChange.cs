@@ -16,7 +16,9 @@ internal abstract record StoredChange
     /// <summary>The entries of one commit.</summary>
     public sealed record Entries(IReadOnlyList<ObjectBatch> Batches) : StoredChange
     {
-        /// <summary>The changes of attachments. They are written after the batches, where earlier releases stop reading.</summary>
+        /// <summary>
+        /// The attachment changes in this commit. They are serialized after the batches, so that older releases, which read only the batches, ignore them.
+        /// </summary>
         public IReadOnlyList<PieceRun> Runs { get; init; } = [];
     }
 
@@ -111,8 +113,8 @@ internal abstract record StoredChange
         buffer.AddLengthPrefixed(entry.Payload.Span);
     }
 
-    // The layout: the id; 1 and the create entry, or 0; the index of the first piece; the number of pieces;
-    // the slot and length of each piece; the hash of the last entry.
+    // Serializes one attachment change. The fields, in order: the attachment's id; a flag byte, followed by the create entry if the flag is
+    // 1; the index of the first piece; the number of pieces; the slot and length of each piece; the hash of the last entry.
     private static void Write(PieceRun run, JsonBuffer buffer)
     {
         buffer.AddHash(run.Id);
@@ -138,7 +140,8 @@ internal abstract record StoredChange
 
         public byte Byte() => Take(1).Span[0];
 
-        // Each counted item takes at least one byte, so a larger count is rejected before an array is allocated.
+        // Reads the number of items that follow. Each item takes at least one byte, so a count above the remaining bytes is rejected before
+        // it can cause a huge allocation.
         public int Count() => Number() is var count && count <= _rest.Length ? count : throw Malformed();
 
         private int Number()

@@ -1,10 +1,10 @@
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Limits the connections to a tracker, and chooses a connection to evict when all slots are in use.</summary>
+/// <summary>Limits the connections to a tracker (a server for finding peers), and chooses a connection to evict when the limit is reached.</summary>
 /// <remarks>
-/// Opening a connection without sending a request costs an attacker nothing. So a new connection evicts the oldest connection without a request,
-/// from the network that has the most such connections. An attacker that only holds slots loses them, however many addresses it uses.
-/// An honest handshake finishes before the attacker can refill all slots.
+/// An attacker could fill all slots cheaply with connections that never send a request. So only such idle connections are evicted.
+/// A new connection evicts the oldest idle connection of the network that has the most idle connections.
+/// An honest client sends its request before an attacker can cycle through all slots, however many addresses the attacker uses.
 /// </remarks>
 /// <typeparam name="T">The type of a connection.</typeparam>
 /// <param name="max">The maximum number of connections.</param>
@@ -13,7 +13,7 @@ namespace Hhs.Protocols.Tracker;
 {
     private readonly Dictionary<T, Slot> _all = [];
     private readonly Dictionary<string, int> _hosts = new(StringComparer.Ordinal);
-    // The connections without a request, by network, oldest first.
+    // The connections that have not sent their request yet, grouped by source network, oldest first.
     private readonly Dictionary<string, LinkedList<T>> _unfinished = new(StringComparer.Ordinal);
     private long _serial;
 
@@ -59,7 +59,8 @@ namespace Hhs.Protocols.Tracker;
         else _hosts[slot.Host]--;
     }
 
-    // Returns the oldest connection of the network with the most connections without a request. On a tie, the oldest of these connections is chosen.
+    // Chooses among the connections that have not sent a request yet.
+    // It finds the network that has the most of them, and returns that network's oldest one. If networks tie, the oldest connection wins.
     private T ChooseEvicted()
     {
         var networks = _unfinished.Values.OrderByDescending(waiting => waiting.Count).ThenBy(waiting => _all[waiting.First!.Value].Serial);

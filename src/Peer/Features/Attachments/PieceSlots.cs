@@ -5,14 +5,19 @@ namespace Hhs.Peer.Store;
 /// <summary>The location of an encrypted piece: the index of its slot, and its length in bytes.</summary>
 internal readonly record struct Slot(int Number, int Length);
 
-/// <summary>Allocates fixed-size slots in the file of attachment pieces. The lowest free slot is used first.</summary>
-/// <remarks>Only the journal's records say which piece a slot holds. Errors are thrown as <see cref="IOException"/>.</remarks>
+/// <summary>Allocates fixed-size slots in the file that holds the pieces of attachments. The lowest free slot is used first.</summary>
+/// <remarks>
+/// This class does not know which piece is in which slot. The journal (the main store file) records that. Errors are thrown as <see cref="IOException"/>.
+/// </remarks>
 /// <param name="file">The file of pieces.</param>
 /// <param name="records">The journal's file, which shares the disk quota.</param>
 /// <param name="reservedBytes">The free space that must remain for the journal's file when the file of pieces grows.</param>
 internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long reservedBytes) : IDisposable
 {
-    private readonly List<int> _referenceCounts = [];   // The reference count of each slot. It exceeds 1 only if the record of a deletion was damaged.
+    // The number of pieces that use each slot, normally 0 or 1.
+    // It exceeds 1 only if the journal record that deleted an attachment was damaged, so that the deleted attachment reappears although its
+    // slots were reused.
+    private readonly List<int> _referenceCounts = [];
     private int _firstFree;
     private long _quotaCheckedUpTo;
 
@@ -77,7 +82,7 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long reser
         }
         catch (IOException)
         {
-            // The file keeps its length, and the free slots at its end are reused.
+            // A failed truncation is harmless: the file stays longer, and later pieces reuse the free slots at its end.
         }
     }
 
@@ -91,8 +96,10 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long reser
         file.Write(StartOf(adjacent[0]), bytes);
     }
 
-    // A browser does not report its remaining quota. So this method tests the quota by briefly growing a file, by enough for many pieces.
-    // It grows the journal's file, because Chromium reserves the granted space for the file that asked for it.
+    // Throws if too little storage quota is left. A browser does not report the remaining quota, so this method tests it by briefly growing
+    // a file. It grows the file by enough for many pieces, so that the test is rarely needed.
+    // It uses the journal's file, because Chromium keeps the granted space reserved for the file that grew, and the journal is what needs
+    // the reserve.
     private void CheckQuota(long end)
     {
         if (reservedBytes == 0 || end <= _quotaCheckedUpTo || end <= file.Length) return;

@@ -7,17 +7,16 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
 
-/// <summary>Stores the pieces of attachments for a <see cref="FileJournal"/>, in a second file and never in memory.</summary>
+/// <summary>
+/// Stores the pieces of attachments for a <see cref="FileJournal"/>. The pieces are kept in fixed-size slots of a second file, and never in memory.
+/// </summary>
 /// <remarks>
-/// <para>
-/// A piece is first written into a free slot, and counts as stored once a record of the journal refers to that slot.
-/// A slot is freed only after the record that ends its use. So a crash at any write leaves no record with a wrong slot.
-/// </para>
-/// <para>
-/// A setting holds a copy of the slots of each complete attachment, because an earlier release that compacts the journal
-/// preserves settings but drops the records of pieces.
-/// </para>
-/// <para>The class is not thread-safe. Once the journal is open, it is called under the lock of the journal.</para>
+/// <para>A piece is first written into a free slot. It counts as stored once a record in the journal refers to that slot.
+/// A slot is reused only after the journal has recorded the piece's removal.
+/// So after a crash, no record points to a slot with the wrong contents.</para>
+/// <para>The slot list of each complete attachment is also backed up in a journal setting.
+/// If an older release of this library compacts the journal, it drops the records of pieces but keeps the settings.</para>
+/// <para>The class is not thread-safe. Once the journal is open, this class is called under the journal's lock.</para>
 /// </remarks>
 /// <param name="journal">The journal, which writes the records and settings.</param>
 /// <param name="memory">The contents of the journal, which include the create entry of each attachment.</param>
@@ -28,14 +27,17 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     private readonly Dictionary<ContentHash, PieceChain> _chains = [];
     private readonly List<QuarantinedRecord> _quarantine = [];
 
-    /// <summary>Raised when an attachment was truncated at a damaged piece. Its open object must then be reloaded.</summary>
+    /// <summary>
+    /// Raised with the id of an attachment when a damaged piece and all later pieces were discarded.
+    /// If the attachment is open in memory, it must then be reloaded.
+    /// </summary>
     /// <remarks>The event is raised under the store's lock, so a handler must only queue its work.</remarks>
     public event Action<ContentHash>? Truncated;
 
     /// <summary>The stored attachments, by id.</summary>
     public IReadOnlyDictionary<ContentHash, PieceChain> Chains => _chains;
 
-    /// <summary>One record for each attachment that was truncated at a damaged piece.</summary>
+    /// <summary>The damage reports: one for each attachment whose pieces were discarded from a damaged piece onwards.</summary>
     public IReadOnlyList<QuarantinedRecord> Quarantine => _quarantine;
 
     public void ClearQuarantine() => _quarantine.Clear();
@@ -45,7 +47,10 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         slots is not null && (_chains.ContainsKey(batch.ObjectId)
             || (batch.Entries is [var first, ..] && PieceChain.IsCreate(batch.ObjectId, first) && !memory.Contains(batch.ObjectId, batch.ObjectId)));
 
-    /// <summary>Writes the new pieces of an attachment into free slots. The slots are reserved, but no record refers to them yet.</summary>
+    /// <summary>
+    /// Writes the new pieces of an attachment into free slots of the file of pieces.
+    /// The pieces count as stored only after the caller has written the returned change to the journal.
+    /// </summary>
     public PieceRun WritePieces(ContentHash id, IEnumerable<JournalEntry> entries)
     {
         var chain = _chains.GetValueOrDefault(id);
@@ -68,7 +73,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         return new(id, create, chain?.Slots.Count ?? 0, written, last);
     }
 
-    /// <summary>Frees the slots of pieces whose record could not be written.</summary>
+    /// <summary>Frees the disk slots of newly written pieces, after the journal has failed to write the record that refers to them.</summary>
     public void Abandon(IEnumerable<PieceRun> runs) => slots!.Free(runs.SelectMany(run => run.Slots));
 
     /// <summary>Applies a change of an attachment to the state in memory.</summary>
@@ -79,10 +84,11 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
             if (!_chains.ContainsKey(run.Id)) memory.Drop(run.Id);   // Discard any pieces that an earlier release stored as ordinary entries.
             memory.Append([new(run.Id, [create])]);
             memory.TryReadPayload(run.Id, run.Id, out var payload);
-            // Use copies, so that the chain holds neither the caller's buffer nor the loaded file.
+            // Store copies of the payload and tags, so that the PieceChain keeps no reference to the caller's buffer or to the array with
+            // the whole loaded file.
             _chains[run.Id] = new(create with { Payload = payload, Tags = create.Tags.ToArray() });
         }
-        // An earlier record of this attachment is damaged.
+        // Skip the change if the attachment or its preceding pieces are unknown. That happens when an earlier journal record of the attachment was damaged.
         if (!_chains.TryGetValue(run.Id, out var chain) || run.First > chain.Slots.Count) return;
         chain.Slots.RemoveRange(run.First, chain.Slots.Count - run.First);
         chain.Slots.AddRange(run.Slots);
@@ -90,7 +96,10 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         if (!missing.IsEmpty && chain.IsComplete) missing.Remove(run.Id);
     }
 
-    /// <summary>Applies the changes in a record while the store is loaded. They are ignored if there is no file of pieces.</summary>
+    /// <summary>
+    /// Applies the attachment changes of one journal record during startup, while the journal file is being read.
+    /// The changes are ignored if the store has no separate file for pieces.
+    /// </summary>
     public void Replay(IReadOnlyList<PieceRun> runs)
     {
         if (slots is not null) foreach (var run in runs) Apply(run);
@@ -102,24 +111,29 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         if (_chains.Remove(id, out var chain)) slots!.Free(chain.Slots);
     }
 
-    /// <summary>Removes an attachment while the store is loaded, when no slots are reserved yet.</summary>
+    /// <summary>
+    /// Removes an attachment during startup, while the journal file is being read.
+    /// Unlike <c>Drop</c>, it frees no disk slots, because slots are reserved only after the whole file has been read.
+    /// </summary>
     public void ReplayDrop(ContentHash id) => _chains.Remove(id);
 
-    /// <summary>Reserves the slots of all attachments. Call it after all records are loaded.</summary>
-    /// <remarks>Attachments are truncated where the file of pieces is too short, for example because it was deleted.</remarks>
+    /// <summary>Marks the disk slots of all stored attachments as in use. Call it after the journal file has been read completely.</summary>
+    /// <remarks>If the file of pieces is too short, for example because it was deleted, each attachment is cut off at its first missing piece.</remarks>
     public void ReserveSlots()
     {
         if (slots is null) return;
         var isInFile = slots.CreateBoundsCheck();
         foreach (var chain in _chains.Values) chain.Slots.ForEach(slots.Reserve);
         foreach (var chain in _chains.Values) if (chain.Slots.FindIndex(slot => !isInFile(slot)) is >= 0 and var absent) Truncate(chain, absent);
-        slots.Free([]);   // Truncate the unused slots that a crash has left at the end of the file.
+        slots.Free([]);   // Freeing an empty list only shrinks the file. This removes unused slots that a crash has left at its end.
         foreach (var chain in _chains.Values.Where(chain => chain.IsComplete != HasSlotBackup(chain.Id))) BackUpSlots(chain);
     }
 
     /// <summary>Reads the payload of a piece; returns false if the attachment has no stored piece with that number.</summary>
-    /// <remarks>Every read checks the hash, because a peer would give penalty points for a damaged piece.</remarks>
-    /// <exception cref="JournalException">The piece cannot be read, or it is damaged. A damaged piece truncates the attachment.</exception>
+    /// <remarks>Every read checks the hash, because a remote peer that received a damaged piece would penalize this device.</remarks>
+    /// <exception cref="JournalException">
+    /// The piece cannot be read, or it is damaged. A damaged piece is discarded together with all later pieces.
+    /// </exception>
     public bool TryRead(PieceChain chain, int number, out ReadOnlyMemory<byte> payload)
     {
         payload = default;
@@ -138,7 +152,10 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         throw new JournalException(JournalFault.DamagedRecord, Truncate(chain, number).Reason);
     }
 
-    /// <summary>Verifies all pieces, and adds their counts to the result for the other entries.</summary>
+    /// <summary>
+    /// Verifies all attachment pieces. Returns their count and size added to the totals in <paramref name="others"/>, which is the result
+    /// for all ordinary entries.
+    /// </summary>
     public JournalVerification VerifyPieces(JournalVerification others)
     {
         var (entries, bytes, damaged) = (others.Entries, others.PayloadBytes, new List<QuarantinedRecord>());
@@ -156,7 +173,9 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         return new(entries, bytes, damaged);
     }
 
-    /// <summary>Copies the slots of a complete attachment into a setting, or removes the setting of an incomplete attachment.</summary>
+    /// <summary>
+    /// Saves a backup of a complete attachment's piece locations in a journal setting. For an incomplete attachment, it deletes that backup instead.
+    /// </summary>
     public void BackUpSlots(PieceChain chain) => IgnoreStoreErrors(() =>
     {
         if (chain.IsComplete)
@@ -164,21 +183,22 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         else DeleteSlotBackup(chain.Id);
     });
 
-    /// <summary>Removes the setting with the slots of an attachment, if it exists.</summary>
+    /// <summary>Deletes the journal setting that holds the backup of an attachment's piece locations, if there is one.</summary>
     public void DeleteSlotBackup(ContentHash id)
     {
         if (HasSlotBackup(id)) journal.PutSetting(SlotBackupPrefix + id, null);
     }
 
-    /// <summary>Restores the attachments that have a setting but no record.</summary>
-    /// <remarks>An outdated setting does no harm, because each piece is checked when it is read.</remarks>
+    /// <summary>Restores attachments whose journal records are gone, from the backups of their piece locations in the journal's settings.</summary>
+    /// <remarks>An outdated backup does no harm, because the hash of each piece is checked when the piece is read.</remarks>
     public void RestoreSlotBackups()
     {
         if (slots is null) return;
         foreach (var (_, copy) in memory.Settings(SlotBackupPrefix))
         {
             if (StoredChange.Read(copy) is not StoredChange.Entries { Runs: [var run] } || _chains.ContainsKey(run.Id)) continue;
-            IgnoreStoreErrors(() => journal.Write(RecordOf(run)));   // Later records of the attachment depend on this record.
+            // Write the restored attachment to the journal again, because later changes to the attachment can be replayed only on top of this record.
+            IgnoreStoreErrors(() => journal.Write(RecordOf(run)));
             Apply(run);
         }
     }
@@ -212,7 +232,7 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
         }
         catch (JournalException)
         {
-            // The next start tries again.
+            // The failed write is ignored, because it is attempted again the next time that the store is opened.
         }
     }
 

@@ -7,7 +7,10 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>The waiting connection to a blind relay, on which the relay announces callers. It executes the effects of a <see cref="SecureLink"/>.</summary>
+/// <summary>
+/// A standing connection to a blind relay, which is a server that forwards encrypted connections.
+/// The relay uses this connection to report that another peer wants to connect. The class executes the effects of a <see cref="SecureLink"/>.
+/// </summary>
 /// <param name="loop">The event loop.</param>
 /// <param name="frames">The connection.</param>
 /// <param name="handshake">The local side of the handshake.</param>

@@ -17,8 +17,10 @@ namespace Hhs.Peer.Sessions;
 /// <param name="Error">The reason why the address is unreachable; null if it is reachable, or if no reason is known yet.</param>
 internal sealed record BlindRelayState(PeerAddress Relay, PeerAddress Address, bool IsOpen, string? Error);
 
-/// <summary>Keeps this peer registered at blind relays, and accepts the connections that the relays forward.</summary>
-/// <remarks>A browser cannot accept connections itself. Source: docs/protocol/relayed-connections.md.</remarks>
+/// <summary>
+/// Keeps this peer registered at blind relays, which are servers that forward encrypted connections. It also accepts the forwarded connections.
+/// </summary>
+/// <remarks>The relays are needed because a browser cannot listen for connections. Source: docs/protocol/relayed-connections.md.</remarks>
 internal sealed class LoopBlindRelays(EventLoop loop, SecretKey identity, OpenObjects objects, Connections connections, Connect connect, Action onChanged)
 {
     private readonly Dictionary<Destination, (PeerAddress Address, ReadOnlyMemory<byte> Secret)> _registrations = [];
@@ -40,7 +42,9 @@ internal sealed class LoopBlindRelays(EventLoop loop, SecretKey identity, OpenOb
         UpdateDialler((dialler, now) => dialler.AddPersistent(destination, now));
     }
 
-    /// <summary>Goes online or offline to match <see cref="Connections"/>. Call it after their state has changed.</summary>
+    /// <summary>
+    /// Connects to or disconnects from the relays, to match the online state of <see cref="Connections"/>. Call it after that state has changed.
+    /// </summary>
     public void UpdateOnline() => RelayDialler.Do(connections.IsOnline ? (dialler, now) => dialler.GoOnline(now) : (dialler, _) => dialler.GoOffline(Offline));
 
     /// <summary>Dials without waiting for the back-off. Call it when the network may be available again.</summary>
@@ -95,7 +99,8 @@ internal sealed class LoopBlindRelays(EventLoop loop, SecretKey identity, OpenOb
 
     private string Error(string reason) => connections.IsOnline ? reason : Offline;
 
-    // A malicious relay that invents callers can only make this peer dial that relay, and only up to the limit of connections.
+    // Accepts an incoming connection that the relay has announced, by dialling the relay with the caller's ticket.
+    // A malicious relay gains little by inventing callers: this peer dials only that relay, and stops at ConnectionsMax.
     private void AnswerCall(Destination relay, string ticket)
     {
         if (_pendingCalls + connections.Sessions.Count >= ConnectionsMax) return;

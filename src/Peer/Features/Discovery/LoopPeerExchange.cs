@@ -84,7 +84,7 @@ internal sealed class LoopPeerExchange
         ScheduleUpdate();
     }
 
-    // The short delay lets one update handle a burst of events.
+    // Schedules an update after a short delay, so that a burst of events causes only one update.
     private void ScheduleUpdate() => ScheduleUpdateAt(Now + BatchDelay);
 
     private void ScheduleUpdateAt(TimeSpan at)
@@ -100,7 +100,8 @@ internal sealed class LoopPeerExchange
         _nextUpdateAt = TimeSpan.MaxValue;
         var localIds = _objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id));
         _introducer.SetObjects(localIds.Where(id => !_objects.IsQuiet(id)), Now);
-        // A page does not know its local networks, so private addresses are not dialled.
+        // Pass an empty list of local networks, because a web page cannot find out which networks it is in.
+        // As a result, private IP addresses are never dialled.
         foreach (var dial in _introducer.Dial([], Now)) _dial(dial);
         foreach (var peer in _introducer.PeersDueForSend(Now))
         {
@@ -112,7 +113,8 @@ internal sealed class LoopPeerExchange
         _introducer.Changed.Clear();
     }
 
-    // For a private object, only members are introduced, and only to other members.
+    // Tells a connected peer about other peers that sync the same objects.
+    // For an encrypted object, both the receiver and the introduced peers must be members of that object.
     private async Task SendIntroductionsAsync(PeerId peer, IReadOnlyList<(ContentHash Object, bool HasOthers)> updates)
     {
         var members = new Dictionary<ContentHash, IReadOnlySet<KeyId>?>();

@@ -24,13 +24,15 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     private LoginGuard _guard = null!;
     private volatile LoginClient? _login;
     private Task _firstLoginCheck = Task.CompletedTask;
-    private Task? _firstLoginWait;   // All callers share this wait, so that an unresponsive network delays the start only once.
+    // The wait for the server's first login answer.
+    // All callers share this task and its timeout, so that an unresponsive network delays the app's start only once.
+    private Task? _firstLoginWait;
 
     public Uri SocketAddress { get; } = endpoint is { IsAbsoluteUri: true, Scheme: "http" or "https" }
         ? new UriBuilder(endpoint) { Scheme = endpoint.Scheme == "https" ? "wss" : "ws" }.Uri
         : throw new ArgumentException($"the Server '{endpoint}' has to begin with https:// or http://, and end with the path of MapHhs");
 
-    /// <summary>Attaches this client to a peer that has just opened, and sends the first request.</summary>
+    /// <summary>Attaches this client to a peer that has just opened, and asks the server who is logged in.</summary>
     public void Start(LoopPeer peer, LoginGuard guard)
     {
         _guard = guard;
@@ -39,7 +41,8 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
     }
 
     /// <summary>
-    /// Waits for the server's first answer, up to the timeout. While calls are refused, it sends a new request, because the user may have logged in.
+    /// Waits, up to the timeout, until the server has first reported who is logged in.
+    /// If the login check currently blocks the app's reads and writes, this method asks the server again, because the user may have logged in since.
     /// </summary>
     public async Task WaitForLoginAsync(LoopPeer peer, TimeSpan timeout, CancellationToken cancel)
     {
@@ -119,7 +122,8 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         peer.Login.Expire(TokenRefused);
     }
 
-    // A plain HTTP request distinguishes a server that is down from a proxy that blocks only WebSockets.
+    // Returns a message that explains why the WebSocket could not connect.
+    // It sends a plain HTTP request to distinguish a server that is down from a proxy that blocks only WebSockets.
     private async Task<string> DiagnoseFailureAsync(LoopPeer peer, int requestNumber, HttpStatusCode status)
     {
         if (status == HttpStatusCode.TooManyRequests) return "it answers 429: there are too many connections";
@@ -148,7 +152,8 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
             using var json = JsonDocument.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(deadline.Token).ConfigureAwait(false));
             return (new(json.RootElement.GetProperty("user").GetString()!, KeyId.Parse(json.RootElement.GetProperty("key").GetString()!)), false, "");
         }
-        catch (Exception failure) when (!cancel.IsCancellationRequested)   // The app's token callback can throw any exception.
+        // Catch every exception type, because the app's token callback runs in this block and can throw anything.
+        catch (Exception failure) when (!cancel.IsCancellationRequested)
         {
             return (null, false, failure switch
             {
@@ -159,8 +164,9 @@ internal sealed class AppServerClient(Uri endpoint, Func<CancellationToken, Task
         }
     }
 
-    // The app's callback runs on the thread pool, because it must not run on the event loop.
-    // The token is validated first, because the exception for an invalid header would quote the token.
+    // Returns the Authorization header value, or null if there is no token.
+    // The app's token callback runs on the thread pool, so that it cannot block the event loop.
+    // The token's characters are checked here, because .NET's exception for an invalid header would reveal the token in its message.
     private async Task<string?> GetBearerHeaderAsync(CancellationToken cancel)
     {
         string? text = token is null ? null : await Task.Run(() => token(cancel), cancel).WaitAsync(cancel).ConfigureAwait(false);

@@ -12,7 +12,10 @@ namespace Hhs.Peer.Login;
 /// <summary>Finds data that may exist only on this device, before a sign-out deletes the store or a collection is deleted.</summary>
 internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker, OpenObjects objects, Device device)
 {
-    /// <summary>Runs an action on the event loop, in the same step as a check that deleting the store would lose nothing.</summary>
+    /// <summary>
+    /// Checks that deleting the store would lose no data, and then runs the action.
+    /// The end of the check and the action run in one work item of the event loop, so no write can come between them.
+    /// </summary>
     /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
     public async Task RunIfNoLossAsync(bool lose, Action action)
     {
@@ -20,16 +23,23 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         if (loss is not null) throw new HhsException(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
     }
 
-    /// <summary>Returns a description of the data that deleting a collection of the server would lose; null if there is none.</summary>
-    /// <remarks>The caller checks the copies of peers, which is the only check that other objects need.</remarks>
+    /// <summary>
+    /// Returns a description of the data that would be lost by deleting a server-hosted collection from this device; null if there is none.
+    /// </summary>
+    /// <remarks>
+    /// This method checks only what the server has saved.
+    /// The caller separately checks whether peers have a copy, which is enough for objects that the server does not host.
+    /// </remarks>
     public Task<string?> FindLossByDropAsync(ContentHash id) => WaitForNoLossAsync(() => CheckCollectionsAsync(only: id), () => { });
 
     private EventLoop Loop => objects.Loop;
 
     private IJournal Journal => objects.Journal;
 
-    // A check has two phases, because asking about files and peers is slow. The slow phase returns a function that completes the check on the loop,
-    // where no write can come between the check and the action. That function returns a message about the data at risk, or null if there is none.
+    // Runs the action if no data would be lost. Otherwise it retries briefly, and then returns a message about the data at risk.
+    // The check has two phases, because asking about files and peers is slow.
+    // 'check' does the slow part, and returns a function for the final part.
+    // That function runs on the event loop together with the action, so no write can come between them.
     private async Task<string?> WaitForNoLossAsync(Func<Task<Func<string?>>> check, Action action)
     {
         for (var deadline = Loop.Now + ServerTimeout; ; await Task.Delay(SyncStateTracker.RefreshDelay * 5, Loop.Time).ConfigureAwait(false))
@@ -47,7 +57,8 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
 
     private async Task<Func<string?>> CheckStoreAsync()
     {
-        // Count unreferenced files first. A file that an item starts to refer to meanwhile is then counted as unsaved.
+        // Count the files that no item refers to before counting the files that the server lacks.
+        // If an item starts to refer to a file in between, the second count includes that file, so it is not missed.
         int unreferencedFiles = await device.Attachments.CountUnreferencedAsync().ConfigureAwait(false);
         var finishServerCheck = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
         var (others, rejectedFiles) = await Loop
@@ -74,7 +85,8 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         var (files, serverHadAnswered) = await Loop.GetAsync(() =>
         {
             objects.Commit();
-            foreach (var collection in collections) tracker.ComputeState(collection);   // This updates the set of files that only rejected writes refer to.
+            // ComputeState is called for its side effect: it updates RejectedFiles, the attachments that only rejected writes refer to.
+            foreach (var collection in collections) tracker.ComputeState(collection);
             return (collections.Where(tracker.HasFiles).Select(tracker.CountUnsavedFilesAsync).ToList(), !collections.Any(IsAwaitingServer));
         }).ConfigureAwait(false);
         int unsavedFiles = (await Task.WhenAll(files).ConfigureAwait(false)).Sum();
@@ -89,12 +101,14 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         };
     }
 
-    // The connected server may have been restored from a backup, so its confirmation on an earlier connection is not enough.
+    // Returns true if the server has not yet reported, on the current connection, which of this device's writes it has.
+    // A report from an earlier connection is not enough, because the server may have been restored from a backup since.
     private bool IsAwaitingServer(ServerCollection collection) =>
         login.IsConnected && collection is { MayHaveWritten: true, Error: null } && tracker.IsDownloaded(collection) && !tracker.HasServerAnnounced(collection);
 
-    // Returns the objects that the server does not store: local, private and joined objects. Attachments are checked with the objects that refer to them.
-    // Objects with one entry are skipped, because they were never written to. The index of private objects is skipped, because it has no data of its own.
+    // Returns the objects that the app's server does not store: local, encrypted and invited objects. Three kinds are left out.
+    // Attachments are checked with the objects that refer to them. Objects with one entry were never written to.
+    // The user's index of encrypted objects has no data of its own.
     private List<(ContentHash Id, long Entries)> OtherObjects()
     {
         var attachments = AttachmentIndex.All(Journal).Keys.ToHashSet();
@@ -105,7 +119,8 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         ];
     }
 
-    // The permissions object of a collection has no local name. It is recognized by the server's key in its allow list.
+    // Returns true if the object is a server-hosted collection, or the permissions object of such a collection.
+    // A permissions object has no local name, so it is recognized by having the server's key in its allow list.
     private bool IsOfServer(ContentHash id) => login.Collections.ContainsKey(id)
         || (login.Owner is not null && Journal.TryGetSetting(StoreKeys.Audience + id, out var text)
             && Audience.Read(text.Span) is Audience.Keys(var keys) && keys.Contains(login.Owner.Server));

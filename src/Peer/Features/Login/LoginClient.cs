@@ -45,7 +45,8 @@ internal sealed class LoginClient
     private readonly Dictionary<ContentHash, ServerCollection> _byId = [];
     private LoginMessage.Welcome? _owner;
     private PeerAddress? _address;
-    private LoginFrames? _socket;   // This is null until the server has welcomed the user of this store.
+    // The socket to the server. It is null until the server has confirmed that the logged-in user is the owner of this store.
+    private LoginFrames? _socket;
     private (SyncStatus Status, string Why)? _failure;
     private bool _isSignedOut, _isRevoked;
 
@@ -77,13 +78,15 @@ internal sealed class LoginClient
     /// <summary>Called each time the server reports the logged-in user. The argument is true if the store belongs to that user.</summary>
     public Action<bool>? UserReported { get; set; }
 
-    /// <summary>Whether a sign-out has passed its check, so that the store must be deleted.</summary>
+    /// <summary>
+    /// Whether the user has signed out, so that the store must be deleted. It becomes true once the sign-out's check for data loss has passed.
+    /// </summary>
     public bool IsSignedOut => _isSignedOut;
 
-    /// <summary>Whether the server has welcomed the user of this store on the current socket.</summary>
+    /// <summary>Whether a socket to the server is open, and the server has confirmed on it that the store's owner is logged in.</summary>
     public bool IsConnected => _socket is not null;
 
-    /// <summary>Whether the server has revoked the login, and has not opened a collection since.</summary>
+    /// <summary>Whether the server has revoked the login. It becomes false again when the server next answers a request to open a collection.</summary>
     public bool IsRevoked => _isRevoked;
 
     /// <summary>The user and the server to which this store belongs; null before the first login.</summary>
@@ -128,7 +131,7 @@ internal sealed class LoginClient
         }
         catch (Exception failure)
         {
-            // A network error replaces an earlier network error, but not a refused login.
+            // Record the network error, unless a login failure is already recorded. A login failure stays as the reported reason.
             Loop.Post(() =>
             {
                 bool isLoginRefused = _failure is { Status: not SyncStatus.Offline };
@@ -138,7 +141,10 @@ internal sealed class LoginClient
         }
     }
 
-    /// <summary>Returns whether a welcome names the server and the user of this store. A mismatch is recorded as the reason why the sync fails.</summary>
+    /// <summary>
+    /// Returns whether the server's welcome message names the same user and server key that this store belongs to.
+    /// A mismatch is recorded as the reason why the sync fails.
+    /// </summary>
     public bool CheckOwner(LoginMessage.Welcome welcome)
     {
         UserReported?.Invoke(welcome.User == _owner!.User);
@@ -169,7 +175,8 @@ internal sealed class LoginClient
     /// <exception cref="HhsException">The name is invalid, the user has no access, or the server cannot be reached.</exception>
     public async Task<(ContentHash Id, string Kind)> OpenAsync(string name, CancellationToken cancel)
     {
-        // Extra blanks are refused. Otherwise a name could have any length, and the server closes a socket whose request is too long.
+        // Refuse a name with extra blanks or invisible characters.
+        // Such padding could make the name arbitrarily long, and the server closes the socket if a request is too long.
         string? spellingError = NameNormalizer.Clean(name) == name
             ? null
             : $"'{Reject.Excerpt(name)}' cannot be a name: it has extra blanks or invisible characters";
@@ -192,8 +199,12 @@ internal sealed class LoginClient
     /// <inheritdoc cref="SyncStateTracker.Dismiss"/>
     public void Dismiss(ContentHash id) => _states.Dismiss(id);
 
-    /// <summary>Stores the access, the signing key and the saved version of a collection, if they have changed.</summary>
-    /// <remarks>A full store is ignored, so that the sync continues. The server repeats its answers on the next connection.</remarks>
+    /// <summary>
+    /// Persists a collection's state if it has changed: the user's access, the signing key in use, and the version that the server has saved.
+    /// </summary>
+    /// <remarks>
+    /// If the store is full, the error is ignored so that the sync continues. The server sends this information again on the next connection.
+    /// </remarks>
     public void Save(ServerCollection collection)
     {
         byte[] bytes = collection.ToBytes();
@@ -212,7 +223,7 @@ internal sealed class LoginClient
             _isSignedOut = true;
             _socket?.Send(new LoginMessage.Ended());
         }).ConfigureAwait(false);
-        // The server closes the socket when it has forgotten the device.
+        // Wait briefly for the server to close the socket, which confirms that it has removed this device.
         var closed = _states.WaitUntilAsync(() => _socket is null ? "" : null, default);
         await Task.WhenAny(closed, Task.Delay(DataLossCheck.ServerTimeout, Loop.Time)).ConfigureAwait(false);
     }

@@ -25,10 +25,15 @@ internal sealed class LoginGuard(IJournal journal, bool requireLogin)
         _ => null,
     };
 
-    /// <summary>Exempts the rest of the calling async method, and all tasks that it starts.</summary>
+    /// <summary>
+    /// Exempts the rest of the calling async method, and all tasks that it starts, from the login check. <c>ThrowIfRefused</c> then never throws for them.
+    /// </summary>
     public void ExemptCurrentTask() => _isExempt.Value = true;
 
-    /// <summary>Throws if the app's calls are refused and the current task is not exempt.</summary>
+    /// <summary>
+    /// Throws if the app's reads and writes are blocked because the store's owner is not logged in.
+    /// It never throws in a task that has called <c>ExemptCurrentTask</c>.
+    /// </summary>
     /// <exception cref="HhsException">The app's calls are refused.</exception>
     public void ThrowIfRefused()
     {
@@ -44,7 +49,8 @@ internal sealed class LoginGuard(IJournal journal, bool requireLogin)
         if (requireLogin && _user == Own) Set(Nobody);
     }
 
-    // If the store is full, the answer is not stored, but it still applies until the app exits.
+    // Remembers and persists who is logged in: the store's owner, another user, or nobody.
+    // If the store is full, the value is not persisted, but still applies until the app exits.
     private void Set(string user)
     {
         if (user == _user) return;

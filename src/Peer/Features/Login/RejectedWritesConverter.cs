@@ -5,7 +5,8 @@ using Hhs.Model.Json.Converters;
 namespace Hhs.Peer;
 
 /// <summary>
-/// Converts <see cref="SyncState.Rejected"/> to and from JSON objects with <c>Before</c> and <c>Version</c>. It is public for generated JSON code.
+/// Converts <see cref="SyncState.Rejected"/> to and from JSON objects with <c>Before</c> and <c>Version</c>.
+/// The class is public only because source-generated JSON serializers must be able to access it.
 /// </summary>
 [EditorBrowsable(Never)]
 public sealed class RejectedWritesConverter : TuplesConverter<(Position Before, Position Version)>

@@ -18,7 +18,8 @@ namespace Hhs.Peer.Login;
 /// </summary>
 internal sealed class ServerCollection(string name, SecretKey deviceKey)
 {
-    private readonly List<SecretKey> _writers = [deviceKey];   // The last key signs new writes. The server has retired the earlier keys.
+    // This device's signing keys for the collection, oldest first. The last key signs new writes. The server no longer accepts the earlier keys.
+    private readonly List<SecretKey> _writers = [deviceKey];
     private (object Of, IReadOnlyList<(Position, Position)> Runs) _rejected = (0, []);
     private (ContentHash Id, VoidedWrites Writes)? _voided;
 
@@ -35,7 +36,9 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
     /// <summary>The version that the server is known to have stored.</summary>
     public Position Saved { get; set; } = Position.Empty;
 
-    /// <summary>The length of the log at the last dismissal. Rejected writes before this index are no longer reported.</summary>
+    /// <summary>
+    /// The length of the collection's log when the user last dismissed the rejected writes. Rejected writes before this log index are no longer reported.
+    /// </summary>
     public int DismissedUpTo { get; set; }
 
     /// <summary>Whether the server has answered the request for this collection on the current connection.</summary>
@@ -49,10 +52,16 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
     /// <summary>Whether <see cref="State"/> is based on the server's answers on the current connection.</summary>
     public bool IsStateCurrent { get; set; }
 
-    /// <summary>The attachments that the server has confirmed, each with the server's restart count at that time.</summary>
+    /// <summary>
+    /// The attachments that the server has confirmed storing.
+    /// Each maps to the number of server restarts that this device had noticed at the time of the confirmation.
+    /// </summary>
     public Dictionary<ContentHash, int> SavedFiles { get; } = [];
 
-    /// <summary>The attachments that only rejected writes refer to. They are reported with those writes, and do not count as unsaved.</summary>
+    /// <summary>
+    /// The attachments that are referenced only by writes that the server has rejected.
+    /// Such files are not counted as unsaved, because the rejected writes are already reported to the user.
+    /// </summary>
     public IReadOnlySet<ContentHash> RejectedFiles { get; private set; } = new HashSet<ContentHash>();
 
     /// <summary>Whether this device has write access now, or had it earlier.</summary>
@@ -62,7 +71,10 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
 
     public SecretKey Writer => _writers[^1];
 
-    /// <summary>Marks the state as belonging to an earlier connection, and discards the results of attachment counts that are in progress.</summary>
+    /// <summary>
+    /// Marks the sync state as outdated, because a new connection has started.
+    /// Any count of unsaved attachments that is still running will have its result discarded.
+    /// </summary>
     public void OutdateState() => (IsStateCurrent, RefreshCount) = (false, RefreshCount + 1);
 
     public void RetireWriter() =>
@@ -87,7 +99,10 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
         if (log.TryVersion(Position.Of(tips), out var version)) Saved = log.PositionOf(log.MinimalCover(version));
     }
 
-    /// <summary>Returns the tracker for other devices' writes that a restored server has voided.</summary>
+    /// <summary>
+    /// Returns the helper that finds other devices' writes that once took effect here and are now ignored.
+    /// This can happen after the server was restored from a backup.
+    /// </summary>
     public VoidedWrites GetVoidedWrites(IJournal journal)
     {
         var id = Id!.Value;
@@ -114,7 +129,8 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
             RejectedFiles = files;
         }
         int unsaved = log.EntriesBetween(saved, now).Count(entry => (target.Authority is null || KeyOf(entry) >= 0) && !IsRejected(entry));
-        // The server's answer can arrive before the entry that grants the permission.
+        // Check that the local log also grants write permission.
+        // The server can report write access before the granting log entry has arrived, and until then the access is shown as read-only.
         bool isGranted = (bool)new WriterMessages.MayWrite(Writer.KeyId).Answer(target, now);
         return new(Access == Access.Write && !isGranted ? Access.Read : Access, SyncStatus.Offline, null, unsaved, _rejected.Runs);
 
@@ -123,7 +139,9 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
 
         int KeyOf(int entry) => keys.IndexOf(target.Authority?.AuthorOf(entry) ?? "");
 
-        // A removed user does not receive the revocation. So without access, the unsaved writes of a retired key count as rejected.
+        // A write is rejected if it was signed with one of this device's former keys, and the permissions say to ignore it.
+        // A user who has lost all access never receives the revoking entry.
+        // So for that user, every unsaved write with a former key also counts as rejected.
         bool IsRejected(int entry) => KeyOf(entry) is >= 0 and var key && key < keys.Count - 1
             && (counts?.Invoke(entry) == false || (Access == Access.None && !log.Includes(saved, entry)));
     }

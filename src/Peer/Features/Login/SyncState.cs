@@ -26,8 +26,9 @@ public enum SyncStatus
 /// <param name="Trouble">The reason why the collection is not online; null if it is online, or if no reason is known.</param>
 /// <param name="Unsaved">The number of your writes and files that the server has not stored yet.</param>
 /// <param name="Rejected">
-/// Your writes that all devices ignore, because you had lost write access. After the server is restored from a backup, the list also has saved writes
-/// of other users that are now ignored. Each item is the difference between two versions.
+/// Your writes that all devices ignore, because you had lost write access.
+/// After the server is restored from a backup, the list also has saved writes of other users that are now ignored.
+/// Each item holds the collection's versions before and after a series of such writes.
 /// </param>
 public sealed record SyncState(
     Access Access, SyncStatus Status, string? Trouble, int Unsaved,

@@ -41,8 +41,13 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         Refresh(collection);
     }
 
-    /// <summary>Records the current permissions of a collection as a checkpoint, if they can be read.</summary>
-    /// <remarks>The server of a new connection may have been restored from a backup, and may then void writes that this device has shown.</remarks>
+    /// <summary>
+    /// Records the collection's current version as a checkpoint, in order to detect later which of its writes have become ignored.
+    /// Does nothing if the permissions cannot be read yet.
+    /// </summary>
+    /// <remarks>
+    /// Call it for each new connection. The server may have been restored from a backup, and may then invalidate writes that this device has already shown.
+    /// </remarks>
     public void AddCheckpoint(ServerCollection collection)
     {
         if (!IsDownloaded(collection)) return;
@@ -50,11 +55,16 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         if (authority.CheckReadable(authority.Scope.Log.FrontierVersion) is null) collection.GetVoidedWrites(Journal).AddCheckpoint(authority);
     }
 
-    /// <summary>Returns whether a collection has its local name, which it gets once its entries and the grant of access have arrived.</summary>
+    /// <summary>
+    /// Returns whether the first download of a collection is complete.
+    /// The test is whether the collection's name is stored locally, which happens once its entries and the user's permission have arrived.
+    /// </summary>
     public bool IsDownloaded(ServerCollection collection) => new LocalNames(Journal).TryFind(collection.Name, out var id) && id == collection.Id;
 
-    /// <summary>Returns whether the server has answered for a collection on this connection, and has announced its heads.</summary>
-    /// <remarks>The answer is enough for a user without access, because the server announces nothing to that user.</remarks>
+    /// <summary>
+    /// Returns whether, on the current connection, the server has both answered the request to open a collection and reported its latest entries.
+    /// </summary>
+    /// <remarks>For a user without access, the answer alone is enough, because the server reports no entries to that user.</remarks>
     public bool HasServerAnnounced(ServerCollection collection) =>
         collection.IsAnswered
         && (collection.Access == Access.None || (objects.Find(collection.Id!.Value) as FullCopyDriver)?.Sync?.AnnouncedBy(login.Owner!.Server) is not null);
@@ -71,13 +81,16 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     public void ScheduleRefresh(ContentHash id)
     {
         if (!login.Collections.TryGetValue(id, out var collection) || !_refreshPending.Add(collection)) return;
-        // Refresh without delay, because a caller may be waiting to open the collection, or the state "saved" may have just become false.
+        // Refresh at once if there is no state yet, because a caller may be waiting to open the collection.
+        // Also refresh at once if the state says that everything is saved, because a new write may have made that untrue.
         if (collection.State is null or { Unsaved: 0 }) Loop.Post(() => Refresh(collection));
         else Loop.Schedule(RefreshDelay, () => Refresh(collection));
     }
 
     /// <summary>Returns whether a collection may refer to attachments that this device still has to upload.</summary>
-    /// <remarks>Former writers count too, because the upload for a saved item can outlast the right to write.</remarks>
+    /// <remarks>
+    /// This can be true even after the device has lost write access, because an item may have been saved before its attachment finished uploading.
+    /// </remarks>
     public bool HasFiles(ServerCollection collection) => collection.MayHaveWritten && ReferenceMarkers.Has(Journal, collection.Id!.Value);
 
     /// <summary>Counts the attachments of a collection that the server has not confirmed.</summary>
@@ -115,13 +128,15 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     private SyncState? CurrentStateOf(ServerCollection collection)
     {
         if (collection.State is not { } state) return null;
-        // This also applies while the device reconnects.
+        // A revoked login is reported as Expired regardless of the connection state, so also while the device reconnects.
         if (login.IsRevoked) return state with { Status = SyncStatus.Expired, Trouble = LoginClient.Revoked };
         if (!login.IsConnected) return state with { Status = login.Failure?.Status ?? SyncStatus.Offline, Trouble = login.Failure?.Why };
         return IsOnline(collection) ? state with { Status = SyncStatus.Online } : state with { Trouble = collection.Error };
     }
 
-    // "Online" with no unsaved writes means "saved". So it requires a count from the current connection, because the server may have been restored.
+    // Returns whether the collection may be shown as Online. Apps read Online with no unsaved writes as "everything is saved".
+    // So the state must have been computed on the current connection: the server may have been restored from a backup, and lost writes,
+    // since the previous one.
     private static bool IsOnline(ServerCollection collection) =>
         collection is { IsAnswered: true, IsStateCurrent: true } && collection.State?.Access == collection.Access;
 
@@ -133,7 +148,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         var state = isDownloaded || isSynced ? ComputeState(collection) : null;
         if (!isDownloaded && state?.Access == collection.Access) new LocalNames(Journal).Assign(collection.Name, id);
         else if (!isDownloaded && collection is { IsAnswered: true, Access: not Access.None } && _recheckPending.Add(collection))
-            // Check again later, because a sync can complete by time alone, without an event.
+            // Poll until the first download is complete. The object can come to count as synced merely because time passes, and no event reports that.
             Loop.Schedule(RefreshDelay * 5, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
         if (state is not null) Publish(collection, state);
         Signal();
@@ -143,13 +158,15 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     {
         if (collection.Access == Access.Write && _savePending.Add(collection))
             Loop.Schedule(SaveDelay, () => { if (_savePending.Remove(collection)) login.Save(collection); });
-        // Publish now, so that the state does not say "saved" while the files are counted.
+        // Publish the unsaved writes at once. Counting the unsaved files below takes time, and meanwhile the old state would wrongly say
+        // that everything is saved.
         if (state.Unsaved > 0 && collection.State is { Unsaved: 0 }) collection.State = state;
         if (HasFiles(collection)) _ = PublishWithFilesAsync(collection, state, HasServerAnnounced(collection), ++collection.RefreshCount);
         else (collection.State, collection.IsStateCurrent, collection.RefreshCount) = (state, HasServerAnnounced(collection), collection.RefreshCount + 1);
     }
 
-    // The state is published only with its unsaved files. Otherwise it would say "saved" when a reference is saved but its file is not.
+    // Counts the attachments that the server lacks, adds them to Unsaved, and only then publishes the state.
+    // Otherwise the state would say "saved" when the server has an item but not the item's file.
     private async Task PublishWithFilesAsync(ServerCollection collection, SyncState state, bool isCurrent, int refreshCount)
     {
         int files = await CountUnsavedFilesAsync(collection).ConfigureAwait(false);

@@ -29,7 +29,8 @@ internal sealed class PartialCopyDriver : ObjectDriver
     {
         switch (effect)
         {
-            case ObjectEffect.Fetch: break;   // No timeout is needed, because the object is requested for as long as the peer runs.
+            // Nothing to do: this peer keeps requesting the object for as long as it runs, so there is no fetch timeout to start.
+            case ObjectEffect.Fetch: break;
             case ObjectEffect.SnapshotChanged: Objects.OpenDependencies(this); break;
             default: base.Execute(effect); break;
         }

@@ -4,8 +4,10 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Drives the peer's <see cref="PresenceMachine"/> on the event loop. It is created when presence is first used.</summary>
-/// <remarks>Each session is one link of the machine.</remarks>
+/// <summary>
+/// Runs the <see cref="PresenceMachine"/>, which tracks who has each object open, on the event loop. It is created when presence is first used.
+/// </summary>
+/// <remarks>The machine's "links" are the sessions with other peers.</remarks>
 internal sealed class LoopPresence(Connections connections)
 {
     private readonly EventLoop _loop = connections.Loop;

@@ -4,16 +4,18 @@ using Hhs.Protocols.Mux;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Send window for the attachments of one session. It throttles them, so that messages of other objects do not wait in a long queue.</summary>
+/// <summary>Throttles the attachment data that one session sends, so that messages of other objects do not wait behind it in a long queue.</summary>
 /// <remarks>
-/// Each message is followed by a ping, whose pong acknowledges the message. The window therefore also covers the buffers of kernels, browsers, proxies
-/// and relays, which no socket option can limit. Its size is 64 KiB plus the bytes acknowledged within 1.5 times the shortest round trip,
-/// which is enough to fill a fast connection with high latency. Topics are served round-robin, so that a preview does not wait for a video.
+/// Only a window of unacknowledged bytes may be in transit. Each message is followed by a ping, and the pong acknowledges the message.
+/// This also limits the data in the buffers of kernels, browsers, proxies and relays, which no socket option can do.
+/// The window is 64 KiB plus the bytes that were acknowledged during the last 1.5 round-trip times, using the shortest round trip.
+/// That is enough to fill a fast connection with high latency. Attachments take turns, so that a preview does not wait for a video.
 /// Source: docs/protocol/quiet-topics.md#small-changes-first.
 /// </remarks>
 internal sealed class AttachmentSender(PeerSession session)
 {
-    private readonly OrderedDictionary<string, Queue<QueuedFrame>> _waiting = new(StringComparer.Ordinal);   // The topics are in round-robin order.
+    // The queued frames of each attachment. The attachments take turns: the first one sends a frame, and then moves to the end.
+    private readonly OrderedDictionary<string, Queue<QueuedFrame>> _waiting = new(StringComparer.Ordinal);
     private readonly Queue<(ulong Ping, int Bytes, TimeSpan At)> _inFlight = new();
     private readonly Queue<(int Bytes, TimeSpan At)> _acknowledged = new();
     private long _waitingBytes, _inFlightBytes, _acknowledgedBytes;
@@ -28,7 +30,8 @@ internal sealed class AttachmentSender(PeerSession session)
     }
 
     /// <summary>
-    /// Queues a frame, and sends it with <see cref="SecureLink.SendInPlace"/> when the window allows. Closes the session if the queue overflows.
+    /// Queues a frame of an attachment. The frame is sent with <see cref="SecureLink.SendInPlace"/> once few enough bytes are
+    /// unacknowledged. Closes the session if the queue overflows.
     /// </summary>
     public void Send(string topic, byte[] frame, int messageBytes, object? from, TimeSpan now)
     {
@@ -56,15 +59,16 @@ internal sealed class AttachmentSender(PeerSession session)
         return true;
     }
 
-    /// <summary>Discards the queued frames of a topic that the peer has left.</summary>
+    /// <summary>Discards the queued frames of an attachment that the peer has stopped syncing.</summary>
     public void Drop(string topic)
     {
         if (!_waiting.Remove(topic, out var frames)) return;
         foreach (var (frame, messageBytes, from) in frames)
         {
             _waitingBytes -= CostOf(frame.Length);
-            // The sync machine counts a message as in flight until it is written, even if the peer rejoins, and would stop sending.
-            // So a repeated ping is sent in place of the message, and reports the message's bytes as written.
+            // Send a small ping in place of each discarded message, and report the message's size as written when the ping is sent.
+            // The sync state machine counts each message as in flight until that report, even after the peer rejoins.
+            // Without the report, it would stop sending.
             byte[] ping = MuxCodec.Write(new MuxFrame.Ping(_ping));
             Array.Resize(ref ping, ping.Length + SecureChannel.Overhead);
             session.SendInPlace(ping, messageBytes, from);
@@ -89,7 +93,8 @@ internal sealed class AttachmentSender(PeerSession session)
 
     private readonly record struct QueuedFrame(byte[] Frame, int MessageBytes, object? From);
 
-    // Adds a fixed overhead, because otherwise an unlimited number of empty frames could be queued.
+    // Returns the bytes that a frame counts for against the limits.
+    // A fixed overhead is added, because otherwise an unlimited number of empty frames could be queued.
     private static int CostOf(int frameBytes) => frameBytes + 256;
 
     private const int WindowBytesMin = 64 << 10;

@@ -4,7 +4,9 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Doors;
 
-/// <summary>A control message between a blind relay and a node that registers there to receive calls.</summary>
+/// <summary>
+/// A control message between a node and a blind relay. The relay forwards encrypted connections (calls) to the nodes that have registered with it.
+/// </summary>
 /// <remarks>
 /// The first byte is the message kind, and the content follows. Messages of an unknown kind are ignored.
 /// Source: docs/protocol/relayed-connections.md.
@@ -13,13 +15,18 @@ internal abstract record BlindRelayMessage
 {
     private BlindRelayMessage() { }   // The private constructor limits the messages to the nested types.
 
-    /// <summary>The relay announces a caller. The node accepts the call by dialling <see cref="RelayedAddress.AnswerPath"/> with the ticket.</summary>
+    /// <summary>
+    /// The relay tells the node that another peer wants to connect.
+    /// The node accepts by dialling the relay at <see cref="RelayedAddress.AnswerPath"/> with the ticket, a one-time token.
+    /// </summary>
     public sealed record Call(string Ticket) : BlindRelayMessage;
 
     /// <summary>The relay refuses the node's registration, or has evicted the node.</summary>
     public sealed record Refused(string Why) : BlindRelayMessage;
 
-    /// <summary>The node registers for calls to the address that is derived from its key and this secret.</summary>
+    /// <summary>
+    /// The node asks the relay to forward incoming connections to it. The node's address at the relay is derived from its key and this secret.
+    /// </summary>
     public sealed record Stand(ReadOnlyMemory<byte> Secret) : BlindRelayMessage;
 
     /// <summary>The relay confirms the registration, so callers can now reach the node.</summary>
@@ -35,7 +42,9 @@ internal abstract record BlindRelayMessage
             return Reject.Refuse(RejectCode.Malformed, "a blind relay message has an invalid secret or ticket", out why);
         if (bytes[0] == RefusedKind && !Utf8.IsValid(rest))
             return Reject.Refuse(RejectCode.Malformed, "the relay's reason for its refusal is not UTF-8", out why);
-        if (bytes[0] == StandingKind && rest.Length > 0)   // An ordinary peer's frames start with the same byte, so the sender is not a relay.
+        // A relay's confirmation is exactly one byte. A longer message with the same first byte is a frame of the ordinary sync protocol,
+        // so the other side is not a relay.
+        if (bytes[0] == StandingKind && rest.Length > 0)
             return Reject.Refuse(RejectCode.Declined, "this node relays no connections, since it is no relay", out why);
         message = bytes[0] switch
         {

@@ -27,7 +27,8 @@ internal sealed class BlindRelayRegistry<TNode>(DoorSettings settings, IRandomSo
     private readonly Dictionary<string, DoorRegistration> _pendingCalls = new(StringComparer.Ordinal);   // The key is the ticket of a pending call.
     private readonly ConnectionPlaces<TNode> _slots = new(settings.NodesMax, settings.NodesPerNetworkMax);
     private readonly RequestQuota<string> _calls = new(settings.CallsPerMinuteMax, TimeSpan.FromMinutes(1));
-    // Calls to absent nodes have their own quota, so that a network that keeps calling offline peers can still reach a peer that is back.
+    // The rate limit for calls to addresses at which no node is registered. It is separate from the normal limit.
+    // Otherwise a network that keeps calling offline peers would use up its quota, and could not reach a peer that is online.
     private readonly RequestQuota<string> _misses = new(settings.CallsPerMinuteMax, TimeSpan.FromMinutes(1));
     private int _relayedCount;
 
@@ -49,7 +50,8 @@ internal sealed class BlindRelayRegistry<TNode>(DoorSettings settings, IRandomSo
         var evictedNodes = new List<TNode>();
         evicted = evictedNodes;
         if (_nodes.TryGetValue(node, out var existing)) return existing.Door == door ? null : "it stands at another door already";
-        // If several devices share a key and a secret, the device that registered last receives the calls.
+        // If the address is already registered, evict the earlier node.
+        // This happens when several devices share a key and a secret, and the device that registered last then receives the calls.
         if (_doors.TryGetValue(door, out var before)) Unregister(before.Node, evictedNodes);
         if (_keys.GetValueOrDefault(key) >= settings.NodesPerKeyMax) return "too many nodes with this key stand by";
         if (_slots.RefusalFor(network) is not null) return "too many nodes of this network stand by";
@@ -68,7 +70,10 @@ internal sealed class BlindRelayRegistry<TNode>(DoorSettings settings, IRandomSo
         if (--_keys[registration.Key] == 0) _keys.Remove(registration.Key);
     }
 
-    /// <summary>Starts a call to a door. Returns the node to notify and the call's ticket, or null and the reason if the call is refused.</summary>
+    /// <summary>
+    /// Starts an incoming connection (a call) to the relay address named <paramref name="door"/>.
+    /// Returns the node to notify and a one-time ticket. If the call is refused, returns null and sets <paramref name="why"/>.
+    /// </summary>
     public (TNode Node, string Ticket)? Call(string door, string network, TimeSpan now, out CallRefusal why)
     {
         why = CallRefusal.TooManyCalls;

@@ -3,7 +3,9 @@ namespace Hhs.Protocols.Doors;
 /// <summary>Limits of a blind relay, which forwards connections to nodes that have registered with it. HOCON: <c>hhs.relay.doors</c>.</summary>
 public sealed record DoorSettings
 {
-    /// <summary>The maximum number of registered nodes. At the limit, a new node evicts a node of the network that has the most.</summary>
+    /// <summary>
+    /// The maximum number of registered nodes. At the limit, a new node evicts a node from the IP network that has the most registered nodes.
+    /// </summary>
     public int NodesMax { get; init; } = 4096;
 
     /// <summary>The maximum number of registered nodes with the same key.</summary>

@@ -12,19 +12,19 @@ namespace Hhs.Protocols.Doors;
 /// </remarks>
 internal static class RelayedAddress
 {
-    /// <summary>The length of a node's secret, in bytes.</summary>
+    /// <summary>The length in bytes of the secret from which a node's address at a relay is derived.</summary>
     public const int SecretBytes = 16;
 
     /// <summary>The path at which nodes register to receive calls.</summary>
     public const string RegisterPath = "stand";
 
-    /// <summary>The path segment that precedes a door's name in the address that callers dial.</summary>
+    /// <summary>The path segment that marks a connection to a node behind a relay, as in <c>wss://relay.example/to/NAME</c>.</summary>
     public const string CallPath = "to";
 
-    /// <summary>The path segment that precedes the ticket in the address that a node dials to accept a call.</summary>
+    /// <summary>The path segment that a node dials at its relay to accept an incoming connection, as in <c>wss://relay.example/at/TICKET</c>.</summary>
     public const string AnswerPath = "at";
 
-    /// <summary>Returns the name of the door that is derived from a key id and a secret.</summary>
+    /// <summary>Returns the last path segment of a node's address at a relay. It is a hash of the node's key id and secret.</summary>
     public static string NameOf(KeyId key, ReadOnlySpan<byte> secret) =>
         Base64Url.EncodeToString(ContentHash.Of([.. "hhs-actors/door/1\0"u8, .. key.Hash.ToBytes(), .. secret]).ToBytes().AsSpan(0, NameBytes));
 
@@ -36,11 +36,15 @@ internal static class RelayedAddress
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>Returns an address at a relay. The segments are appended to the relay's own path, which a reverse proxy may need.</summary>
+    /// <summary>
+    /// Returns the relay's URL with the given path segments appended. Any path in the relay's URL is kept, because a reverse proxy may route by that path.
+    /// </summary>
     public static Uri At(Uri relay, params ReadOnlySpan<string> path) => new($"{relay.GetLeftPart(UriPartial.Path).TrimEnd('/')}/{string.Join('/', path)}");
 
     /// <summary>
-    /// Returns the address that <paramref name="door"/> would have at the relay of the door <paramref name="other"/>, or null if its name is invalid.
+    /// Moves a node's relay address to another relay.
+    /// Returns the URL <paramref name="other"/> with its last path segment (the node's name) replaced by that of <paramref name="door"/>.
+    /// Returns null if that name has invalid characters.
     /// </summary>
     public static string? AtSameRelay(string other, Uri door)
     {

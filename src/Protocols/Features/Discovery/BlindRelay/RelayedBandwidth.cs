@@ -29,6 +29,8 @@ internal sealed class RelayedBandwidth(int bytesPerSecond)
         return share.IsOverdrawn(now) && _total.IsOverdrawn(now) ? _total.NextAt - now : TimeSpan.Zero;
     }
 
-    /// <summary>The allowed burst: data that takes at most this long at the configured rate is forwarded without delay.</summary>
+    /// <summary>
+    /// The allowed burst, as a duration. The number of bytes that the configured bandwidth carries in this time may be forwarded without delay.
+    /// </summary>
     public static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(20);
 }

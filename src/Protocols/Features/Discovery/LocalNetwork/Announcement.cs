@@ -59,11 +59,12 @@ internal sealed class Announcement
     public bool Matches(KeyId key) => KeyProof.Compute(key, Purpose, _bytes.AsSpan(0, ProofAt)).AsSpan().SequenceEqual(_bytes.AsSpan(ProofAt));
 
     /// <summary>
-    /// Returns the knock: the token at the end of the path at which a node is dialled. It shows that the caller knows the node's nonce and key id.
+    /// Returns the token (the "knock") that a caller must put at the end of the URL to dial a node on the local network.
+    /// The token shows that the caller knows the node's key id and has received its announced nonce.
     /// </summary>
     public static string KnockOf(KeyId called, ReadOnlySpan<byte> nonce) => Base64Url.EncodeToString(KeyProof.Compute(called, KnockPurpose, nonce));
 
-    /// <summary>The path segment that precedes the knock token.</summary>
+    /// <summary>The URL path segment that precedes the access token in a local network address, as in <c>ws://host:port/near/TOKEN</c>.</summary>
     public const string KnockPath = SwarmCandidate.KnockPath;
 
     private static ReadOnlySpan<byte> Magic => "hhs1"u8;

@@ -3,7 +3,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.LocalDiscovery;
 
-/// <summary>Schedules a node's announcements on the local network, and tracks the knocks (URL tokens) that callers derive from them.</summary>
+/// <summary>
+/// Schedules a node's announcements on the local network.
+/// It also tracks the valid "knocks": tokens that callers compute from an announcement, and put in the URL to dial this node.
+/// </summary>
 /// <param name="self">The node's key id.</param>
 /// <param name="port">The TCP port on which the node listens.</param>
 /// <param name="random">The random source for nonces.</param>
@@ -17,7 +20,9 @@ internal sealed class Announcer(KeyId self, int port, IRandomSource random)
     /// <summary>When the next announcement is due.</summary>
     public TimeSpan NextAt { get; private set; }
 
-    /// <summary>The URL tokens that this node currently accepts from callers. Any thread may read this property.</summary>
+    /// <summary>
+    /// The tokens that are currently valid in the URL at which this node is dialled on the local network. Any thread may read this property.
+    /// </summary>
     public IReadOnlyCollection<string> Knocks { get; private set; } = [];
 
     /// <summary>Changes the nonce, so that an observer cannot track this node from one network to another.</summary>
@@ -68,9 +73,13 @@ internal sealed class Announcer(KeyId self, int port, IRandomSource random)
     /// <summary>The minimum interval between announcements, regardless of the number of queries.</summary>
     public static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>The lifetime of a nonce. After a nonce is replaced, its URL token stays valid for the same time again.</summary>
+    /// <summary>
+    /// How long an announced nonce is used before it is replaced. Callers dial with a token that is derived from the nonce.
+    /// That token stays valid for one further lifetime after the replacement.
+    /// </summary>
     public static readonly TimeSpan NonceLifetime = TimeSpan.FromMinutes(10);
 
-    private const int PreviousKnocksMax = 8;   // The list needs a limit, because an unstable network causes many nonce changes.
+    // The maximum number of replaced dial tokens that stay valid. A limit is needed, because an unstable network causes many replacements.
+    private const int PreviousKnocksMax = 8;
     private const int QueryRepeats = 3;
 }

@@ -15,7 +15,7 @@ internal sealed class KnownKeys(int max)
     /// <summary>Records that a key syncs an object. Returns false if that was already known.</summary>
     public bool Add(KeyId key, ContentHash topic) => Touch(key).Topics.Add(topic);
 
-    /// <summary>Records that a key may be asked for every object.</summary>
+    /// <summary>Records that the peer with this key id is assumed to sync every object, as a configured peer is.</summary>
     public void AddForAll(KeyId key) => Touch(key).IsForAll = true;
 
     /// <summary>Removes an object that this node has dropped, and the keys that were known only for that object.</summary>

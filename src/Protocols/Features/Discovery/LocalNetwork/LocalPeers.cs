@@ -13,7 +13,8 @@ namespace Hhs.Protocols.LocalDiscovery;
 internal sealed class LocalPeers(KeyId self)
 {
     private readonly KnownKeys _known = new(KeysMax);
-    // Keys from peer exchange are stored separately, so that they cannot evict known keys.
+    // The key ids that other peers have reported, each with the objects that it syncs.
+    // They are kept apart from _known, so that such reports cannot evict the key ids that this node has learned itself.
     private readonly Dictionary<KeyId, HashSet<ContentHash>> _introduced = [];
     private readonly Dictionary<(string Host, int Port), SeenNode> _seen = [];
     private TimeSpan _windowStart;
@@ -37,7 +38,8 @@ internal sealed class LocalPeers(KeyId self)
         if (!TrySpendProofs(now) || announcement.Matches(self)) return null;
         var key = _known.Find(announcement.Matches) ?? _introduced.Keys.Where(announcement.Matches).Cast<KeyId?>().FirstOrDefault();
         foreach (var (silent, seen) in _seen) if (now - seen.At > SeenTimeout) _seen.Remove(silent);
-        // A stranger must not replace a known node by using that node's address.
+        // Ignore an unrecognized announcement from the address of a recognized node.
+        // Otherwise a stranger could forge that address to remove the node from the table.
         if (key is null && _seen.GetValueOrDefault(endpoint)?.Key is not null) return null;
         if (_seen.Count >= SeenMax && !_seen.ContainsKey(endpoint)) _seen.Remove(_seen.MinBy(h => (h.Value.Key is not null, h.Value.At)).Key);
         _seen[endpoint] = new(announcement, key, now);
@@ -51,7 +53,7 @@ internal sealed class LocalPeers(KeyId self)
         return _known.Add(key, topic);
     }
 
-    /// <summary>Records that a key may be asked for every object.</summary>
+    /// <summary>Records that the peer with this key id is assumed to sync every object, as a configured peer is.</summary>
     public void LearnForAll(KeyId key)
     {
         Recognize(key);
@@ -59,7 +61,8 @@ internal sealed class LocalPeers(KeyId self)
     }
 
     /// <summary>
-    /// Replaces the objects that, according to peer exchange, a key syncs. Returns true if the key was stored and is present on the local network.
+    /// Stores the objects that the node with this key id syncs, as reported by other peers, and replaces the earlier list.
+    /// Returns true if the list was stored and that node has been seen on the local network.
     /// </summary>
     public bool Introduce(KeyId key, IReadOnlyCollection<ContentHash> topics)
     {
@@ -70,7 +73,7 @@ internal sealed class LocalPeers(KeyId self)
         return _seen.Values.Any(seen => seen.Key == key);
     }
 
-    /// <summary>Removes an object that this node has dropped.</summary>
+    /// <summary>Forgets which peers sync an object, because this node has deleted the object.</summary>
     public void Forget(ContentHash topic) => _known.Forget(topic);
 
     public bool SyncsTopic(KeyId key, ContentHash topic) => _known.SyncsTopic(key, topic) || _introduced.GetValueOrDefault(key)?.Contains(topic) == true;
@@ -97,7 +100,8 @@ internal sealed class LocalPeers(KeyId self)
     private static string AddressOf(string host, Announcement announcement, KeyId key) =>
         $"ws://{host}:{announcement.Port}/{Announcement.KnockPath}/{Announcement.KnockOf(key, announcement.Nonce)}";
 
-    // Tests the stored announcements against a new key, because the node may have announced itself before its key was known.
+    // Checks whether any unidentified announcement came from the node with this newly learned key id.
+    // That node may have announced itself before its key id was known here.
     private void Recognize(KeyId key)
     {
         if (_known.Contains(key)) return;
@@ -117,7 +121,9 @@ internal sealed class LocalPeers(KeyId self)
         public TimeSpan At { get; set; } = at;
     }
 
-    /// <summary>The maximum number of known keys, and also of keys from peer exchange.</summary>
+    /// <summary>
+    /// The maximum number of key ids in each of two tables: those that this node has learned itself, and those that other peers have reported.
+    /// </summary>
     public const int KeysMax = 4096;
 
     /// <summary>
@@ -128,6 +134,7 @@ internal sealed class LocalPeers(KeyId self)
     /// <summary>How long a node counts as present after its last announcement. This tolerates lost announcements for three intervals.</summary>
     public static readonly TimeSpan SeenTimeout = 3.5 * Announcer.DefaultInterval;
 
-    // This limit costs a few percent of one core. A node whose announcement is skipped will announce itself again.
+    // The maximum number of HMACs per second spent on matching announcements to known key ids.
+    // At this rate, they use a few percent of one core. Announcements over the limit are skipped, which is harmless because nodes repeat them.
     private const int ProofsPerSecondMax = 8 * KeysMax;
 }

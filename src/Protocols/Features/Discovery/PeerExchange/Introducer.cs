@@ -6,17 +6,20 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>A request to dial a member for an object, at an address known through peer exchange.</summary>
+/// <summary>A request to dial a member (another peer that syncs the same object), at an address learned through peer exchange.</summary>
 /// <param name="Object">The object to sync.</param>
 /// <param name="Candidate">The member's key id and address.</param>
 /// <param name="IsForDirect">True if the member is connected through a blind relay, and the dial is an attempt to connect directly.</param>
 internal readonly record struct MemberDial(ContentHash Object, SwarmCandidate Candidate, bool IsForDirect);
 
-/// <summary>Peer exchange of one node. It decides which members to introduce to which peers, and which reported addresses to dial.</summary>
+/// <summary>
+/// Makes the decisions of peer exchange, in which connected peers tell each other about other members (peers that sync the same object).
+/// It chooses whom to introduce to whom, and which reported addresses to dial.
+/// </summary>
 /// <remarks>
-/// For each shared object, a peer receives introductions to a few other members. They are sent only after a change, and at a limited rate.
-/// The choice is a pseudo-random function of the keys, so in a large group every node knows some members and no member is known to all.
-/// A lying peer can cause only a few dials a minute, and none to an address that <see cref="ReportedAddress"/> forbids.
+/// For each shared object, a peer is told about a few other members. Introductions are sent only after a change, and at a limited rate.
+/// The members are chosen by a pseudo-random function of the keys, so in a large group every node knows some members and no member is known
+/// to all. A lying peer can cause only a few dials a minute, and none to an address that <see cref="ReportedAddress"/> forbids.
 /// Source: docs/protocol/peer-exchange.md.
 /// </remarks>
 /// <param name="self">This node's key id.</param>
@@ -28,7 +31,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     private readonly Dictionary<PeerId, ExchangePeer> _connections = [];
     private readonly Dictionary<ContentHash, int> _peerCounts = [];   // The number of connections that sync each object.
     private readonly RequestQuota<KeyId> _dials = new(DialsPerMinuteMax, TimeSpan.FromMinutes(1));
-    // Redials of third-party addresses may use only half of a source's quota. The other half is reserved for its new reports.
+    // Each peer that reports addresses has a dial quota.
+    // Retries of addresses that it reported for other peers may use only half of that quota, so that the other half remains for its new reports.
     private readonly RequestQuota<KeyId> _thirdPartyRedials = new(DialsPerMinuteMax / 2, TimeSpan.FromMinutes(1));
     private readonly RequestQuota<KeyId> _firstHandDials = new(FirstHandDialsPerMinuteMax, TimeSpan.FromMinutes(1));
     private readonly RequestQuota<KeyId> _receivedQuota = new(ReceivedPerMinuteMax, TimeSpan.FromMinutes(1));
@@ -48,7 +52,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     public int Count => _known.Count;
 
     /// <summary>
-    /// The members that changed since the caller last cleared this set. The caller stores each, or deletes it if <see cref="Find"/> returns null.
+    /// The key ids of the known peers whose data has changed since the caller last cleared this set.
+    /// The caller persists each of these peers, or deletes its stored data if <see cref="Find"/> returns null.
     /// </summary>
     public HashSet<KeyId> Changed { get; } = [];
 
@@ -59,7 +64,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     public void Restore(KnownMember member, int today)
     {
         bool isRestored = today - member.LastSeenDay <= DaysMax && _known.Count < KnownMax && _known.TryAdd(member.Key, member);
-        if (!isRestored) Changed.Add(member.Key);   // This makes the caller delete the stored member.
+        // The member was not restored. Marking it as changed makes the caller delete its stored data, because Find returns null for it.
+        if (!isRestored) Changed.Add(member.Key);
         else if (member.Reports.TryGetValue(self, out var seen)) foreach (var id in seen.Objects) MemberSetOf(id).Members.Add(member);
     }
 
@@ -71,7 +77,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         foreach (var member in _known.Values) if (member.Objects.Any(id => _carried.Contains(id) && !before.Contains(id))) DialSoon(member, now);
     }
 
-    /// <summary>Forgets which members synced an object, because this node has dropped the object and must not reveal them.</summary>
+    /// <summary>Forgets which peers synced an object. This node has deleted the object, and must no longer tell others who has it.</summary>
     public void Forget(ContentHash id)
     {
         _memberSets.Remove(id);
@@ -114,7 +120,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         (member.LastSeenDay, member.LastDial) = (today, null);
         var memberSet = MemberSetOf(id);
         memberSet.Members.Add(member);
-        memberSet.Version++;   // Other peers should also learn that a known member is back.
+        // Increase the version even if the peer was already in the set. This triggers new introductions, so that other peers learn that it is online again.
+        memberSet.Version++;
         _changeCount++;
     }
 
@@ -154,7 +161,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
             : new Introduction(introduction.Key, introduction.Addresses, introduction.Objects.Where(_carried.Contains));
         if (!isSelfReport && report.Objects.Count == 0) return;
         var member = GetOrAddMember(introduction.Key, today);
-        DialSoon(member, now);   // Dial even if the report is unchanged, because the member may be back online.
+        // Schedule a dial even if the introduction contains nothing new, because it may mean that the introduced peer is back online.
+        DialSoon(member, now);
         bool hasChanged = isSelfReport && report.Addresses.Count == 0 ? member.OptIn() : member.SetReport(source.Key, self, report);
         if (!hasChanged) return;
         member.LastSeenDay = today;
@@ -172,7 +180,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         [.. _connections.Where(one => one.Value.SentChangeCount != _changeCount && one.Value.NextSendAt <= now).Select(one => one.Key)];
 
     /// <summary>
-    /// Returns the objects whose members changed since the last send to a peer, each with whether it has others to introduce. Schedules the next send.
+    /// Returns the objects for which a peer is due new introductions, because their known peers have changed since the last send.
+    /// <c>HasOthers</c> is true if the object has a third peer to introduce. Also schedules the next send.
     /// </summary>
     public IReadOnlyList<(ContentHash Object, bool HasOthers)> ChangesFor(PeerId peer, TimeSpan now, int today)
     {
@@ -199,7 +208,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         {
             if (!_memberSets.TryGetValue(id, out var memberSet)) continue;
             bool mayKnow = isMember(id, to.Key);
-            // Check again soon, because an invited guest connects first and becomes a member a moment later.
+            // If the peer is not a member of the encrypted object, check again shortly, a few times.
+            // An invited user connects first, and is added as a member a moment later.
             if (!mayKnow && isMember(id, self) && to.CheckCount <= GuestChecksMax) (to.NeedsRecheck, to.NextSendAt) = (true, to.CheckedAt + FirstSendDelay);
             else to.SentVersions[id] = memberSet.Version;
             if (!mayKnow) continue;
@@ -211,7 +221,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
                 shared.Add(id);
             }
         }
-        if (to.Objects.Any(id => HasChanges(to, id))) to.SentChangeCount = -1;   // The remaining objects are sent later.
+        // If some objects still have unsent changes, mark the connection as out of date, so that another send is scheduled.
+        if (to.Objects.Any(id => HasChanges(to, id))) to.SentChangeCount = -1;
         Introduction[] us = maySeeUs && (_ownAddresses.Count > 0 || UsesLocalDiscovery) ? [new(self, _ownAddresses, [])] : [];
         return [.. us, .. objectsByMember.Select(one => new Introduction(one.Key.Key, one.Key.FirstHandAddresses(self), one.Value))];
     }
@@ -250,12 +261,13 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         if (connections.Count == 0) wanted = [.. wanted.Where(id => _peerCounts.GetValueOrDefault(id) < peersWanted)];
         var addresses = MemberAddresses.Of(member, self, _ownAddresses, networks).Where(one => !(isForDirect && one.IsDoor)).ToList();
         if (addresses.Count == 0) return;
-        // One address is enough, because the request will use the existing connection.
+        // The member is already connected, so the "dial" only requests more objects over the existing connection. One address is enough for that.
         if (connections.Count > 0 && !isForDirect) addresses = [addresses.MinBy(one => one.IsDoor)];
         var allowed = wanted.Length == 0 ? [] : addresses.Where(one => MayDial(member, one.Source, now)).ToList();
         foreach (var one in allowed.OrderBy(one => one.IsDoor))
             dials.AddRange(wanted.Select(id => new MemberDial(id, new(member.Key, one.Address), isForDirect)));
-        // Use the shortest back-off if an address was skipped, because the object has enough peers or the source's dial quota is used up.
+        // Choose the delay until the next dial. If an address was skipped, use the shortest delay, because that address has not failed.
+        // Addresses are skipped when the objects have enough peers, or when the dial quota is used up.
         var pause = RedialDelays[allowed.Count < addresses.Count ? 0 : Math.Min(member.FailedDials, RedialDelays.Length - 1)];
         member.DialAt = now + (pause * (1 + (JitterOf(member) / 4)));
         if (wanted.Length > 0) member.FailedDials++;
@@ -269,8 +281,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         return (!isThirdPartyRedial || _thirdPartyRedials.TryTake(source, now)) && _dials.TryTake(source, now);
     }
 
-    // Shortens the back-off for disconnected members whose objects have too few peers.
-    // Having one other peer is not enough, because that peer may be cut off from the member too.
+    // Redials a disconnected peer sooner if an object that it syncs has fewer connected peers than wanted.
+    // This applies even if the object has one connected peer, because that peer may be unable to reach the disconnected peer too.
     private void ShortenBackoffs()
     {
         bool isPubliclyReachable = MemberAddresses.IsPubliclyReachable(_ownAddresses);
@@ -288,14 +300,15 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         }
     }
 
-    // Returns the smallest number of connected peers among the objects that the member shares with this node.
+    // Looks at each object that both this node and the member sync, and returns the lowest number of connected peers that any of them has.
     private int FewestPeers(KnownMember member) =>
         member.Objects.Where(_carried.Contains).Select(id => _peerCounts.GetValueOrDefault(id)).DefaultIfEmpty(int.MaxValue).Min();
 
     // Returns a fixed pseudo-random number from 0 to 1, so that nodes do not all dial at the same moment.
     private double JitterOf(KnownMember member) => Distance(self, member.Key) / (double)uint.MaxValue;
 
-    // Stores this node's own observation of a member. Returns false if nothing changed.
+    // Records what this node has seen for itself: that the member syncs the object, and the address at which a dial reached the member.
+    // Returns false if nothing changed.
     private bool RecordObservation(KnownMember member, ContentHash id, string? dialled)
     {
         var before = member.Reports.GetValueOrDefault(self);
@@ -317,7 +330,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     private bool HasChanges(ExchangePeer to, ContentHash id) =>
         _memberSets.TryGetValue(id, out var memberSet) && to.SentVersions.GetValueOrDefault(id) != memberSet.Version;
 
-    // A member is introduced to others only if it was seen recently, and has either a first-hand address or agreed to peer exchange.
+    // Returns whether this node may tell other peers about a member. The member must have been seen recently.
+    // It must also either support peer exchange, or have an address that it reported itself or at which this node has reached it.
     private bool MayIntroduce(KnownMember member, int today) =>
         today - member.LastSeenDay <= DaysMax && (member.HasOptedIn || member.FirstHandAddresses(self).Count > 0);
 
@@ -367,7 +381,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         public KeyId Key => key;
         public bool IsRelayed => isRelayed;
         public HashSet<ContentHash> Objects { get; } = [];
-        public Dictionary<ContentHash, long> SentVersions { get; } = [];   // For each object, the version of its member set that was last sent.
+        // For each object, the MemberSet.Version at the time that introductions were last sent on this connection.
+        public Dictionary<ContentHash, long> SentVersions { get; } = [];
         public TokenBucket SendBudget { get; } = TokenBucket.Allowing(SendBurstMax, SendInterval);
         public TimeSpan NextSendAt { get; set; }
         public long SentChangeCount { get; set; } = -1;
@@ -385,22 +400,25 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     /// <summary>The maximum number of members that are introduced to a peer per object.</summary>
     public const int OthersMax = 7;
 
-    /// <summary>The maximum number of dials per minute to addresses from one source.</summary>
+    /// <summary>The maximum number of dials per minute to addresses that any one peer has reported.</summary>
     public const int DialsPerMinuteMax = 8;
 
     /// <summary>The maximum total number of dials per minute to addresses at which this node has reached a member before.</summary>
     public const int FirstHandDialsPerMinuteMax = 48;
 
     /// <summary>
-    /// The maximum number of introductions accepted per minute from one source. Further ones are ignored, and the source repeats them later.
+    /// The maximum number of introductions that are accepted per minute from one peer.
+    /// Further introductions are ignored, and that peer sends them again later.
     /// </summary>
     public const int ReceivedPerMinuteMax = 256;
 
     private const int GuestChecksMax = 5;
-    private const int SendBurstMax = 3;   // The number of sends to a peer that are allowed before the rate limit applies.
+    // The number of batches of introductions that may be sent to a peer in quick succession, before the rate limit applies.
+    private const int SendBurstMax = 3;
     private static readonly TimeSpan SendInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MinSendInterval = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan FirstSendDelay = TimeSpan.FromSeconds(1);   // By then, most objects that both sides share are known.
+    // The delay before the first introductions on a new connection. By then, the two sides have found most of the objects that they share.
+    private static readonly TimeSpan FirstSendDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan[] RedialDelays = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
 }

@@ -6,10 +6,13 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>A member that this node has connected to or learned of through peer exchange, with the reports about that member.</summary>
+/// <summary>
+/// Another peer that syncs some of this node's objects, with the reports of its addresses and objects.
+/// This node has either connected to that peer, or learned of it through peer exchange.
+/// </summary>
 /// <remarks>
-/// Reports are stored per source, so that one source cannot overwrite another's report.
-/// Only the member's own report and this node's observations are forwarded to other peers. Third-party reports are not.
+/// One report is stored for each reporting peer, so that no peer can overwrite another's report.
+/// This node passes on only what the member said about itself, and what this node has observed. Reports from third parties are not passed on.
 /// </remarks>
 /// <param name="key">The member's key id.</param>
 internal sealed class KnownMember(KeyId key)
@@ -27,19 +30,21 @@ internal sealed class KnownMember(KeyId key)
     /// <summary>The time of the next dial, if the member is not connected by then.</summary>
     public TimeSpan DialAt { get; set; } = TimeSpan.MaxValue;
 
-    /// <summary>The time and the number of addresses of the last dial to the disconnected member. Null if no dial needs repeating.</summary>
+    /// <summary>
+    /// The time of the last dial to this disconnected peer, and the number of addresses that the dial had to try. It is null if no redial is pending.
+    /// </summary>
     public (TimeSpan At, int Addresses)? LastDial { get; set; }
 
-    /// <summary>The time at which the member's last connection ended, since this node started.</summary>
+    /// <summary>The time at which this peer's last connection ended; <c>TimeSpan.MinValue</c> if none has ended since this node started.</summary>
     public TimeSpan LeftAt { get; set; } = TimeSpan.MinValue;
 
     /// <summary>Whether the member takes part in peer exchange, so that its key may be shared even without an address.</summary>
     public bool HasOptedIn => _reports.ContainsKey(key);
 
-    /// <summary>The reports about the member, by the key id of their source.</summary>
+    /// <summary>The reported addresses and objects of this peer, keyed by the key id of the peer that made each report.</summary>
     public IReadOnlyDictionary<KeyId, Introduction> Reports => _reports;
 
-    /// <summary>Whether any report contains an address.</summary>
+    /// <summary>Whether any peer, including this node, has reported an address for this member.</summary>
     public bool HasAddress => _reports.Values.Any(report => report.Addresses.Count > 0);
 
     /// <summary>The objects that the member syncs, according to any report.</summary>
@@ -53,7 +58,7 @@ internal sealed class KnownMember(KeyId key)
     {
         if (_reports.TryGetValue(source, out var before) && before.Write().AsSpan().SequenceEqual(report.Write())) return false;
         var others = _reports.Keys.Where(reporter => reporter != key && reporter != self).ToList();
-        // The member's own report supersedes all third-party reports.
+        // When the member reports its own addresses, discard what other peers have reported about it.
         if (source == key) foreach (var reporter in others) _reports.Remove(reporter);
         else if (source != self && before is null && others.Count >= SourcesMax) _reports.Remove(others[0]);
         _reports[source] = report;
@@ -63,7 +68,10 @@ internal sealed class KnownMember(KeyId key)
     /// <summary>Records that the member takes part in peer exchange, without changing its addresses. Returns false if that was already known.</summary>
     public bool OptIn() => _reports.TryAdd(key, new(key, [], []));
 
-    /// <summary>Returns true if the member can be found: an address is known, or a peer has introduced the member's key.</summary>
+    /// <summary>
+    /// Returns true if there is a way to find the member: either an address is known, or a peer has reported the member's key id, which is
+    /// enough on the local network.
+    /// </summary>
     public bool CanBeFound(KeyId self) => HasAddress || _reports.Keys.Any(source => source != self);
 
     /// <summary>Removes an object from all reports. Returns false if no report mentioned the object.</summary>
@@ -112,5 +120,6 @@ internal sealed class KnownMember(KeyId key)
     }
 
     private const int ReportHeaderBytes = ContentHash.SizeBytes + sizeof(ushort);
-    private const int SourcesMax = 4;   // This counts third-party sources only, not the member or this node.
+    // The maximum number of other peers whose reports about one member are kept. The member's own report and this node's report do not count.
+    private const int SourcesMax = 4;
 }

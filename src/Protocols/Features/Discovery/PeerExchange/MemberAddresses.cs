@@ -3,22 +3,25 @@ using Hhs.Protocols.Doors;
 
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>An address at which to dial a member.</summary>
+/// <summary>An address at which to dial another peer that syncs the same objects.</summary>
 /// <param name="Address">The address.</param>
-/// <param name="Source">The source of the address. The dial counts against that source's quota.</param>
+/// <param name="Source">The peer that reported the address. The dial counts against the dial quota for that peer's reports.</param>
 /// <param name="IsDoor">Whether the address leads through a blind relay.</param>
 internal readonly record struct MemberAddress(string Address, KeyId Source, bool IsDoor);
 
-/// <summary>
-/// Chooses the addresses at which to dial a member: the reported addresses, and the member's doors (relay addresses) at this node's relays.
-/// </summary>
+/// <summary>Chooses the addresses at which to dial another peer: its reported addresses, and variants of them at this node's own relays.</summary>
 /// <remarks>
-/// A door keeps its name when its relay's address changes, and two networks may know the same relay by different addresses.
-/// So a reported door is also tried at this node's own relays. A door that is already at one of those relays is tried only there.
+/// A relay address consists of the relay's URL and a name for the peer.
+/// The name stays the same when the relay's URL changes, and two networks may know one relay by different URLs.
+/// So the name is also tried at each relay that this node uses.
+/// If the reported address is already at one of those relays, only that address is tried.
 /// </remarks>
 internal static class MemberAddresses
 {
-    /// <summary>Returns the addresses, with relay addresses first. Each is attributed to its best source: this node, then the member, then others.</summary>
+    /// <summary>
+    /// Returns the addresses at which to dial a member, with relay addresses first.
+    /// If several peers reported an address, its <c>Source</c> is this node if possible, otherwise the member itself, otherwise another peer.
+    /// </summary>
     /// <param name="member">The member.</param>
     /// <param name="self">This node's key id.</param>
     /// <param name="own">This node's own addresses, including those at relays.</param>
@@ -36,7 +39,8 @@ internal static class MemberAddresses
     /// <summary>Returns true if members in other networks can dial at least one of this node's addresses.</summary>
     public static bool IsPubliclyReachable(IReadOnlyList<string> own) => own.Any(address => IsDoor(address) || ReportedAddress.MayBeDialled(address, []));
 
-    // Returns the addresses to try for one reported address. This node's own relays skip the safety check, because the user configured them.
+    // Returns the addresses to try for one reported address: the address itself if it is safe to dial, and its variants at this node's own
+    // relays. Those variants need no safety check, because the user configured the relays.
     private static string[] AddressesToTry(string reported, IReadOnlyList<string> own, IReadOnlyList<AddressRange> networks)
     {
         string[] atOwnRelays = IsDoor(reported) ? [.. own.Where(IsDoor).Select(door => RelayedAddress.AtSameRelay(door, new(reported))).OfType<string>()] : [];

@@ -1,10 +1,10 @@
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>Back-off for redialling disconnected members while one of their objects has too few peers.</summary>
+/// <summary>Back-off for redialling disconnected peers, used while an object that they sync has too few connected peers.</summary>
 /// <remarks>
-/// Members are ranked: members that were connected before rank first, then members of objects without any peer.
-/// The first eight are dialled as often as a configured peer. For the others, the delay grows with the square of the rank.
-/// So this adds at most about 40 attempts a minute, regardless of the number of members.
+/// The caller ranks the disconnected peers. Those that were connected before come first, then those that sync an object with no connected
+/// peer. The first eight are dialled as often as a configured peer. For the others, the delay grows with the square of the rank.
+/// So the redials total at most about 40 a minute, however many peers are known.
 /// </remarks>
 internal static class RedialBackoff
 {
@@ -17,14 +17,16 @@ internal static class RedialBackoff
     {
         int group = 1 + (rank / GroupSize);
         if (group > 1) return DefaultDelay * (group * group);
-        // Redial faster if this node has no public address, because then only its own dials can detect that the member is back.
+        // Redial faster if this node has no public address.
+        // The other peer then cannot dial this node when it comes back online, so only this node's dials can restore the connection.
         bool isQuick = !isPubliclyReachable && rank < QuickMembersMax && tries <= QuickTriesMax && QuickDelay * addresses < DefaultDelay;
         return Backoff.After(tries - 1, FirstDelay * addresses, isQuick ? QuickDelay * addresses : DefaultDelay);
     }
 
     private const int GroupSize = 8;
     private const int QuickMembersMax = 2;
-    private const int QuickTriesMax = 12_000;   // These attempts last a little more than a day.
+    // The number of failed dials after which fast redialling stops. At QuickDelay, that takes a little more than a day.
+    private const int QuickTriesMax = 12_000;
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan QuickDelay = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan DefaultDelay = TimeSpan.FromSeconds(30);

@@ -12,8 +12,11 @@ namespace Hhs.Protocols.PeerExchange;
 /// </remarks>
 internal static class ReportedAddress
 {
-    /// <summary>Returns true if an address is useful to other members and may be shared.</summary>
-    /// <remarks>A relay address qualifies even with a host name and no TLS, because other members try it at their own relays.</remarks>
+    /// <summary>Returns true if an address may be passed on to other peers, because they could use it.</summary>
+    /// <remarks>
+    /// An address with a host name normally requires TLS.
+    /// A relay address is exempt, because the receiver can take the peer's name from it, and try that name at the receiver's own relays.
+    /// </remarks>
     public static bool MayBeShared(string address) => IsAllowed(address, static uri => uri.Scheme == "wss" || RelayedAddress.IsDoor(uri), static _ => true);
 
     /// <summary>Returns true if an address that a peer has reported is safe to dial.</summary>
@@ -28,7 +31,7 @@ internal static class ReportedAddress
     private static bool IsAllowed(string address, Func<Uri, bool> allowsHostName, Func<byte[], bool> isUsable)
     {
         if (!Uri.TryCreate(address, UriKind.Absolute, out var uri) || !Schemes.Contains(uri.Scheme) || uri.UserInfo.Length + uri.Query.Length > 0) return false;
-        // A local discovery address is valid only for minutes, and only on the local network.
+        // Reject addresses from local network discovery, because they are valid only for minutes, and only on that network.
         if (uri.AbsolutePath.StartsWith(Knock, StringComparison.Ordinal)) return false;
         return uri.HostNameType switch
         {

@@ -2,10 +2,12 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>A peer that may be dialled for a topic: a key id and one address, from a source such as a tracker or a static list.</summary>
+/// <summary>A peer that may be dialled to sync an object: a key id and one address. It comes from a source such as a tracker or a static list.</summary>
 public readonly record struct SwarmCandidate(KeyId KeyId, string Address)
 {
-    /// <summary>The first path segment of an address from local network discovery. The token after it changes every few minutes.</summary>
+    /// <summary>
+    /// The first path segment of an address from local network discovery, as in <c>ws://host:port/near/TOKEN</c>. The token changes every few minutes.
+    /// </summary>
     internal const string KnockPath = "near";
 
     /// <summary>Returns true if both candidates are the same node at the same local network address, ignoring the token at the end of the path.</summary>

@@ -1,6 +1,6 @@
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>An action that a topic's swarm asks its driver to perform.</summary>
+/// <summary>An action that a <c>TopicSwarm</c>, the state machine that finds peers for one object, asks its owner to perform.</summary>
 [EditorBrowsable(Never)] public abstract record SwarmEffect
 {
     private SwarmEffect() { }   // The private constructor limits the effects to the nested types.

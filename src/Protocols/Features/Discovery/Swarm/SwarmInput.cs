@@ -2,11 +2,11 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>An event that drives a topic's swarm.</summary>
+/// <summary>An input to a <c>TopicSwarm</c>, the state machine that finds peers for one object (its topic).</summary>
 /// <param name="Now">The current time, measured from any fixed start. It must never decrease.</param>
 [EditorBrowsable(Never)] public abstract record SwarmInput(TimeSpan Now)
 {
-    /// <summary>The key may be reachable again, so the back-off of its candidates is reset.</summary>
+    /// <summary>The peer with this key id may be reachable again, so the back-off of all its addresses is reset.</summary>
     public sealed record Reachable(KeyId KeyId, TimeSpan Now) : SwarmInput(Now);
 
     /// <summary>The topic is now needed, so the swarm starts to find peers for it.</summary>

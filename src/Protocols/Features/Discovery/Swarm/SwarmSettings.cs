@@ -1,6 +1,6 @@
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>Limits and intervals for finding and dialling the peers of one topic.</summary>
+/// <summary>Limits and intervals for finding and dialling the peers that sync one object (a topic).</summary>
 public sealed record SwarmSettings
 {
     /// <summary>The default settings.</summary>
@@ -25,16 +25,22 @@ public sealed record SwarmSettings
     /// <summary>The maximum interval between exploratory dials, which are made although the topic has enough peers.</summary>
     public TimeSpan ExploreMax { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>If the topic already has this many peers, a peer from an exploratory dial is dropped again after <see cref="VisitFor"/>.</summary>
+    /// <summary>
+    /// The number of peers at which an object keeps no extra peers. A node occasionally dials an extra peer although it has enough.
+    /// At this limit, it stops syncing with that peer after <see cref="VisitFor"/>.
+    /// </summary>
     public int PeersMax { get; init; } = 24;
 
-    /// <summary>How long to sync with a surplus peer. The time should be long enough to learn which changes the peer has.</summary>
+    /// <summary>
+    /// How long to sync with an extra peer that was dialled although the object already has <c>PeersMax</c> peers.
+    /// The time should be long enough to learn which changes that peer has.
+    /// </summary>
     public TimeSpan VisitFor { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The maximum number of concurrent dials. Further candidates wait.</summary>
     public int DialsMax { get; init; } = 3;
 
-    /// <summary>The timeout of a dial. A connection that lasts at least this long also resets its candidate's back-off.</summary>
+    /// <summary>The timeout of a dial. It is also the time for which a connection must last in order to reset the back-off of the dialled address.</summary>
     public TimeSpan DialPatience { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>The initial delay before a failed candidate is redialled. The delay doubles up to <see cref="RedialMax"/>.</summary>
@@ -43,6 +49,6 @@ public sealed record SwarmSettings
     /// <summary>The maximum delay before a failed candidate is redialled.</summary>
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>The number of peers that the swarm tries to connect to. The default matches the TypeScript version.</summary>
+    /// <summary>The number of peers to stay connected to for each object. The default matches the TypeScript implementation.</summary>
     public int TargetPeers { get; init; } = 6;
 }

@@ -2,12 +2,14 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Swarm;
 
-/// <summary>State machine that keeps one topic connected to enough peers. It dials candidates with back-off, and asks discovery for more.</summary>
+/// <summary>
+/// State machine that keeps enough peers connected for one object (the topic). It dials candidate addresses with back-off, and asks discovery for more.
+/// </summary>
 /// <remarks>
-/// The TypeScript version runs discovery once and never replaces a lost peer, so this side must redial to stay connected.
-/// The swarm occasionally dials a further candidate even if it has enough peers. Otherwise two groups of nodes that were partitioned,
-/// and each found enough peers, would never reconnect. Several addresses of one peer are dialled with a short delay between them.
-/// This class uses no clock, socket or thread.
+/// A peer that runs the TypeScript implementation never replaces a lost connection, so this side must redial.
+/// The machine occasionally dials an extra candidate even if it has enough peers.
+/// Otherwise, after a network partition, two groups that each found enough peers would never reconnect.
+/// Several addresses of one peer are dialled with a short delay between them. This class uses no clock, socket or thread.
 /// </remarks>
 /// <param name="self">The key id of this node, which is never dialled.</param>
 /// <param name="settings">The limits and intervals.</param>
@@ -60,7 +62,8 @@ namespace Hhs.Protocols.Swarm;
             known.DiscoveredAt = now;
             return;
         }
-        // Drop a local node's outdated addresses. Otherwise dozens would accumulate overnight, and dialling them would delay all other candidates.
+        // Remove the addresses that this one supersedes. An address on the local network ends in a token that changes every few minutes.
+        // Dozens of stale addresses would otherwise accumulate overnight, and dialling them would delay all other candidates.
         foreach (var (old, attempts) in _candidates) if (!attempts.IsDialling && candidate.Renews(old)) _candidates.Remove(old);
         if (_candidates.Count >= settings.CandidatesMax)
         {
@@ -72,12 +75,14 @@ namespace Hhs.Protocols.Swarm;
         _discoverDelay = settings.DiscoverEvery;
     }
 
-    // Also handles inbound connections, because the peer may have connected while this node was dialling it.
+    // Records a new connection, and ends all dials to that peer.
+    // An inbound connection ends them too, because the peer may have connected while this node was dialling it.
     private void OnOpened(SwarmInput.PeerOpened input)
     {
         var dialled = input.Dialled is { } address ? new SwarmCandidate(input.KeyId, address)
             : FindDialling(input.KeyId) ?? _peers.GetValueOrDefault(input.Peer).Dialled;
-        // If there are many peers, a peer from an exploratory dial stays only long enough to exchange changes.
+        // A peer that was dialled only as an extra, beyond the target number, is temporary if PeersMax is reached.
+        // It then stays just long enough to exchange changes.
         bool visit = dialled is { } c && _candidates.GetValueOrDefault(c) is { IsExplored: true } && _peers.Count >= settings.PeersMax;
         _peers[input.Peer] = new(input.KeyId, dialled, input.Now, visit ? input.Now + settings.VisitFor : null);
         foreach (var (candidate, attempts) in _candidates) if (candidate.KeyId == input.KeyId) attempts.DialledAt = null;
@@ -150,13 +155,15 @@ namespace Hhs.Protocols.Swarm;
         return effects;
     }
 
-    // Orders the candidates by fewest failures. Among one peer's addresses, the most recently discovered wins a tie, because the peer may have moved.
+    // Orders the candidate addresses by fewest failures.
+    // If two addresses of one peer have equally many failures, the more recently discovered comes first, because the peer may have moved.
     private IEnumerable<KeyValuePair<SwarmCandidate, Attempts>> InOrder() =>
         _candidates.GroupBy(c => c.Key.KeyId).OrderBy(one => one.Min(c => c.Value.Failures))
             .SelectMany(one => one.OrderBy(c => c.Value.Failures).ThenByDescending(c => c.Value.DiscoveredAt));
 
-    // Returns the next time at which the swarm has work. Past times are skipped: the swarm does not explore while it has too few peers,
-    // so an overdue exploration would make the timer fire at once, forever.
+    // Returns the next time at which there is work to do.
+    // Times in the past are skipped, because they belong to work that cannot run now, such as the dial of an extra peer while there are too
+    // few peers. Such a time would make the timer fire at once, again and again.
     private TimeSpan NextWake(TimeSpan now, int dialling, Dictionary<KeyId, Attempts> activeDials)
     {
         var times = _peers.Values.Select(p => p.LeaveAt).Concat(_candidates.Values.Select(a => a.DialledAt + settings.DialPatience)).OfType<TimeSpan>();
@@ -207,6 +214,7 @@ namespace Hhs.Protocols.Swarm;
 
     private readonly record struct Connection(KeyId KeyId, SwarmCandidate? Dialled, TimeSpan Since, TimeSpan? LeaveAt);
 
-    // The delay before a peer's next address is dialled in parallel, because a dead address fails only at the timeout. Source: RFC 8305, section 5.
+    // How long a dial runs before the same peer's next address is dialled in parallel.
+    // Waiting for the first dial to fail would be slow, because a dead address fails only at the timeout. Source: RFC 8305, section 5.
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
 }

@@ -2,12 +2,16 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Tracker announcements grouped by source network, so that limited capacity is shared fairly between networks instead of keys.</summary>
+/// <summary>
+/// A tracker's stored announcements, grouped by the IP network that they came from, so that limited capacity is shared fairly between networks.
+/// </summary>
 /// <remarks>
-/// Keys are free to create, but addresses in other networks are not. So eviction takes the newest announcement of the largest network,
-/// and only for a network that has at least two announcements fewer. A peer that is alone in its network is therefore never evicted.
-/// An attacker with as many networks as a topic has slots can keep newcomers out, but still cannot evict such a peer.
-/// Evicting the oldest or a random announcement would let a flood win.
+/// Sharing by key would not work, because an attacker can create keys for free, but not addresses in other networks.
+/// To make room, the newest announcement of the network with the most announcements is evicted.
+/// This happens only if the newcomer's network has at least two announcements fewer.
+/// So a peer that is alone in its network is never evicted.
+/// An attacker with enough networks can keep newcomers out, but still cannot evict such a peer.
+/// Evicting the oldest or a random announcement would let a flood push out the honest peers.
 /// </remarks>
 internal sealed class NetworkShares
 {

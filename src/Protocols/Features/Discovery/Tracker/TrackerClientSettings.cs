@@ -17,7 +17,7 @@ public sealed record TrackerClientSettings
     /// </summary>
     public int RequestsPerMinuteMax { get; init; } = 300;
 
-    /// <summary>The maximum number of candidates taken per topic from one response. They are chosen at random.</summary>
+    /// <summary>The maximum number of peer addresses that are taken from one tracker response for each object. They are chosen at random.</summary>
     public int CandidatesMax { get; init; } = 64;
 
     /// <summary>The initial delay before retrying a tracker that did not respond. The delay doubles up to <see cref="RetryMax"/>.</summary>

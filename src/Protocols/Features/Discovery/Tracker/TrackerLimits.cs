@@ -18,7 +18,10 @@ namespace Hhs.Protocols.Tracker;
     /// <summary>The maximum number of topics in one request.</summary>
     public const int TopicsMax = 1024;
 
-    /// <summary>The maximum length of a topic, in UTF-8 bytes. An object's id has 44, but the TypeScript version accepts any text.</summary>
+    /// <summary>
+    /// The maximum length of a topic (the string under which peers are looked up), in UTF-8 bytes.
+    /// This library uses object ids of 44 bytes, but the TypeScript implementation accepts any text.
+    /// </summary>
     public const int TopicBytesMax = 128;
 
     /// <summary>The maximum number of addresses of one peer. An announcement with more is rejected. In a response, further addresses are dropped.</summary>
@@ -27,10 +30,10 @@ namespace Hhs.Protocols.Tracker;
     /// <summary>The maximum length of an address, in characters.</summary>
     public const int AddressCharsMax = 256;
 
-    /// <summary>The maximum length of an instance name, in UTF-16 code units.</summary>
+    /// <summary>The maximum length of an instance name, in UTF-16 code units. The name distinguishes running programs that share a key.</summary>
     public const int InstanceCharsMax = 64;
 
-    /// <summary>The maximum number of instances that may announce one topic with the same key.</summary>
+    /// <summary>The maximum number of running programs (instances) with the same key that may announce one topic.</summary>
     /// <remarks>A further announcement replaces the announcement that would expire first.</remarks>
     public const int InstancesMax = 8;
 

@@ -13,7 +13,8 @@ internal sealed class TrackerQueryQueue
     {
         if (!_schemes.TryGetValue(topic, out var queuedSchemes))
         {
-            if (_order.Count >= TopicsMax) return;   // Dropping the lookup is safe, because the caller repeats it soon.
+            // The queue is full, so drop the lookup. That is safe, because the caller repeats its lookups periodically.
+            if (_order.Count >= TopicsMax) return;
             _schemes.Add(topic, queuedSchemes = new(StringComparer.Ordinal));
             _order.Enqueue(topic);
         }
@@ -33,6 +34,7 @@ internal sealed class TrackerQueryQueue
         return new(topics, [.. schemes.Take(TrackerLimits.SchemesMax)]);
     }
 
-    // The limit can be high, because a node looks up only its own topics. It bounds memory and is no defence against strangers.
+    // The maximum number of queued lookups. It only bounds memory.
+    // It can be high, because a node looks up only its own objects, so strangers cannot fill the queue.
     private const int TopicsMax = 262_144;
 }

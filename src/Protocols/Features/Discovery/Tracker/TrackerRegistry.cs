@@ -35,7 +35,7 @@ namespace Hhs.Protocols.Tracker;
 [EditorBrowsable(Never)] public sealed class TrackerRegistry(TrackerSettings settings, IRandomSource random)
 {
     private readonly Dictionary<string, NetworkShares> _topics = new(StringComparer.Ordinal);
-    // Grouped by key and topic. Each list has one registration per instance.
+    // The stored announcements, by key id and then by topic. Each list has one announcement for each running program (instance) that uses the key.
     private readonly Dictionary<KeyId, Dictionary<string, List<Registration>>> _byKey = [];
     private readonly NetworkShares _all = new();
     private readonly RandomChoices _choices = new(random);
@@ -154,7 +154,7 @@ namespace Hhs.Protocols.Tracker;
             return true;
         }
         if (former is null && registrations.Count >= TrackerLimits.InstancesMax) former = registrations.MinBy(r => r.Expires);
-        if (former is not null) Remove(former);   // Removing the former announcement frees a slot for the new one.
+        if (former is not null) Remove(former);   // The new announcement replaces an earlier one of the same key, so no capacity check is needed.
         else if (!TryFreeSlot(_topics.GetValueOrDefault(topic), network, now))
         {
             TurnedAway++;
@@ -218,7 +218,7 @@ namespace Hhs.Protocols.Tracker;
         if (byTopic.Count == 0) _byKey.Remove(key);
     }
 
-    // This is the wording of the TypeScript version, which its users may search for.
+    // The error text is copied from the TypeScript implementation, so that users who search for the message find the same results.
     private const string NotYourKey = "peer keyId does not match authenticated identity";
 
     // The approximate JSON overhead of a peer and of an address, in bytes.

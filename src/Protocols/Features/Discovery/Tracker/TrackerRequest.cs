@@ -6,8 +6,11 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>A request to a tracker, sent as one UTF-8 JSON object over the secure channel.</summary>
-/// <remarks>The parameters match the JSON fields in name, and are in the TypeScript version's order. Source: docs/protocol/trackers.md.</remarks>
+/// <summary>A request to a tracker (a server for finding peers), sent as one UTF-8 JSON object over the secure channel.</summary>
+/// <remarks>
+/// The parameters of the nested records have the names of the JSON fields, in the order that the TypeScript implementation writes them.
+/// Source: docs/protocol/trackers.md.
+/// </remarks>
 [EditorBrowsable(Never)] public abstract record TrackerRequest
 {
     private TrackerRequest() { }   // The private constructor limits the requests to the nested types.
@@ -24,7 +27,7 @@ namespace Hhs.Protocols.Tracker;
     /// <summary>Withdraws the client's announcements of these topics.</summary>
     public sealed record Leave(IReadOnlyList<string> Topics) : TrackerRequest
     {
-        /// <summary>The instance name that was used in the announcements, or null if they had none.</summary>
+        /// <summary>The name that identified this running program in its announcements, or null if the announcements had no such name.</summary>
         public string? Instance { get; init; }
     }
 
@@ -41,7 +44,7 @@ namespace Hhs.Protocols.Tracker;
     public static bool TryDecode(ReadOnlySpan<byte> utf8, [NotNullWhen(true)] out TrackerRequest? request, out Reject why) =>
         new TrackerRequestReader().TryRead(utf8, out request, out why);
 
-    /// <summary>Generates the instance name for one run of a program: 8 random bytes in Base64url.</summary>
+    /// <summary>Generates a name that distinguishes this run of a program from other programs with the same key: 8 random bytes in Base64url.</summary>
     internal static string NewInstance(IRandomSource random)
     {
         Span<byte> bytes = stackalloc byte[8];

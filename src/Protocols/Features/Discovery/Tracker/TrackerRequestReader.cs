@@ -115,8 +115,8 @@ internal ref struct TrackerRequestReader
         return items.Length <= maxCount || Fail($"{items.Length} {field}, at most {maxCount} allowed", RejectCode.OverLimit);
     }
 
-    // Like the TypeScript version, this accepts a number written as a string.
-    // A missing or invalid ttl is rejected, whereas in the TypeScript version such an announcement never expires.
+    // Reads an announcement's time to live. Like the TypeScript implementation, it accepts a number written as a string.
+    // Unlike that implementation, it rejects a missing or invalid value, instead of letting the announcement live forever.
     private static bool TryReadTtl(Literal? item, out double ttl)
     {
         ttl = (item as Literal.Number)?.Value ?? double.NaN;

@@ -5,7 +5,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Parser of tracker responses. An invalid peer or address is skipped without failing the response, because third parties supplied it.</summary>
+/// <summary>
+/// Parser of tracker responses. An invalid peer or address is skipped, and the rest of the response is still used.
+/// The tracker only repeats what other clients announced, so one bad client must not spoil the response.
+/// </summary>
 internal static class TrackerResponseReader
 {
     public static bool TryRead(ReadOnlySpan<byte> utf8, [NotNullWhen(true)] out TrackerResponse? response, out Reject why)

@@ -5,13 +5,17 @@ using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>State machine of a tracker client. It renews announcements, withdraws those of dropped topics, and looks up peers.</summary>
+/// <summary>
+/// State machine of a tracker client. It announces this node's topics (object ids), renews and withdraws the announcements, and looks up peers.
+/// </summary>
 /// <remarks>
-/// <para>Only one request is in flight at a time. Requests are rate-limited because the tracker counts them, so many topics are looked up in batches.
-/// Lookups have priority because a caller waits for them, then withdrawals, then announcements. Announcements that are due soon are sent along.
-/// While lookups are queued, every second request is a withdrawal or an announcement, if one is due.</para>
-/// <para>A tracker that does not respond is retried with back-off. After an error response the client continues with the next request,
-/// and repeats a rejected announcement only after a delay.</para>
+/// <para>Only one request is in flight at a time.
+/// The tracker limits the request rate, so this client limits its own rate and sends topics in batches.
+/// Lookups go first, because a caller waits for them. Withdrawals come next, and then announcements.
+/// While lookups are queued, every second request is a withdrawal or an announcement, if one is due.
+/// Announcements that are due soon are included with those that are due now.</para>
+/// <para>A tracker that does not respond is retried with back-off.
+/// After an error response the client continues with the next request, and repeats a rejected announcement only after a delay.</para>
 /// <para>This class uses no clock, socket or thread. Source: docs/protocol/trackers.md.</para>
 /// </remarks>
 /// <param name="self">This node's key id and the addresses to announce. Without an address, nothing is announced.</param>
@@ -19,7 +23,7 @@ namespace Hhs.Protocols.Tracker;
 /// <param name="random">The random source for jitter and for choosing candidates.</param>
 [EditorBrowsable(Never)] public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings settings, IRandomSource random)
 {
-    // These collections are sorted, so that the content of a request does not depend on hash order.
+    // The topics to announce (_carried) and to withdraw (_leaving). Both are sorted, so that requests are deterministic instead of depending on hash order.
     private readonly SortedDictionary<string, AnnouncementState> _carried = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _leaving = new(StringComparer.Ordinal);
     private readonly TrackerQueryQueue _lookups = new();
@@ -91,7 +95,8 @@ namespace Hhs.Protocols.Tracker;
         foreach (string topic in carried)
         {
             _leaving.Remove(topic);
-            // If a withdrawal of this topic is in flight, the new announcement is sent after it.
+            // Schedule the announcement of a new topic. Requests are sent one at a time, so it cannot overtake a withdrawal of the same
+            // topic that is in flight.
             if (!_carried.ContainsKey(topic)) _carried.Add(topic, new() { Due = now });
         }
         _firstDue = default;
@@ -107,7 +112,8 @@ namespace Hhs.Protocols.Tracker;
     {
         if (_inFlight is TrackerRequest.Query query) foreach (string topic in query.Topics) _lookups.Add(topic, query.Schemes);
         if (_inFlight is TrackerRequest.Leave leave) foreach (string topic in leave.Topics) if (!_carried.ContainsKey(topic)) _leaving.Add(topic);
-        // Skip the pending withdrawals, because the announcements have expired at the tracker by now.
+        // If the tracker has not responded for longer than an announcement can live, drop the pending withdrawals.
+        // The announcements have expired at the tracker anyway.
         if (now - _answeredAt > TimeSpan.FromSeconds(GrantedMax)) _leaving.Clear();
         _inFlight = null;
         _notBefore = now + RetryDelay(_failures++);
@@ -118,7 +124,8 @@ namespace Hhs.Protocols.Tracker;
         switch (request, response)
         {
             case (TrackerRequest.Announce announce, TrackerResponse.AnnounceAck ack) when ack.Ttls.Count == announce.Entries.Count:
-                // The addresses have changed since the request, so a new announcement is already due.
+                // Ignore the acknowledgement if this node's addresses have changed since the request.
+                // An announcement of the new addresses is already due, and must not be postponed.
                 if (!ReferenceEquals(announce.Peer, _self)) break;
                 for (int i = 0; i < ack.Ttls.Count; i++) OnConfirmed(announce.Entries[i].Topic, ack.Ttls[i], now);
                 break;
@@ -141,7 +148,8 @@ namespace Hhs.Protocols.Tracker;
         _answeredAt = now;
     }
 
-    // Schedules the renewal. The granted time is clamped, because a tracker could otherwise make this node renew constantly or never.
+    // Schedules the renewal of an announcement that the tracker has confirmed.
+    // The time to live that the tracker granted is clamped, because a tracker could otherwise make this node renew constantly or never.
     private void OnConfirmed(string topic, double ttl, TimeSpan now)
     {
         if (!_carried.TryGetValue(topic, out var announced)) return;
@@ -191,7 +199,8 @@ namespace Hhs.Protocols.Tracker;
         return wake is null || due < wake ? due : wake;
     }
 
-    // Returns the earliest renewal time. It is cached, because a node may have very many topics, and each lookup would scan them all.
+    // Returns the earliest time at which an announcement must be renewed.
+    // The result is cached, because this is called for every input, and a node may have very many topics to scan.
     private TimeSpan? FirstDue()
     {
         if (!_firstDue.IsKnown) _firstDue = (true, _carried.Count == 0 ? null : _carried.Values.Min(a => a.Due));
@@ -215,7 +224,8 @@ namespace Hhs.Protocols.Tracker;
             return new TrackerRequest.Leave(left) { Instance = Instance };
         }
         var due = _carried.Where(c => c.Value.Due <= now + RenewAheadWindow).OrderBy(c => c.Value.Due).Take(settings.TopicsPerRequestMax).ToList();
-        foreach (var (_, announced) in due) announced.MayBeStored = true;   // The tracker may store the announcement even if the response is lost.
+        // Mark the announcements as possibly stored before sending them, so that they are withdrawn later even if the tracker's response is lost.
+        foreach (var (_, announced) in due) announced.MayBeStored = true;
         return new TrackerRequest.Announce([.. due.Select(d => new AnnouncedTopic(d.Key, settings.Ttl.TotalSeconds))], _self) { Instance = Instance };
     }
 
