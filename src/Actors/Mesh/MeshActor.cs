@@ -457,7 +457,8 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
     internal bool TakesPresence { get; init; }
 
     /// <summary>
-    /// The <c>CopyRank</c> that this node advertises to its peers. It says what kind of holder of attachments the node is, such as a listening node.
+    /// How this node ranks as a holder of attachments: a relay ranks highest, then a node that accepts connections, then any other.
+    /// The node advertises its rank, because a device that is out of space deletes an attachment only if a peer of higher rank has a copy.
     /// </summary>
     internal CopyRank Rank { get; init; }
 
