@@ -38,7 +38,10 @@ public static class ClusterNode
     /// </exception>
     public static Config Configure(Config own, string system = "hhs") => ClusterConfiguration.Of(own, Reference.WithFallback(HhsSettings.Reference), system);
 
-    /// <summary>Returns a copy of the settings for a node that shards its objects across the cluster of its actor system.</summary>
+    /// <summary>
+    /// Returns a copy of the settings that makes the node part of a cluster.
+    /// The node's objects are then sharded across the Akka cluster to which its actor system belongs.
+    /// </summary>
     /// <remarks>Build the actor system's configuration with <see cref="Configure"/>. An actor system can run only one such node.</remarks>
     /// <exception cref="ConfigurationException">The store cannot be shared between nodes, or no identity is set.</exception>
     public static HhsSettings Join(HhsSettings settings)

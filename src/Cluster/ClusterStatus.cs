@@ -53,7 +53,8 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
         return [.. regionState.Shards.SelectMany(s => s.EntityIds).Select(ObjectMessageExtractor.IdOf).Order()];
     }
 
-    // Queries each node's shard region directly, because the coordinator would wait for the slowest node and is sometimes unavailable.
+    // Returns the number of objects in each shard of a node, or null on a timeout.
+    // It asks that node's shard region directly, because Akka's shard coordinator would wait for the slowest node and is sometimes unavailable.
     private static async Task<IImmutableDictionary<string, int>?> StatsAsync(ActorSystem system, Address node)
     {
         string region = ClusterSharding.Get(system).ShardRegion(ClusterObjectsActor.ShardType).Path.ToStringWithoutAddress();

@@ -105,7 +105,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         Receive<FrameReceived>(frame =>
         {
-            // A stashed frame is not reported as consumed, so the receive window limits the stash.
+            // Stash frames until the mesh (the connection manager) has accepted this connection.
+            // The stash stays small, because the connection stops reading when too many frames are unprocessed.
             if (_session.Phase == SessionPhase.Admitting) Stash.Stash();
             else if (!_session.OnFrame(frame.Bytes, Now)) _connection.Consumed(frame.Bytes.Length);
         });
@@ -129,12 +130,14 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         Receive<MeshProtocol.SendOnTopic>(send =>
         {
-            // Report a discarded message as drained, because the channel counts its bytes in flight and would otherwise wait for them.
+            // The sending actor counts its unsent bytes, and waits for TopicDrained before it sends more.
+            // So report a discarded message as drained too, or the sender would wait forever.
             if (!_session.TrySend(send.TopicText, send.Message.Span, Sender)) Sender.Tell(new MeshProtocol.TopicDrained(_peerId, send.Message.Length));
         });
         Receive<MeshProtocol.Offer>(offer =>
         {
-            foreach (string topic in _peerTopics is null ? [] : offer.Topics)   // Nothing is shared before the handshake is complete.
+            // Before the handshake is complete, _peerTopics is null and the peer syncs no topic, so there is nothing to report.
+            foreach (string topic in _peerTopics is null ? [] : offer.Topics)
             {
                 var key = _session.Remote!.KeyId;
                 if (_incompatibleTopics.Contains(topic)) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, key));
@@ -185,7 +188,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         if (!_joined.ContainsKey(topic) || !_incompatibleTopics.Add(topic)) return;
         _log.Warning("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, reason.Detail);
-        Leave(topic);   // Leave only locally: a TypeScript peer cannot be notified, and continues to send.
+        // Stop syncing the object on this side only. A peer that runs the TypeScript implementation cannot be notified, and continues to send.
+        Leave(topic);
     }
 
     private void Closing()
@@ -242,7 +246,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
                 _connection.Send(frame);
                 break;
             case SessionEffect.AttachmentRequested(var id): _setup.PeerEvents?.RaiseAttachmentRequested(_session.Remote!.KeyId, id); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
+            // Reached only if a new kind of SessionEffect was added without a case in this switch.
+            default: throw new UnreachableException(effect.GetType().Name);
         }
     }
 
@@ -326,12 +331,14 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         left.Credit.Abandon();
     }
 
-    // Moves a joined topic to its new channel, if the channel has changed. The peer is not notified.
+    // If another actor now handles the sync messages of a topic (an object's id), switches this session to that actor. The peer does not notice the switch.
     private void HandOver(string topic)
     {
         if (!_joined.TryGetValue(topic, out var joined)) return;
         if (!_peerTopics!.TryFind(topic, out var current)) return;
-        if (current.IsQuiet != joined.IsQuiet)   // A relay learns only from the first entry that a topic belongs to an attachment.
+        // IsQuiet means that the synced object is an attachment.
+        // The flag can change during a session, because a relay learns an object's kind only when its first entry arrives.
+        if (current.IsQuiet != joined.IsQuiet)
         {
             _joined[topic] = joined with { IsQuiet = current.IsQuiet };
             _setup.Watcher.Tell(current.IsQuiet ? new MeshProtocol.TopicLeft(topic, _peerId) { IsQuiet = true } : CreateTopicJoined(topic), Self);

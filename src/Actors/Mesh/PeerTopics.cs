@@ -7,14 +7,19 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>The topics of this node that one peer may sync: all unrestricted topics, and the restricted topics that admit the peer's key.</summary>
+/// <summary>
+/// The topics (ids of objects) that one peer may sync with this node.
+/// These are all topics without an allow list, and the topics whose allow list contains the peer's key.
+/// </summary>
 internal sealed class PeerTopics : IOpenTopics
 {
     private readonly KeyId _peer;
     private readonly SessionSetup _setup;
     private readonly Dictionary<string, CarriedTopic> _permittedRestricted = new(StringComparer.Ordinal);
     private CarriedTopics _topics = CarriedTopics.None;
-    private ImmutableHashSet<string>? _allowed;   // The allow list of a logged-in user, which replaces the topics' policies. Null for other peers.
+    // If the peer is a user who logged in through the app's web server: the ids of the objects that the app lets this user sync.
+    // This set applies instead of each object's own allow list. Null for other peers.
+    private ImmutableHashSet<string>? _allowed;
 
     public PeerTopics(KeyId peer, SessionSetup setup, CarriedTopics topics)
     {
@@ -35,14 +40,18 @@ internal sealed class PeerTopics : IOpenTopics
         }
     }
 
-    /// <summary>See <see cref="Protocols.Pool.SessionEnd.FirstTopic"/>.</summary>
+    /// <summary>
+    /// The topic (object id) that was requested first from a dialled peer that runs the TypeScript implementation, or null if no topic was
+    /// left to request. It is reported as <see cref="Protocols.Pool.SessionEnd.FirstTopic"/>.
+    /// </summary>
     public string? FirstRequested { get; private set; }
 
     public bool Contains(string topic) => TryFind(topic, out _);
 
     public bool IsQuiet(string topic) => TryFind(topic, out var carried) && carried.IsQuiet;
 
-    // Returns whether the peer may access an attachment. A node without allow lists decides this without reading its store.
+    // Returns whether the peer may access the attachment with the id `topic`.
+    // If no object on this node has an allow list, the answer is yes for an ordinary peer, and the store is not read.
     public bool Shares(string topic, bool isVisited)
     {
         if (_setup.Connection is ILoginConnection login) return login.Shares(ContentHash.Parse(topic), isVisited);
@@ -56,14 +65,16 @@ internal sealed class PeerTopics : IOpenTopics
 
     private bool MayUseRelay => _setup.Relay?.Admits(_peer) == true;
 
-    // A forbidden topic and an unknown topic take the same steps, so that timing does not reveal which topics exist.
+    // Finds a topic (an object's id) that this peer may sync.
+    // The lookup takes the same steps for a forbidden topic as for an unknown one, so the response time does not tell the peer which
+    // objects this node has.
     public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried)
     {
         if (_allowed is null) return _topics.Unrestricted.TryGetValue(topic, out carried) || _permittedRestricted.TryGetValue(topic, out carried);
         return _allowed.Contains(topic) ? _topics.TryFind(topic, out carried) : _topics.Unrestricted.TryGetValue(topic, out carried) && carried.IsQuiet;
     }
 
-    /// <summary>Replaces the allow list of a logged-in user. Returns the topics that were added or removed.</summary>
+    /// <summary>Replaces the set of topics (object ids) that a logged-in user may sync. Returns the topics that were added or removed.</summary>
     public string[] SetAllowList(ImmutableHashSet<string> topics)
     {
         (var before, _allowed) = (_allowed!, topics);

@@ -26,33 +26,44 @@ internal sealed record SessionSetup(
     /// <summary>The address that was dialled, or null for an inbound connection.</summary>
     public PeerAddress? Dialled { get; init; }
 
-    /// <summary>The topics that discovery wants to sync with the peer.</summary>
+    /// <summary>The topics (object ids) for which peer discovery has chosen this peer. The session asks the peer to sync them.</summary>
     public IReadOnlyList<string> Wanted { get; init; } = [];
 
     /// <summary>True if the session asks the peer for all topics, not only for <see cref="Wanted"/>.</summary>
     public bool WantsAll { get; init; }
 
-    /// <summary>See <see cref="DialTarget.DeclinedTopics"/>.</summary>
+    /// <summary>
+    /// The topics (object ids) that a peer running the TypeScript implementation has recently declined.
+    /// Such a peer disconnects if it lacks the first topic requested, so the session starts with another.
+    /// See <see cref="DialTarget.DeclinedTopics"/>.
+    /// </summary>
     public HashSet<string> Declined { get; init; } = [];
 
-    /// <summary>Whether this node supports introductions (peer exchange).</summary>
+    /// <summary>Whether this node supports peer exchange, in which connected peers tell each other the addresses of further peers.</summary>
     public bool TakesIntroductions { get; init; }
 
-    /// <summary>Whether this node supports presence.</summary>
+    /// <summary>Whether this node supports presence: short-lived state that is not stored, such as who is online and where their cursors are.</summary>
     public bool TakesPresence { get; init; }
 
-    /// <summary>Rank of this node's copies of attachments.</summary>
+    /// <summary>
+    /// This node's rank as a holder of attachments. A device that is short of space deletes a file only if a peer of higher rank, such as a
+    /// relay, has a copy.
+    /// </summary>
     public CopyRank Rank { get; init; }
 
-    /// <summary>The topics that use presence when the session starts. Null if the node has never used presence.</summary>
+    /// <summary>
+    /// The ids of the objects that use presence (short-lived state, such as who is online) when the session starts. Null if the node has never used presence.
+    /// </summary>
     public ImmutableHashSet<string>? PresenceTopics { get; init; }
 
     /// <summary>The events to raise when the peer may have new attachments or asks for an attachment.</summary>
     public AttachmentPeerEvents? PeerEvents { get; init; }
 
-    /// <summary>See <see cref="MeshSetup.Journal"/>.</summary>
+    /// <summary>
+    /// The store, which is used to find the objects that refer to an attachment. Null if there is no store. Copied from <see cref="MeshSetup.Journal"/>.
+    /// </summary>
     public IJournal? Journal { get; init; }
 
-    /// <summary>True if the connection runs through a blind relay.</summary>
+    /// <summary>True if the connection runs through a blind relay (a server that only forwards encrypted traffic).</summary>
     public bool IsRelayed { get; init; }
 }

@@ -15,13 +15,16 @@ internal sealed record TopicPolicy(ImmutableHashSet<KeyId>? Keys)
     public bool Admits(KeyId key) => Keys is null || Keys.Contains(key);
 }
 
-/// <summary>A topic that this node syncs.</summary>
+/// <summary>Describes how this node syncs one topic, that is, one object, with its peers.</summary>
 /// <param name="Channel">The actor that handles the topic's messages.</param>
 /// <param name="Policy">The keys that may sync the topic.</param>
-/// <param name="Rank">The topic's position in the order of opening. Peers are asked for topics in that order.</param>
+/// <param name="Rank">The topic's position in the order in which topics were opened. Peers are asked for topics in that order.</param>
 internal sealed record CarriedTopic(IActorRef Channel, TopicPolicy Policy, long Rank = 0)
 {
-    /// <summary>True if the topic belongs to an attachment.</summary>
-    /// <remarks>A quiet topic is open to the peers that may access the file. It is requested only for a transfer, and is hidden from discovery.</remarks>
+    /// <summary>True if the synced object is an attachment (a file).</summary>
+    /// <remarks>
+    /// Any peer that may access the file may sync it.
+    /// Unlike other objects, it is requested only when the file is to be transferred, and it is not announced through peer discovery.
+    /// </remarks>
     public bool IsQuiet { get; init; }
 }

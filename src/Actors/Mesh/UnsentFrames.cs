@@ -2,7 +2,10 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Queue of a session's unsent frames, which records the channel that each frame belongs to.</summary>
+/// <summary>
+/// Queue of a session's unsent frames.
+/// For each frame it records the actor that sent the message, so that this actor can be notified when the frame has gone out.
+/// </summary>
 internal sealed class UnsentFrames
 {
     private readonly Queue<(int FrameBytes, int MessageBytes, IActorRef? Channel)> _frames = new();
@@ -10,7 +13,10 @@ internal sealed class UnsentFrames
 
     public void Add(int frameBytes, int messageBytes, IActorRef? channel) => _frames.Enqueue((frameBytes, messageBytes, channel));
 
-    /// <summary>Records that more bytes were sent. Returns, for each channel, the number of message bytes in the frames that are now complete.</summary>
+    /// <summary>
+    /// Records that the connection has sent more bytes, and removes the frames that are now completely sent.
+    /// Returns the size of the messages in those frames, summed up for each actor that sent them.
+    /// </summary>
     public IReadOnlyDictionary<IActorRef, int> MarkSent(int bytes)
     {
         _sentBytesOfFirstFrame += bytes;

@@ -18,7 +18,8 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
         _changes = changes;
         Receive<ObjectProtocol.Subscribed>(_ =>
         {
-            Context.Watch(Sender);   // A cluster node that crashes sends no refusal, so watch the object's actor.
+            // Watch the object's actor, so that the subscription ends when that actor dies. If its cluster node crashes, no error message would arrive.
+            Context.Watch(Sender);
             if (initialQuery is null) Timers.Cancel(nameof(ReplyTimeout));
             else link.Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(initialQuery)), Self);
         });
@@ -36,7 +37,7 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
         void Complete(Reject why) => changes.TryComplete(link.IsStopping ? NodeClient.StoppedException("") : new HhsException(why));
     }
 
-    // If the channel still has a reader, this actor stops only because the node does.
+    // Ends the app's stream of changes with a "node stopped" error. If the app is still reading, this actor can only be stopping because the whole node is.
     protected override void PostStop() => _changes.TryComplete(NodeClient.StoppedException(""));
 
     private sealed record ReplyTimeout

@@ -2,10 +2,10 @@ using Akka.Dispatch;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Dedicated threads of a dispatcher, which block as soon as there is no work.</summary>
+/// <summary>Executor that runs a dispatcher's work on its own threads. The threads block as soon as there is no work.</summary>
 /// <remarks>
-/// Akka's own threads spin while they wait for more work, hundreds of times per second in an idle node.
-/// The spinning takes processor time from the caller that has just got its reply.
+/// Akka's own threads busy-wait for more work, hundreds of times per second in an idle node.
+/// That takes processor time away from the app's thread, which has just received a reply and wants to continue.
 /// </remarks>
 internal sealed class DedicatedThreads : ExecutorService
 {

@@ -112,7 +112,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         bool usesAkkaPersistence = settings.Journal.Provider == JournalProvider.AkkaPersistence;
         var defaults = usesAkkaPersistence ? AkkaPersistenceSettings.Dispatcher.WithFallback(OwnSystemConfig) : OwnSystemConfig;
         config = config.WithFallback(defaults).WithFallback(HhsSettings.Reference);
-        // Avoid a setup if possible. With a setup, Akka also reads the unused app.config of .NET Framework, which takes a tenth of a second.
+        // Pass no ActorSystemSetup unless one is needed.
+        // With a setup, Akka also reads the unused app.config of .NET Framework, which delays the start by a tenth of a second.
         var system = setup == ActorSystemSetup.Empty
             ? ActorSystem.Create("hhs", config)
             : ActorSystem.Create("hhs", setup.And(BootstrapSetup.Create().WithConfig(config)));
@@ -203,14 +204,16 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             (Journal as IServerStore)?.Outage.EndWaits();
         }).ConfigureAwait(false);
         await LastAttachmentWork.ConfigureAwait(false);   // Finish the queued attachment work, because the store is closed next.
-        // A system that is in a cluster leaves it first, while the node still runs and can hand over its objects. The node's actors stop with the system.
+        // If the node owns the actor system, terminate the system instead of stopping the node first.
+        // The system then leaves its cluster, if it has one, while the node can still hand its objects over to other nodes.
+        // The node's actors stop with the system.
         await (_ownsSystem ? _client.System.Terminate() : _client.StopNodeAsync()).ConfigureAwait(false);
     }
 
     /// <summary>Throws <see cref="ObjectDisposedException"/> if the node has stopped.</summary>
     internal void ThrowIfStopped() => _client.ThrowIfStopped();
 
-    /// <summary>Completes all streams of changes. The node keeps running.</summary>
+    /// <summary>Ends every stream through which the app observes an object's changes. The node keeps running.</summary>
     internal void EndChanges() => _client.EndChanges();
 
     /// <summary>Lets the node stop without waiting for calls in progress. In a cluster, such a call may have been lost and never complete.</summary>
@@ -242,10 +245,15 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>Manages your devices and your recovery phrase.</summary>
     public UserDevices Devices => field ??= new(this, PrivateIndex, ThrowIfStopped);
 
-    /// <summary>Names the members of private objects, and undoes their changes.</summary>
+    /// <summary>
+    /// Manages the members (users) of end-to-end encrypted objects. It gives members names, and undoes a member's changes after a removal or a theft.
+    /// </summary>
     public PrivateMembers Members => field ??= new(this, _client, ThrowIfStopped);
 
-    /// <summary>Manages local names, joined invitations and background work. Borrowed references to the node share this instance.</summary>
+    /// <summary>
+    /// Manages the local names of objects, the invitations that were accepted, and background work.
+    /// Copies of this node made by <c>Borrow</c> use the same instance.
+    /// </summary>
     internal Device Device { get; }
 
     /// <summary>Whether this node belongs to a cluster, whose nodes share one store.</summary>
@@ -262,8 +270,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     public ActorInfo? Actors(string path = "", int most = 20) =>
         ActorTree.Read(ArgumentChecks.NotNull(path).StartsWith('/') ? ((ExtendedActorSystem)System).Provider.RootGuardian : _client.Node, path, most);
 
-    // Collections of the app's own types, by their local names.
-    // The overloads with isPrivate have a lower priority, so that MapAsync<T>(name, default) still binds to the overload without it.
+    // The following methods open collections of the app's own types by name. The overloads with `isPrivate` have a lower priority.
+    // Otherwise the call MapAsync<T>(name, default) could bind `default` to `isPrivate`.
 
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     public Task<IReplicatedMap<T>> MapAsync<T>(
@@ -286,7 +294,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         where T : notnull
     {
         var map = new ReplicatedMap<T>(name, Device, new(type), isPrivate);
-        // The first query loads the object from disk. Run a query now, so that opening bears that delay and the app's first call does not.
+        // The first query loads the object from disk, which is slow. Run a dummy query now, so that the app's first real query is fast.
         await CollectionObject.OrDefaultAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
         return map;
     }
@@ -343,7 +351,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     // Objects of each built-in type, by their local names. Source: docs/types/README.md.
 
-    /// <summary>Returns a random seed. An object that is created with it gets a unique id that cannot be guessed.</summary>
+    /// <summary>Returns a random string to pass as the seed when you create an object. The object then gets a unique id that cannot be guessed.</summary>
     public static string NewSeed() => SystemRandom.NewSeed();
 
     /// <summary>Opens the shared text with the given local name, or creates it if the name is new.</summary>
@@ -417,8 +425,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             Device, name, seed => SetPayloads.Create(ApplyOptions(new() { Seed = seed, Authority = authority }, options), false), isPrivate, null, cancel);
 
     /// <summary>
-    /// Opens or creates the space with the given local name.
-    /// You are the creator of a new space, and <paramref name="options"/> changes its defaults.
+    /// Opens or creates the space (a group of objects that transactions can change together) with the given local name.
+    /// A new space has you as its creator, and <paramref name="options"/> changes its default settings.
     /// </summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<SpaceHandle> SpaceAsync(
@@ -544,20 +552,25 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         async Task<ObjectHandle> JoinedAsync() => await Device.JoinAsMemberAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Finds the peers that an invitation can name instead of this node.</summary>
+    /// <summary>Finds other peers that hold an object. An invitation lists their addresses if this node cannot be dialled.</summary>
     internal InvitationPeers InvitationPeerFinder => new(_client, _settings.Peers);
 
     /// <summary>
-    /// Maintains the keys of passivated private objects, and closes ended invitations. Borrowed references to the node share this instance.
+    /// Background task that maintains the encryption keys of private objects while they are passivated, and closes invitations that have
+    /// ended. Copies of this node made by <c>Borrow</c> use the same instance.
     /// </summary>
     internal KeyMaintenance KeyUpkeep => Device.Maintenance;
 
-    /// <summary>Keeps the index of your private objects complete.</summary>
+    /// <summary>
+    /// Background task that keeps the user's list of private (end-to-end encrypted) objects up to date. The user's devices share that list.
+    /// </summary>
     internal PrivateIndexSync PrivateIndex => Device.PrivateIndex;
 
-    /// <summary>Waits briefly until a connected peer has the local changes of the home object. A command calls this before it exits.</summary>
-    /// <remarks>The home object is the private object in which a user's devices share the index of their private objects.</remarks>
-    /// <param name="ids">Further objects to wait for.</param>
+    /// <summary>Waits briefly until a connected peer has received this node's changes to the given objects and to the user's home object.</summary>
+    /// <remarks>
+    /// The home object is the encrypted list of a user's devices and private objects. A command-line command calls this method before it exits.
+    /// </remarks>
+    /// <param name="ids">The objects to wait for, in addition to the home object.</param>
     internal async Task FlushToPeersAsync(IReadOnlyList<ContentHash> ids)
     {
         await PrivateIndex.UpdateAsync().ConfigureAwait(false);
@@ -575,7 +588,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     }
 
     /// <summary>
-    /// Runs the pending upkeep of the home object and of invitations now. A command calls this before it exits; a running node does it by itself.
+    /// Runs the pending maintenance of invitations and of the home object (the user's private list of devices and objects).
+    /// A running node does this in the background. A short-lived command-line command calls this method before it exits.
     /// </summary>
     internal async Task RunUpkeepAsync()
     {
@@ -613,10 +627,15 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal IReadOnlyList<Uri> InvitationAddresses =>
         DialableAddresses.ForInvitation(Listening, _settings.Announce, _settings.Tls, [.. Doors.Select(door => door.Endpoint)]);
 
-    /// <summary>Whether the settings give an explicit address for others to dial. The machine's own address may be unreachable, as in a container.</summary>
+    /// <summary>
+    /// Whether the settings give an explicit address for peers to dial.
+    /// Without one, the node can only offer the machine's own IP address, which may be unreachable from outside, as in a container.
+    /// </summary>
     internal bool HasExplicitAddress => AnnouncedAddresses.Of(_settings.Announce, Listening, Doors).Count > 0;
 
-    /// <summary>Waits up to three seconds until the dialled peers have introduced the other members (peer exchange).</summary>
+    /// <summary>
+    /// Waits up to three seconds for the peers that this node has dialled to send the addresses of further peers that sync the same objects (peer exchange).
+    /// </summary>
     internal Task WhenIntroducedAsync(CancellationToken cancel) =>
         _client.AskAsync<Status.Success>(new PeerExchangeActor.WaitForIntroductions(), cancel: cancel);
 
@@ -633,7 +652,9 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     internal Task<LocalDiscoveryActor.NearbyNodes> LanPeersAsync(CancellationToken cancel = default) =>
         _client.AskAsync<LocalDiscoveryActor.NearbyNodes>(new LocalDiscoveryActor.GetNearbyNodes(), cancel: cancel);
 
-    /// <summary>Returns the blind relays through which this node cannot be reached at the moment, each with the reason.</summary>
+    /// <summary>
+    /// Returns the configured blind relays (servers that forward encrypted connections to this node) that do not work at the moment, each with the reason.
+    /// </summary>
     internal Task<BlindRelayStatus[]> BlindRelayErrorsAsync(CancellationToken cancel = default) =>
         _client.AskAsync<BlindRelayStatus[]>(new NodeProtocol.GetBlindRelayErrors(), cancel: cancel);
 
@@ -644,7 +665,10 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         _client.Node.Tell(new LocalDiscoveryActor.Seek(id, keys, startDiscovery));
     }
 
-    /// <summary>Returns the objects that this node hosts as a relay, and the keys that it refused for lack of capacity.</summary>
+    /// <summary>
+    /// Returns the objects that this node stores for peers in its role as a relay.
+    /// The result also lists the keys of the peers that it refused because it was full.
+    /// </summary>
     internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
         _client.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
 
@@ -667,10 +691,13 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>Transfers attachments to and from the node's peers.</summary>
     internal IAttachmentPeers AttachmentPeers => field ??= new NodeTransfers(_client, _ready.Joins, _settings.Singletons);
 
-    /// <summary>Fetches, offers and deletes attachments in the background. Borrowed references to the node share this instance.</summary>
+    /// <summary>
+    /// Background task that downloads attachments, offers them to peers, and deletes them. Copies of this node made by <c>Borrow</c> use the same instance.
+    /// </summary>
     internal AttachmentManager Kept => Device.Attachments;
 
-    // All nodes of a cluster share one store, so they must have the same rank, whether or not each of them listens.
+    // Returns the node's rank as a holder of attachments. A full device deletes a file only if a peer of higher rank has a copy.
+    // A cluster node counts as listening even if it does not listen, because all nodes of a cluster share one store and so need the same rank.
     internal static CopyRank RankOf(HhsSettings settings)
     {
         if (settings.Relay.Enabled) return CopyRank.Relay;
@@ -727,7 +754,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         return await _client.AskAsync<StateClaim>(new NodeProtocol.SignSnapshot(head), cancel: cancel).ConfigureAwait(false);
     }
 
-    // Login: for an app whose own web server accepts the connections of logged-in users.
+    // The following members serve an app whose own web server accepts the connections of logged-in users, and passes them to this node.
 
     internal ConnectionLimits Limits => _settings.Transport;
 
@@ -741,7 +768,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             System.ActorSelection(_client.Node.Path.ToStringWithAddress(other)).Tell(change);
     }
 
-    // The services that Device needs from the node
+    // The following members implement the interfaces through which the Device class uses this node.
 
     string IPersonHost.DeviceName => Environment.MachineName;
 
@@ -775,26 +802,30 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         }
     }
 
-    // A node forgets its peers on restart, so it also dials the inviters of earlier invitations.
+    // Connects to the peers named in an invitation.
+    // `isNew` is ignored: a node forgets its peers on restart, so it must also dial them for an invitation that it accepted earlier.
     void IDeviceHost.DialInviters(ObjectInvitation invitation, bool isNew) => ((IPersonHost)this).Dial(invitation);
 
     void IDeviceHost.ThrowIfStopped() => ThrowIfStopped();
 
-    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Task.Run(work, cancel);   // A call to the store can block.
+    // Runs the work on a pool thread, because a call to the store can block.
+    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Task.Run(work, cancel);
 
     async Task<ObjectHandle> IDeviceHost.CreateAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
     {
-        // A private object's id does not follow from its name, so two cluster nodes that are asked at once would create two objects.
+        // Refuse to create an encrypted object on demand in a cluster.
+        // Its id cannot be derived from its name, so two nodes that got the same request at once would create two different objects.
         if (isPrivate && IsShared)
             throw HhsException.Invalid(
                 $"'{name}' does not exist, and a cluster cannot create a private object on demand: create it once with 'hhs create ... {name} --private'");
-        // In a cluster, derive the seed from the name, so that two nodes that are asked at once create the same object.
+        // The seed determines the new object's id. In a cluster, derive the seed from the name, so that two nodes that get the same request
+        // at once create the same object.
         string seed = IsShared
             ? (await _client.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text
             : NewSeed();
         var request = new ObjectsProtocol.Create(create(seed)) { Rules = rules, IsPrivate = isPrivate };
-        // Do not cancel from here on, or the object could be created without getting its name.
+        // Ignore cancellation here. A cancelled call could still create the object, but the caller would not get to store its name.
         return await CreateAsync(request, CancellationToken.None).ConfigureAwait(false);
     }
 
@@ -825,11 +856,12 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         _client.Node.Tell(new RelayProtocol.Drop(id));
         await _client.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id)).ConfigureAwait(false);
         _client.Node.Tell(new PeerExchangeActor.Forget(id));
-        // Remove the allow list last, because it must apply until the object is deleted.
+        // Allowing everyone removes the object's allow list. Do this last, because the list must keep other peers out until the object is deleted.
         await Peers.OfferToAsync(id, new Audience.Everyone()).ConfigureAwait(false);
     }
 
-    // Expected failures are logged as information only, because a revoked device gets the same refusal again and again.
+    // Logs expected failures at Info level, and all others as errors.
+    // Expected failures can repeat endlessly: a revoked device, for example, gets the same refusal at every attempt.
     void IDeviceHost.LogFailure(string what, Exception failure)
     {
         if (failure is HhsException or JournalException or ObjectDisposedException) System.Log.Info("{0}: {1}", what, failure.Message);

@@ -23,8 +23,8 @@ internal sealed class InvitationPeers(NodeClient client, IReadOnlyList<PeerAddre
     }
 
     /// <summary>
-    /// Waits until another peer named in an invitation has all entries of the object.
-    /// An invited user can only join through a log that contains the entry which created the invitation.
+    /// Waits until another peer named in the invitation has all entries of the object.
+    /// Creating the invitation added an entry to the object's log, and the invited user can join only through a peer that has this entry.
     /// </summary>
     public Task DeliverAsync(string invitation, CancellationToken cancel)
     {
@@ -33,7 +33,9 @@ internal sealed class InvitationPeers(NodeClient client, IReadOnlyList<PeerAddre
         return WaitForFullCopyAsync(read.Object, [.. others], client.FetchTimeout, cancel);
     }
 
-    // A peer never catches up with an object that is written continuously. So after the timeout it is enough that the peer syncs the object.
+    // Waits until one of the given peers has all entries of the object, or until the timeout.
+    // Then returns the peers that sync the object, even if they are behind, because no peer ever catches up with an object that is written
+    // continuously.
     private async Task<PeerAddress[]> WaitForFullCopyAsync(ContentHash id, PeerAddress[] candidates, TimeSpan timeout, CancellationToken cancel)
     {
         if (candidates.Length == 0) return [];
@@ -43,7 +45,8 @@ internal sealed class InvitationPeers(NodeClient client, IReadOnlyList<PeerAddre
             client.System.Log.Warning("No peer has all of object {0} yet: an invitation works when this node has synced", id);
         var progress = await Task.WhenAll(candidates.Select(peer => handle.ProgressWithAsync([peer.KeyId], cancel))).ConfigureAwait(false);
         var holders = candidates.Zip(progress).Where(pair => pair.Second.Peers > 0).OrderBy(pair => pair.Second.Untaken).Select(pair => pair.First);
-        return [.. holders.Take(InvitationCodec.PeersMax - 1)];   // Leave one place in the invitation for this node's key.
+        // An invitation can list only PeersMax peers, and this node itself takes one of those places.
+        return [.. holders.Take(InvitationCodec.PeersMax - 1)];
     }
 
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(2);

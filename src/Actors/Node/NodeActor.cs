@@ -64,7 +64,8 @@ namespace Hhs.Actors.Node;
     private bool _isReadingBlocked, _mustReadAgain;
     private IJournal? _journal;
     private IDisposable? _folderLock;
-    private string? _appStorePath;   // The store's path, if this node has registered as an app that holds the store's lock.
+    // The store's path, if this node has noted beside the store's lock that an app is using the store. The note is reset when the node stops. Null otherwise.
+    private string? _appStorePath;
     private SecretKey _identity = null!;
     private IActorRef _mesh = ActorRefs.Nobody;
     private IActorRef _objects = ActorRefs.Nobody;
@@ -75,7 +76,8 @@ namespace Hhs.Actors.Node;
     private IActorRef _awaited = ActorRefs.Nobody;
     private IActorRef _lanDiscovery = ActorRefs.Nobody;
     private IActorRef _peerExchange = ActorRefs.Nobody;
-    private IActorRef _announced = ActorRefs.Nobody;   // Only in a cluster, where one node announces the addresses of all nodes to trackers.
+    // The actor that passes this node's addresses to the one cluster node that announces all addresses to trackers. Nobody outside a cluster.
+    private IActorRef _announced = ActorRefs.Nobody;
     private string? _storeFailure;
     private readonly Dictionary<string, ITransport> _transports = new(StringComparer.Ordinal);
     private readonly Dictionary<TrackerAddress, IActorRef> _trackers = [];
@@ -159,7 +161,7 @@ namespace Hhs.Actors.Node;
     private void StartMesh(IJournal journal)
     {
         bool acceptsConnections = _settings.Listen.Count > 0 || _settings.Lan;
-        // Inbound connections could use up all file descriptors, and .NET ends a process that cannot open another file.
+        // Limit inbound connections by the number of available file descriptors. If connections used up all descriptors, .NET would terminate the process.
         var limits = !acceptsConnections ? _settings.Transport : FileDescriptorLimit.CapConnections(_settings.Transport, Warn);
         var blindRelay = StartBlindRelay(limits);
         ITransport[] transports =
@@ -177,13 +179,15 @@ namespace Hhs.Actors.Node;
             Journal = journal,
             Rank = HhsNode.RankOf(_settings),
             TakesIntroductions = UsesPeerExchange,
-            TakesPresence = !_settings.Singletons.IsShared,   // The nodes of a cluster do not share presence with each other.
+            // Presence (short-lived state, such as who is online) is off in a cluster, because the nodes do not pass it to each other.
+            TakesPresence = !_settings.Singletons.IsShared,
         }), "mesh");
         _discovery = Context.ActorOf(DiscoveryActor.Props(_settings.Discovery, _identity.KeyId, _mesh, [.. _transports.Keys]), "discovery");
         // Subscribe the discovery actor now, before any peer is dialled. If it subscribed itself later, it could miss the first connections.
         _mesh.Tell(new MeshProtocol.Watch(), _discovery);
         ApplyBlocked(LoadBlocked(journal));
-        // The mesh must have the allow lists before the first object is offered to a peer.
+        // Send the objects' allow lists to the mesh (the connection manager) before any object starts to sync.
+        // Otherwise a peer that is not on a list could get the object.
         foreach (object policy in AudiencesActor.InitialPolicies(journal, _log)) _mesh.Tell(policy);
         _allowLists = Context.ActorOf(AudiencesActor.Props(journal, _mesh), "audiences");
     }
@@ -211,7 +215,8 @@ namespace Hhs.Actors.Node;
     // Stores and listeners call this method on their own threads, so it must not use Context.
     private void Warn(string message) => _log.Warning("{0}", message);
 
-    // Call this before the registry lists the objects, so that entries written in between count as new.
+    // If a command-line process is using the same store, starts an actor that waits for it to exit and then opens the objects that it
+    // changed. Call this before the node lists its objects at start-up, so that no write of that process is missed.
     private void WatchCommand(IJournal journal)
     {
         if (_settings is not { IsOffline: false, Journal.IsShared: true, DataDirectory: { } directory }) return;
@@ -219,7 +224,8 @@ namespace Hhs.Actors.Node;
         Context.ActorOf(RunningCommandActor.Props(journal, directory, journal.Objects), "command");
     }
 
-    // Peer exchange is off in a cluster: its nodes act as one peer at a configured address, and each node knows only its own connections.
+    // Whether this node tells peers about each other's addresses (peer exchange).
+    // This is off in a cluster, because the cluster appears as one peer at a configured address, while each node knows only its own connections.
     private bool UsesPeerExchange => _settings.Introduce && !_settings.IsOffline && !_settings.Singletons.IsShared;
 
     private void StartPeerExchange(IJournal journal)
@@ -234,7 +240,9 @@ namespace Hhs.Actors.Node;
         else if (!_settings.Introduce) new StoredPeers(journal).Clear();
     }
 
-    // A cluster cannot be a blind relay, because a node does not know which peers wait for connections at the other nodes.
+    // Starts the blind relay, which forwards encrypted connections to peers that stay connected to it.
+    // Returns null if the node is no relay or is in a cluster.
+    // A cluster node could not forward to the peers that are connected to the other nodes, because it does not know them.
     private Func<WebSocketRequest, Task?>? StartBlindRelay(ConnectionLimits limits)
     {
         var relay = _settings.Relay;
@@ -247,7 +255,7 @@ namespace Hhs.Actors.Node;
 
     private void RegisterAtBlindRelay(PeerAddress relay, IJournal journal)
     {
-        // A relay with the address 0.0.0.0 runs on this machine, and callers need an address that they can dial.
+        // A relay that is configured as 0.0.0.0 runs on this machine. Other peers cannot dial 0.0.0.0, so replace it with a real address of this machine.
         var forCallers = relay with { Endpoint = DialableAddresses.Of(relay.Endpoint, [], _settings.Tls)[0] };
         _blindRelayAddresses.Add(BlindRelaySecrets.AddressOf(_identity.KeyId, forCallers, journal));
         if (_settings.IsOffline) return;
@@ -271,7 +279,8 @@ namespace Hhs.Actors.Node;
         ? IdentityFile.LoadOrCreate(file, _settings.IdentityPassphrase, Warn)
         : SecretKey.Generate(SystemRandom.Instance);
 
-    // Reads on a store thread, so that a database outage does not block this actor. Only one read runs at a time, because each occupies a thread.
+    // Reloads the list of blocked peers. The read runs on a background thread, so that a database outage does not block this actor.
+    // Only one read runs at a time, because each occupies a thread.
     private void ReadBlocked()
     {
         _mustReadAgain = _isReadingBlocked;
@@ -285,7 +294,8 @@ namespace Hhs.Actors.Node;
     private void OnBlockedRead(BlockedRead read)
     {
         _isReadingBlocked = false;
-        // Reload the allow lists only after a successful read. During an outage, such requests would pile up in that actor's mailbox.
+        // The store has just answered, so have the allow lists reloaded too.
+        // If they were requested regardless, the requests would pile up in the mailbox of the _allowLists actor during a database outage.
         _allowLists.Tell(SharedSettings.Reload.Instance);
         bool isStale = read.Changes != _blockedChanges;   // A peer was blocked or unblocked on this node during the read.
         if (!isStale) ApplyBlocked(read.Stored);
@@ -344,7 +354,8 @@ namespace Hhs.Actors.Node;
         _discovery.Tell(new DiscoveryProtocol.AddSource(client, TrackerPriority));
     }
 
-    // Local network discovery is off in a cluster, because its nodes act as one peer that is not on a single machine's network.
+    // Starts peer discovery on the local network, unless it is disabled.
+    // It is always off in a cluster, because a cluster appears as one peer, and that peer does not belong to one machine's local network.
     private void StartLanDiscovery(TimeSpan answerAfter)
     {
         if (!_lanDiscovery.IsNobody()) return;
@@ -363,7 +374,8 @@ namespace Hhs.Actors.Node;
 
     private IReadOnlyList<string> Addresses => AnnouncedAddresses.Of(_settings.Announce, _listening, _blindRelayAddresses);
 
-    // The announcer calls the returned function on its own thread, so the function must not use this actor's mutable state.
+    // Returns a function that builds the settings for a tracker's client.
+    // In a cluster, another actor calls the function on its own thread, so the function must not use this actor's mutable state.
     private Func<TrackerAddress, TrackerClientSetup> TrackerSetupFactory()
     {
         var (handshake, transports, journal) = (Handshake, _transports, OutageTolerantJournal.Of(_journal!));
@@ -389,7 +401,7 @@ namespace Hhs.Actors.Node;
         Receive<MeshActor.Accepted>(_mesh.Forward);
         Receive<UserChanged>(Context.System.EventStream.Publish);
         Receive<NodeProtocol.SignSnapshot>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
-        // The node computes its readiness itself, so that the health check of any host app is as accurate as that of 'hhs serve'.
+        // The readiness check lives here, and not in the command-line tool. So an app that embeds the node gets the same health check as 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>
         {
             string? storeError = _storeFailure ?? (_journal as IMonitoredJournal)?.OutageReason;
@@ -439,14 +451,16 @@ namespace Hhs.Actors.Node;
         Receive<SharedSettings.Reload>(_ =>
         {
             ReadBlocked();
-            // In a cluster this message is periodic, and does not mean that a command has ended.
+            // Outside a cluster, Reload means that a command-line process has finished using the store, and may have written attachments.
+            // In a cluster, Reload arrives periodically and has no such meaning.
             if (!_settings.Singletons.IsShared) _attachmentEvents.CommandEnded();
         });
         Receive<BlockedRead>(OnBlockedRead);
         Receive<BlockedReadFailed>(failed =>
         {
             _isReadingBlocked = false;
-            _log.Warning("The list of blocked peers could not be read: {0}", failed.Cause.Message);   // The next request reads the list again.
+            // No retry is needed here, because the next Reload message reads the list again.
+            _log.Warning("The list of blocked peers could not be read: {0}", failed.Cause.Message);
         });
         Receive<MeshProtocol.GetPeers>(_mesh.Forward);
         Receive<DiscoveryProtocol.AddSource>(_discovery.Forward);
@@ -472,7 +486,8 @@ namespace Hhs.Actors.Node;
         });
         Receive<ObjectsProtocol.DropPart>(_objects.Forward);
         Receive<ObjectsProtocol.GetParts>(_objects.Forward);
-        // Calls to objects pass through this mailbox, and not straight to the registry, so that a write cannot overtake an earlier Block, Open or Drop.
+        // Calls to objects go through this actor's mailbox, like Block, Open and Drop do.
+        // If they went straight to the _objects actor, a write could overtake one of those requests that was sent earlier.
         Receive<ObjectsProtocol.ToObject>(_objects.Forward);
         Receive<AwaitedActor.Await>(_awaited.Forward);
         Receive<AwaitedActor.Forget>(_awaited.Forward);
@@ -480,7 +495,9 @@ namespace Hhs.Actors.Node;
         Receive<VisitProtocol.IToMesh>(_mesh.Forward);
     }
 
-    /// <summary>Derives the seed for a named object from the node's key: see <see cref="NodeProtocol.Seed"/>.</summary>
+    /// <summary>
+    /// Derives the seed (the string that makes an object's id unique) from the node's key and the object's name. See <see cref="NodeProtocol.Seed"/>.
+    /// </summary>
     internal static string SeedOf(SecretKey identity, string name) =>
         Convert.ToBase64String(SHA256.HashData(identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {name}"))));
 
@@ -491,7 +508,7 @@ namespace Hhs.Actors.Node;
         Stash.UnstashAll();
     }
 
-    // The children have stopped by now, so all writes that the journal actor accepted are in the store.
+    // Closes the store. Akka has stopped all child actors by now, so every write that the journal actor accepted is already stored.
     /// <inheritdoc/>
     protected override void PostStop()
     {
@@ -500,14 +517,15 @@ namespace Hhs.Actors.Node;
         _folderLock?.Dispose();
     }
 
-    // The journal actor and the registry restart after a failure, because they can rebuild their state from the store.
-    // All other children resume, because their state (topics, peers, addresses) came in messages that would not be sent again.
+    // After a failure, the journal actor and the objects actor are restarted, because they can rebuild their state from the store.
+    // All other children resume with their state. They learned it (synced objects, peers, addresses) from messages that nobody would send again.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
         _log.Error(failure, "{0} failed", Sender.Path);
-        if (failure is ActorInitializationException) return Directive.Stop;   // A restart would fail in the same way, in an endless loop.
-        // The store is unavailable, so a restart could not read from it.
+        // The child failed while starting. Stop it, because a restart would fail in the same way, in an endless loop.
+        if (failure is ActorInitializationException) return Directive.Stop;
+        // The store is temporarily unavailable. Let the child resume, because a restarted child would have to read its state from the store.
         if (failure is JournalException { IsTransient: true }) return Directive.Resume;
         return Sender.Equals(_journalActor) || Sender.Equals(_objects) ? Directive.Restart : Directive.Resume;
     });
@@ -522,7 +540,10 @@ namespace Hhs.Actors.Node;
 /// <summary>Messages to and from the node's actor. It also accepts <see cref="ObjectsProtocol"/> and the public part of <see cref="MeshProtocol"/>.</summary>
 public static class NodeProtocol
 {
-    /// <summary>Asks for the blind relays through which this node cannot be reached now. The reply is an array of <see cref="BlindRelayStatus"/>.</summary>
+    /// <summary>
+    /// Asks which configured blind relays (servers that forward encrypted connections to this node) do not work at the moment.
+    /// The reply is an array of <see cref="BlindRelayStatus"/>.
+    /// </summary>
     internal sealed record GetBlindRelayErrors;
 
     /// <summary>Waits for the node to start. The reply is <see cref="Ready"/> when the node listens, or a <see cref="Status.Failure"/>.</summary>
@@ -532,10 +553,15 @@ public static class NodeProtocol
         public static readonly GetReady Instance = new();
     }
 
-    /// <summary>Asks for the seed of the object with a local name. The reply is <see cref="Seed"/>.</summary>
+    /// <summary>
+    /// Asks for the seed (the string that makes an object's id unique) with which to create the object of the given name. The reply is <see cref="Seed"/>.
+    /// </summary>
     internal sealed record GetSeed(string Name);
 
-    /// <summary>The seed for a named object. All nodes with the same identity derive the same seed, and it cannot be guessed without their key.</summary>
+    /// <summary>
+    /// The seed (the string that makes an object's id unique) for creating an object of a given name.
+    /// All nodes with the same identity key derive the same seed, and nobody can guess it without that key.
+    /// </summary>
     internal sealed record Seed(string Text);
 
     /// <summary>Asks the node to sign a snapshot of an object's state. The reply is a <see cref="StateClaim"/>.</summary>
@@ -563,10 +589,10 @@ public static class NodeProtocol
         /// <summary>The node's signing key, for handles in the same process.</summary>
         internal SecretKey Identity { get; init; } = null!;
 
-        /// <summary>The addresses at blind relays through which peers can reach the node.</summary>
+        /// <summary>The addresses through which peers can reach the node at blind relays (servers that only forward encrypted connections).</summary>
         internal IReadOnlyList<PeerAddress> BlindRelayAddresses { get; init; } = [];
 
-        /// <summary>Raises events when peers join that may have attachments.</summary>
+        /// <summary>Raises an event when a peer connects or starts to sync an object, because that peer may have attachments that this node lacks.</summary>
         internal AttachmentPeerEvents Joins { get; init; } = null!;
 
         /// <summary>Forwards attachment events from the node's actors to the attachment manager.</summary>

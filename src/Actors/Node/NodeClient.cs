@@ -27,7 +27,8 @@ internal sealed class NodeClient : IObjectHost
     public NodeClient(ActorSystem system, IActorRef node, TimeSpan fetchTimeout)
     {
         (System, Node, FetchTimeout) = (system, node, fetchTimeout);
-        // Watch from a pool thread, because Akka resumes on the caller's thread, and an app's UI thread may be blocked waiting for the node to stop.
+        // Start WatchAsync on a pool thread, because it continues on the thread that called it.
+        // On an app's UI thread that could deadlock, as that thread may be blocked waiting for the node to stop.
         _terminated = Task.WhenAny(system.WhenTerminated, Task.Run(() => node.WatchAsync()));
         _terminated.ContinueWith(_ => _stopped.Cancel(), TaskScheduler.Default);
     }
@@ -56,7 +57,9 @@ internal sealed class NodeClient : IObjectHost
     /// <summary>True if callers no longer wait for replies, so that the node can stop without finishing their calls.</summary>
     public bool AreCallsAbandoned { get; set; }
 
-    /// <summary>The node's public API, or null until the node runs. Only a running node knows its addresses and can create invitations.</summary>
+    /// <summary>
+    /// The node's public API, or null until the node has started. Handles use it to create invitations, which need the addresses of the running node.
+    /// </summary>
     public HhsNode? Facade { get; set; }
 
     /// <summary>Whether the node or its actor system is stopping or has stopped.</summary>
@@ -78,7 +81,9 @@ internal sealed class NodeClient : IObjectHost
     {
         if (AreCallsAbandoned || Volatile.Read(ref _pendingCalls) == 0) return;
         long started = Stopwatch.GetTimestamp();
-        int idlePolls = 0;   // Require several idle polls in a row, because one call can send several requests, and other calls can be queued behind it.
+        // Stop only after several polls in a row have found no pending request.
+        // A single such poll may just fall between two requests of one call, or between two queued calls.
+        int idlePolls = 0;
         while (idlePolls < IdlePollsMin && Stopwatch.GetElapsedTime(started) < FinishTimeout)
         {
             await Task.Delay(PollInterval, CancellationToken.None).ConfigureAwait(false);
@@ -89,7 +94,8 @@ internal sealed class NodeClient : IObjectHost
     /// <summary>Makes the shutdown of the app's actor system wait for pending calls, as <see cref="WaitForPendingCallsAsync"/> does.</summary>
     public void FinishBeforeSystemEnds()
     {
-        var link = new WeakReference<NodeClient>(this);   // The system keeps the shutdown task forever, and must not keep a stopped node alive with it.
+        // Use a weak reference, because the actor system never removes a shutdown task. A strong reference would keep a stopped node in memory.
+        var link = new WeakReference<NodeClient>(this);
         CoordinatedShutdown.Get(System).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "hhs-finish", async () =>
         {
             if (link.TryGetTarget(out var running)) await running.WaitForPendingCallsAsync().ConfigureAwait(false);
@@ -97,7 +103,10 @@ internal sealed class NodeClient : IObjectHost
         });
     }
 
-    /// <summary>Completes the change streams of all objects. A web server needs this to stop, because it waits for pages that still listen.</summary>
+    /// <summary>
+    /// Ends the change streams of all objects. A web server calls this when it shuts down.
+    /// Otherwise it would keep waiting for the requests that stream changes to browsers.
+    /// </summary>
     public void EndChanges() => _changesEnded.Cancel();
 
     // Every request has a timeout, because a stopped node or a permanently failed object never replies.
@@ -110,19 +119,23 @@ internal sealed class NodeClient : IObjectHost
     private async Task<T> SendAsync<T>(object message, TimeSpan? timeLimit, CancellationToken cancel)
     {
         ThrowIfStopped();
-        cancel.ThrowIfCancellationRequested();   // Akka's Ask would send the message even with a cancelled token.
+        // Check the token first, because Akka's Ask sends the message even if the token is already cancelled.
+        cancel.ThrowIfCancellationRequested();
         using var linked = cancel.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(cancel, _stopped.Token) : null;
-        // A call with its own timeout waits for peers. It is not counted, because shutdown must not wait for it.
+        // At shutdown, the node waits for the calls counted in _pendingCalls.
+        // A call with its own time limit is waiting for other peers, which can take long, so it is not counted.
         int counted = timeLimit is null ? 1 : 0;
         Interlocked.Add(ref _pendingCalls, counted);
         try
         {
             var timeout = timeLimit ?? ReplyTimeout;
-            // The request carries its deadline, and the object skips expired requests. Otherwise retries would pile up, and a slow node would never catch up.
+            // Attach the deadline to the request, so that the object can skip it once the caller has given up.
+            // Otherwise a slow node would work through expired requests and their retries, and never catch up.
             object request = message is ObjectsProtocol.ToObject to ? to with { Message = ObjectProtocol.Awaited.For(to.Message, timeout) } : message;
             return Expect<T>(message, await AskWithRetryAsync(request, timeout, linked?.Token ?? _stopped.Token).ConfigureAwait(false));
         }
-        // The object only knows that this device is not a member. The pending invitation knows why the device has not been admitted.
+        // If an encrypted object refuses access, it can only say that this device is not a member.
+        // If the cause is a failed invitation, throw that more helpful error instead.
         catch (HhsException refused) when (message is ObjectsProtocol.ToObject to && Facade?.Device.Entrance.Explain(refused, to.Id) is { } explained)
         {
             throw explained;
@@ -200,7 +213,8 @@ internal sealed class NodeClient : IObjectHost
 
     public IOwnNotes Notes => Facade!.KeyUpkeep.Notes;
 
-    public TimeProvider Time => TimeProvider.System;   // The clock in the settings only supplies dates. The actors' timers use real time.
+    // This is always the system clock, because the actors' timers use real time. The replaceable clock in HhsSettings only supplies dates.
+    public TimeProvider Time => TimeProvider.System;
 
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Facade!.Device.InviteAsync(id, link, cancel);
 
@@ -215,10 +229,12 @@ internal sealed class NodeClient : IObjectHost
         ThrowIfStopped();
         var changes = Channel.CreateUnbounded<object>();
         using var end = _changesEnded.Token.Register(() => changes.Writer.TryComplete());
-        // A subscriber that is created while the node stops may never run, or never get a reply from its object.
+        // End the stream with an error when the node stops.
+        // The subscriber actor cannot be relied on for that: if it is created during shutdown, it may never run or never get a reply.
         using var stop = _stopped.Token.Register(() => changes.Writer.TryComplete(StoppedException("")));
         var subscriber = StartSubscriber(id, first, changes.Writer);
-        // Subscribe from this thread. If the subscriber did so when it starts, the caller's next write could come first and never be reported.
+        // Send Subscribe from the caller's thread, so that it arrives before the caller's next write.
+        // If the subscriber actor sent it after starting, that write could arrive first, and its change would never be reported.
         Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(delta)), subscriber);
         try
         {

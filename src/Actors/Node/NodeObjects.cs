@@ -17,7 +17,7 @@ public sealed class NodeObjects
     internal NodeObjects(HhsNode node, NodeClient link) => (_node, _client) = (node, link);
 
     /// <summary>Returns the id and entry count of each object in this node's store.</summary>
-    /// <param name="cancel">Cancels the wait. It is nullable only so that this overload differs from the earlier released signature.</param>
+    /// <param name="cancel">Cancels the wait. It is nullable only to distinguish this method from an older overload, which has another return type.</param>
     public async Task<StoredObjectList> ListAsync(CancellationToken? cancel)
     {
         var objects = await _client.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel ?? default).ConfigureAwait(false);
@@ -28,7 +28,8 @@ public sealed class NodeObjects
     public Task<StoredObjectList> ListAsync() => ListAsync(CancellationToken.None);
 
     /// <summary>
-    /// The signature of earlier releases, for programs compiled against them. A serializer that uses its declared type writes empty JSON objects.
+    /// Lists the stored objects. This overload remains only for programs that were compiled against earlier releases.
+    /// A JSON serializer that goes by the declared return type writes each tuple as an empty object.
     /// </summary>
     [EditorBrowsable(Never), OverloadResolutionPriority(-1)]
     public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ListAsync(CancellationToken cancel = default) =>
@@ -68,7 +69,9 @@ public sealed class NodeObjects
         _node.CreateAsync(
             new ObjectsProtocol.Create(createPayload) { IsPrivate = isPrivate, Rules = original is null ? null : OriginalVersion.Find(original) }, cancel);
 
-    /// <summary>Stops searching for a followed object that has not arrived yet. An object that has arrived is not affected.</summary>
+    /// <summary>
+    /// Stops searching for an object that was requested with <c>FollowAsync</c> and has not arrived yet. An object that has arrived is not affected.
+    /// </summary>
     public void Unfollow(ContentHash id) => _client.Node.Tell(new AwaitedActor.Forget(id));
 
     /// <summary>Gives an object a name on this node, by which SQL, tables and <c>hhs</c> find it. The name survives restarts.</summary>

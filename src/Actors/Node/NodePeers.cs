@@ -24,8 +24,8 @@ public sealed class NodePeers
     /// <summary>The addresses on which the node accepts connections, with the ports that were actually bound.</summary>
     public IReadOnlyList<Uri> Listening => _ready.Listening;
 
-    /// <summary>The addresses at blind relays through which peers can reach this node: see <see cref="HhsSettings.Via"/>.</summary>
-    /// <remarks>The addresses stay the same as long as the node keeps its store.</remarks>
+    /// <summary>The addresses through which peers can reach this node at blind relays (servers that only forward encrypted connections).</summary>
+    /// <remarks><see cref="HhsSettings.Via"/> configures the relays. The addresses stay the same as long as the node keeps its store.</remarks>
     public IReadOnlyList<PeerAddress> Doors => _ready.BlindRelayAddresses;
 
     /// <summary>Connects to a peer, and reconnects whenever the connection is lost.</summary>
@@ -63,7 +63,10 @@ public sealed class NodePeers
     /// <param name="priority">Sources with a lower number are asked first. Trackers have 100.</param>
     public void AddDiscovery(IActorRef source, int priority) => _client.Node.Tell(new DiscoveryProtocol.AddSource(ArgumentChecks.NotNull(source), priority));
 
-    /// <summary>Sets whether the node searches for peers of an object, and whether it accepts them. The mode does not survive a restart.</summary>
+    /// <summary>
+    /// Sets whether the node searches for peers that have the object, and whether it accepts peers that ask for the object.
+    /// The mode does not survive a restart.
+    /// </summary>
     public void SetMode(ContentHash id, TopicMode mode) => _client.Node.Tell(new DiscoveryActor.SetMode(id, mode));
 
     /// <summary>Sets an object's allow list: from now on, only these peers may sync the object with this node. The list survives restarts.</summary>

@@ -1,6 +1,7 @@
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// A collection to open when the host app starts. Otherwise a shared collection would not sync, and would have no table, until its first use.
+/// Registers a collection to be opened when the host app starts. Without this, the collection would be opened only at its first use.
+/// Until then it would not sync with peers, and would not appear in the SQL tables.
 /// </summary>
 internal sealed record OpenedCollection(Func<CancellationToken, Task> OpenAsync);

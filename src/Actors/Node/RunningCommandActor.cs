@@ -6,8 +6,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Waits for a command that was using the shared store when the node started, and then opens the objects that have new entries.</summary>
-/// <remarks>The node lists its objects only once, at its start. Without this actor, peers would not learn of the command's later writes.</remarks>
+/// <summary>
+/// Handles a command-line process that was using the same store when the node started.
+/// Waits for that process to exit, and then opens the objects to which it added entries.
+/// </summary>
+/// <remarks>
+/// The node lists its objects only once, at its start. Without this actor, peers would not learn of the writes that the process made after that.
+/// </remarks>
 internal sealed class RunningCommandActor : HandlerActor, IWithTimers
 {
     public static Props Props(IJournal journal, string directory, IReadOnlyList<ObjectSummary> before) =>

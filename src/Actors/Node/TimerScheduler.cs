@@ -25,7 +25,8 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     protected override DateTimeOffset TimeNow => DateTimeOffset.Now;
 
     /// <summary>
-    /// Stops the timers, and runs the pending one-time actions, as Akka's scheduler does. Dispatchers rely on such an action to stop their threads.
+    /// Stops the scheduler. Like Akka's own scheduler, it first runs the one-time actions that are not due yet, because dispatchers
+    /// schedule such an action to stop their threads.
     /// </summary>
     public void Dispose()
     {

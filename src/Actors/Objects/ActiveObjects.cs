@@ -9,7 +9,8 @@ internal sealed class ActiveObjects
 {
     private readonly Dictionary<ContentHash, ActiveObject> _byId = [];
     private readonly Dictionary<IActorRef, ActiveObject> _byActor = [];
-    private readonly LinkedList<ActiveObject> _byUse = [];   // Excludes the objects that are being passivated.
+    // The active objects, with the least recently used first. Objects that are being passivated are not in this list.
+    private readonly LinkedList<ActiveObject> _byUse = [];
 
     /// <summary>The number of active objects, including the objects that are being passivated.</summary>
     public int Count => _byId.Count;
@@ -48,7 +49,9 @@ internal sealed class ActiveObjects
         _byUse.Remove(active.UseNode);
     }
 
-    /// <summary>Marks the object as active again. It counts as just used, so that other objects are asked to passivate first.</summary>
+    /// <summary>
+    /// Marks an object that was being passivated as active again. The object counts as just used, so it is the last to be asked to passivate again.
+    /// </summary>
     public void CancelPassivation(ActiveObject active, TimeSpan now)
     {
         (active.QueuedMessages, active.IsBeingReplaced) = (null, false);
@@ -81,9 +84,12 @@ internal sealed class ActiveObject
     /// <summary>Messages queued while the actor is being passivated or replaced, or has failed, for this actor or the next. Null at other times.</summary>
     public Queue<(object Message, IActorRef Sender)>? QueuedMessages { get; set; }
 
-    /// <summary>Whether the actor is being stopped on purpose, for example because no peer had the object. Queued messages then go to a new actor.</summary>
+    /// <summary>
+    /// Whether the actor is being stopped on purpose, for example because no peer supplied the object that it was fetching.
+    /// The messages that are queued meanwhile then go to a new actor.
+    /// </summary>
     public bool IsBeingReplaced { get; set; }
 
-    /// <summary>The summary that the actor sent when it passivated, or null if it has not passivated.</summary>
+    /// <summary>The object's entry count and frontier, as its actor reported them on passivation. Null if the actor has not passivated.</summary>
     public ObjectSummary? FinalSummary { get; set; }
 }

@@ -5,10 +5,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Keeps trying to open followed objects that no peer has supplied yet, until they arrive or the node stops.</summary>
+/// <summary>
+/// Keeps trying to fetch the objects that the app has requested with <c>FollowAsync</c> and that no peer has supplied yet.
+/// It tries until they arrive or the node stops.
+/// </summary>
 /// <remarks>
-/// The registry gives up each attempt after <c>hhs.objects.fetch-timeout</c>, and then forgets the object.
-/// In a cluster, each attempt goes to the node that owns the object at that time.
+/// A single attempt is not enough, because <c>ObjectsActor</c> gives up after <c>hhs.objects.fetch-timeout</c>, and then forgets the
+/// object. In a cluster, each attempt goes to the node that owns the object at that time.
 /// </remarks>
 internal sealed class AwaitedActor : HandlerActor, IWithTimers
 {
@@ -38,7 +41,7 @@ internal sealed class AwaitedActor : HandlerActor, IWithTimers
             else if (_awaited.Contains(result.Id)) Timers.StartSingleTimer(result.Id, new RetryOpen(result.Id), RetryDelay);
         });
 
-        // The request needs a timeout, because a registry that has restarted does not reply.
+        // The request needs a timeout, because the objects actor forgets it on a restart and then never replies.
         void TryOpen(ContentHash id) => objects.Ask(new ObjectsProtocol.Open(id), settings.FetchTimeout + ReplyTimeout)
             .PipeTo(Self, success: answer => new OpenResult(id, answer is ObjectProtocol.Status), failure: _ => new OpenResult(id, false));
     }

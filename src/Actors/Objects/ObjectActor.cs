@@ -51,17 +51,20 @@ namespace Hhs.Actors.Objects;
     private object? _currentMessage;
     private Reject _stopReason = new(RejectCode.Declined, "the object was stopped");
     private readonly ObservedObjects _observed;
-    private ObjectMachine _machine = null!;   // Set when the object has been loaded, as are _traced and _seals.
+    // Null until the object has been loaded from the store. The same holds for the fields _traced and _seals.
+    private ObjectMachine _machine = null!;
     private TracedEntries _traced = null!;
     private IActorRef _gossip = ActorRefs.Nobody;
     private SealWatcher _seals = null!;
     private readonly EntryIntake _intake;
     private IReadOnlyList<JournalEntry>? _storing;
     private readonly HashSet<IActorRef> _followers = [];
-    // For each referenced object, the actor that has answered the request to follow it.
+    // This object depends on other objects, for example for its permissions.
+    // Maps each of their ids to the actor that has confirmed that it will report new entries.
     private readonly Dictionary<ContentHash, IActorRef> _following = [];
-    private long _searchStarted;   // The timestamp at which the search for the newest referenced object began.
-    private int _partFollowers;   // The number of peers with a partial copy, as last reported to the metric.
+    // The Stopwatch timestamp at which this object last began to look for another object that it depends on. It is used to time out that search.
+    private long _searchStarted;
+    private int _partFollowers;   // The number of peers that sync a partial copy of this object, as last reported to the metrics.
     private bool _mustReload;
     private long _lastUsed = Stopwatch.GetTimestamp();
     private bool _hasReportedGrowth, _releasing;
@@ -97,8 +100,9 @@ namespace Hhs.Actors.Objects;
     /// <inheritdoc/>
     protected override void PreStart() => StartLoading();
 
-    // A journal that has failed permanently refuses every write until the node restarts. The object becomes read-only, because each further attempt
-    // would only force another reload. A full store may have space again later.
+    // Handles a restart after a failed write. If the failure is temporary, such as a full disk, the object tries again later.
+    // If the store has failed permanently, it refuses all writes until the node restarts.
+    // The object then becomes read-only, because every further write would fail and reload the object again.
     /// <inheritdoc/>
     protected override void PostRestart(Exception reason)
     {
@@ -109,13 +113,15 @@ namespace Hhs.Actors.Objects;
 
     private void WaitForFreeSpace(JournalFault fault)
     {
-        // During a server outage, loading the object already waits for the server.
+        // If the cause is a database outage and not a full store, no pause is needed. The restarted actor cannot load the object until the database is back.
         if (_services.Journal is IServerStore && fault != JournalFault.Full) return;
         _intake.Pause();
         Timers.StartSingleTimer(nameof(ResumeIntake), ResumeIntake.Instance, ResumeIntakeAfter);
     }
 
-    // If a call throws, its caller gets a refusal. The messages behind it are answered by the restarted actor, or by the registry as dead letters.
+    // If handling a request throws, this sends the caller an error reply before the actor fails.
+    // The requests still in the mailbox are answered by the restarted actor.
+    // If the actor is stopped instead, its parent refuses them as dead letters.
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
@@ -149,7 +155,7 @@ namespace Hhs.Actors.Objects;
         foreach (var follower in _followers) follower.Tell(ObjectProtocol.FollowLost.Instance);
     }
 
-    // Saves the object's index, except in a shared store, where another node may own the object by now.
+    // Saves the object's index, which speeds up the next load. Skipped if several nodes share the store, because another node may own the object by now.
     private void SaveIndex()
     {
         if (_machine is null || _services.IsShared) return;
@@ -158,12 +164,13 @@ namespace Hhs.Actors.Objects;
         {
             ReplicaStorage.SaveIndex(_services.Journal, Replica);
         }
-        catch (JournalException)   // The index is rebuilt at the next load.
+        catch (JournalException)   // A failed save is harmless, because the next load rebuilds the index.
         {
         }
     }
 
-    // If the gossip actor finds a damaged payload, the failure escalates. This actor then restarts and reads the index again, which repairs the object.
+    // A store error in the child actor that syncs with peers, such as a damaged payload, is escalated to this actor.
+    // This actor then restarts and reloads the object from the store, which repairs the damage.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(failure => failure is JournalException ? Directive.Escalate : Directive.Restart);
@@ -176,10 +183,12 @@ namespace Hhs.Actors.Objects;
         StoreThreads.RunAsync(Context.System, Load).PipeTo(Self, success: opened => opened, failure: cause => new OpenFailed(cause));
     }
 
-    // Runs on a store thread. It must not touch state that the actor uses in the Opening phase.
+    // Loads the object from the store. This runs on a background thread while the actor keeps handling messages in its Opening behaviour,
+    // so it must not touch fields that Opening uses.
     private Opened Load()
     {
-        var epoch = _services.Journal.Acquire(_id);   // Acquire the object before reading it, so that no other writer can add entries after the read.
+        // Become the object's only writer before reading it, so that no other node can add entries after the read.
+        var epoch = _services.Journal.Acquire(_id);
         var replica = ReplicaStorage.Load(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
         _observed.Observe(replica.References);
         AttachmentIndex.Add(_services.Journal, replica.Object);
@@ -191,7 +200,8 @@ namespace Hhs.Actors.Objects;
         Receive<Opened>(OnOpened);
         Receive<OpenFailed>(failed => OnOpenFailed(failed.Cause));
         Receive<OpenAgain>(_ => StartLoading());
-        // Stop only while no read is running, because a read could acquire the object again.
+        // Handle Release only between two attempts to load, which is when _outageReason is set.
+        // A load that is still running could take ownership of the object again after the actor has stopped.
         Receive<Release>(_ => Context.Stop(Self), _ => _outageReason is not null);
         ReceiveAny(message =>
         {
@@ -200,7 +210,8 @@ namespace Hhs.Actors.Objects;
         });
     }
 
-    // A database outage is not a failure of the object. Waiting callers get a refusal, and peers can sync the object when the database is back.
+    // Handles a failed load. If the database server is down, the actor stays alive, refuses the waiting calls, and retries, so that peers
+    // can sync the object when the database is back. Any other error is rethrown.
     private void OnOpenFailed(Exception cause)
     {
         bool isServerOutage = cause is JournalException { IsTransient: true } && _services.Journal is IServerStore;
@@ -248,7 +259,7 @@ namespace Hhs.Actors.Objects;
         ReceiveInputs();
     }
 
-    // Inputs and effects of the machine
+    // The following methods pass messages to the object's state machine, and carry out the effects that it returns.
 
     private void ReceiveInputs()
     {
@@ -302,7 +313,8 @@ namespace Hhs.Actors.Objects;
             case ObjectEffect.SendToPartialCopy: _gossip.Tell(effect); break;
             case ObjectEffect.Warn(var warning): Context.GetLogger().Warning("Object {0}: {1}", _id, warning); break;
             case ObjectEffect.Wrote: break;
-            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
+            // Reached only if a new kind of ObjectEffect was added without a case in this switch.
+            default: throw new UnreachableException(effect.GetType().Name);
         }
     }
 
@@ -340,18 +352,20 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectProtocol.Take>(take =>
         {
             var (from, request) = (Sender, _currentMessage!);
-            _intake.Resume();   // A local import tests whether the store has space again.
+            // The intake may be paused because the store was full. Resume it, so that this import is attempted and shows whether there is space again.
+            _intake.Resume();
             _intake.Add(take.Entries, () => _machine.Submit(request, from), () => from.Tell(new ObjectProtocol.Refused(_stopReason)));
         });
         Receive<ValidateNext>(_ => _intake.ProcessNext());
-        // Any other tag belongs to a write from before a restart.
+        // The tag identifies the batch that was written. Ignore a reply for another batch, because it belongs to a write from before this actor restarted.
         Receive<JournalProtocol.Appended>(stored => { if (stored.Tag == _storing) OnStored(); });
         Receive<JournalProtocol.AppendFailed>(OnAppendFailed);
         Receive<StoreAgain>(_ => Append());
         Receive<ResumeIntake>(_ => _intake.Resume());
     }
 
-    // True if no other message or entry is waiting. Then nothing could be batched with the current write, and a blocking write delays nothing.
+    // True if the mailbox and the queue of entries to validate are both empty.
+    // The actor may then write to the store directly: there is nothing to batch the write with, and blocking delays no other message.
     private bool HasNoBacklog => ((ActorCell)Context).NumberOfMessages == 0 && _intake.IsEmpty;
 
     private bool IsAllStored => _storing is null && !_machine.Local.HasUnstored;
@@ -362,7 +376,7 @@ namespace Hhs.Actors.Objects;
         if (_storing is not null) return;
         _storing = _machine.Local.TakeNextUnstored();
         bool isSingleWrite = mayStoreInline && _storing.Count == 1 && HasNoBacklog;
-        // On a relay, writes must go through the journal actor, which reports the hosted sizes to the relay.
+        // Never write directly to the store on a relay. The relay tracks how much each object stores, and only the journal actor reports those sizes.
         bool storeInline = isSingleWrite && _services.Relay.IsNobody();
         var store = storeInline ? _services.Journal as IInlineAppender : null;
         if (store is not null && store.TryAppendInline(new(_id, _storing, _epoch))) OnStored();
@@ -387,19 +401,23 @@ namespace Hhs.Actors.Objects;
         if (failed.Tag != _storing) return;   // The reply belongs to a write from before a restart.
         if (failed.Fault == JournalFault.Overloaded)
         {
-            // Other objects have filled the journal's queue. Retrying is safe, because the gossip actor limits how many entries can pile up here.
+            // Other objects have filled the journal's write queue, so retry shortly.
+            // Entries cannot pile up here without limit meanwhile, because the actor that syncs with peers limits how many it passes on.
             Timers.StartSingleTimer(nameof(StoreAgain), StoreAgain.Instance, StoreAgainAfter);
             return;
         }
         bool isOfThisObject = failed.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced;
         _stopReason = new(isOfThisObject ? RejectCode.Declined : RejectCode.NotStored, $"the journal refused: {failed.Reason}");
-        // After damage or an I/O error, part of the batch may have been stored.
+        // IsBatchRefused means that certainly nothing was stored.
+        // That is unknown after corruption or an I/O error, where part of the batch may have been written.
         _machine.IsBatchRefused = failed.Fault is not (JournalFault.Corrupt or JournalFault.InputOutput);
         _traced.NotStored(failed.Reason);
         throw new NotStoredException(failed);
     }
 
-    // References: the objects that this object is validated against, and the followers that are validated against this object.
+    // Handles dependencies between objects in both directions.
+    // This object may need other objects to validate its entries, for example for their permissions.
+    // Other objects may need this object in the same way.
 
     private void ReceiveReferences()
     {
@@ -409,7 +427,8 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectProtocol.FollowLost>(_ => OnObservedEnded(Sender));
     }
 
-    // Validation needs the logs of the referenced objects. This keeps copies of them, and has missing objects fetched.
+    // Validating this object's entries needs the logs of the objects that it refers to.
+    // Keeps an in-memory copy of each such object, and has it fetched from peers if it is missing.
     private void ObserveReferences()
     {
         if (_observed.Observe(Replica.References)) StartFollowing();
@@ -427,7 +446,8 @@ namespace Hhs.Actors.Objects;
         ScheduleFollowRetry();
     }
 
-    // Repeats the request until every referenced object has answered, because a request is lost if a cluster node fails.
+    // This actor asks each object that it depends on to report new entries.
+    // Schedules a repeat of that request until all have answered, because a request is lost if a cluster node fails.
     private void ScheduleFollowRetry()
     {
         if (_observed.Ids.All(_following.ContainsKey)) Timers.Cancel(nameof(FollowAgain));
@@ -439,7 +459,8 @@ namespace Hhs.Actors.Objects;
         FollowObserved();
         var missing = _observed.Ids.FirstOrDefault(id => !_observed.TryGet(id, out _));
         if (missing == default) return;
-        // Peers get the usual fetch timeout to supply the missing object. A call whose deadline may pass before the next check is refused now.
+        // Calls are waiting for a missing object that this object depends on. Refuse all of them once the search has lasted FetchTimeout.
+        // Before that, refuse only the calls that would expire before the next check, so that their callers learn the reason.
         bool isTimedOut = Stopwatch.GetElapsedTime(_searchStarted) >= _services.Settings.FetchTimeout;
         _machine.RefuseWaiting(
             new(RejectCode.Declined, $"object {missing}, which this one depends on, is not here yet: connect to a peer that has it, and ask again"),
@@ -451,7 +472,8 @@ namespace Hhs.Actors.Objects;
         bool isNewSender = _following.TryAdd(grew.Id, Sender) || !_following[grew.Id].Equals(Sender);
         if (isNewSender)
         {
-            _following[grew.Id] = Context.Watch(Sender);   // An actor on another cluster node can disappear without sending FollowLost.
+            // Watch the sender, because an actor on another cluster node can die without sending its FollowLost message.
+            _following[grew.Id] = Context.Watch(Sender);
             ScheduleFollowRetry();
         }
         if (_observed.CatchUp(grew)) _machine.DependenciesChanged();
@@ -470,8 +492,10 @@ namespace Hhs.Actors.Objects;
         else if (Replica.Log.Count == 0) _gossip.Tell(GossipActor.Fetch.Instance);
     }
 
-    // Choosing the rules of a TypeScript version, if the log does not show which version applies.
-    // The actor restarts, so that the object is read again by those rules and the gossip actor forgets earlier refusals.
+    // Handles the user's choice of which version of the TypeScript implementation this object must be compatible with.
+    // The choice matters if the object's log does not show the version.
+    // The actor then restarts. That reloads the object with the validation rules of that version, and lets peers send entries again that
+    // the old rules refused.
 
     private void ReceiveRuleChanges()
     {
@@ -483,7 +507,8 @@ namespace Hhs.Actors.Objects;
                 return;
             }
             ReplicaStorage.SaveOriginalVersion(_services.Journal, _id, share.Original);
-            Self.Tell(Reload.Instance);   // Queue the restart before replying, so that the caller's next message sees the new rules.
+            // Queue the restart before replying, so that the caller's next message is handled with the newly chosen validation rules.
+            Self.Tell(Reload.Instance);
             Sender.Tell(new ObjectProtocol.Applied(_id));
         });
         Receive<Reload>(_ =>
@@ -499,7 +524,8 @@ namespace Hhs.Actors.Objects;
         if (_mustReload && IsAllStored) throw new ReloadException();
     }
 
-    // Passivation: the actor stops if the registry asks, the object is idle, and the gossip actor has handed over its peers.
+    // Handles requests to stop. The actor passivates when its parent asks for that and the object is idle.
+    // First, its child that syncs with peers must have handed those peers over to the PassivationActor.
 
     private void ReceivePassivation()
     {
@@ -511,7 +537,9 @@ namespace Hhs.Actors.Objects;
         });
         Receive<Release>(_ =>
         {
-            _machine.RunScheduledUpkeep();   // Do pending upkeep now, because the next owner may leave the object passivated.
+            // The object moves to another node. Run its scheduled maintenance of members and invitations now, because the next node may not
+            // activate the object for a long time.
+            _machine.RunScheduledUpkeep();
             _machine.Close();
             (_releasing, _stopReason) = (true, new(RejectCode.Declined, "the object moves to another node"));
             StopIfReleased();
@@ -522,7 +550,8 @@ namespace Hhs.Actors.Objects;
             else _gossip.Tell(new GossipActor.Leave(passivate.IdleFor));
         });
         Receive<GossipActor.Stays>(_ => DeclinePassivation());
-        // The registry has queued all messages since it asked for passivation, so the object cannot have changed meanwhile.
+        // The child that syncs with peers has left, so passivation can finish.
+        // No new idle check is needed: the parent has held back all messages since it asked for passivation, so the object has not changed.
         Receive<GossipActor.Left>(_ =>
         {
             Context.Parent.Tell(new ObjectsProtocol.FellAsleep(new(_id, Durable.Count, Durable.Frontier)));
@@ -530,7 +559,8 @@ namespace Hhs.Actors.Objects;
         });
     }
 
-    // Whether the actor must stay active. A follower is the actor of another object that depends on this object.
+    // Whether the actor must stay active and decline passivation.
+    // That includes the case that other objects depend on this one, and have subscribed to its new entries (_followers).
     private bool IsNeeded => _machine.MustStayLoaded || _followers.Count > 0 || !_intake.IsEmpty || _intake.IsPaused;
 
     private void StopIfReleased()
@@ -568,7 +598,10 @@ namespace Hhs.Actors.Objects;
         public static readonly EndUnknown Instance = new();
     }
 
-    /// <summary>Asks the actor to admit no more entries, and to stop when the admitted entries are stored. The object moves to another node.</summary>
+    /// <summary>
+    /// Asks the actor to stop, because the object moves to another node.
+    /// The actor accepts no more entries, and stops when those that it has accepted are stored.
+    /// </summary>
     internal sealed record Release
     {
         public static readonly Release Instance = new();
@@ -585,7 +618,9 @@ namespace Hhs.Actors.Objects;
         public bool AffectsWholeStore => Fault is not (JournalFault.MissingPredecessor or JournalFault.Fenced);
     }
 
-    /// <summary>Thrown to restart the actor, so that it reloads the object. All admitted entries are stored by then.</summary>
+    /// <summary>
+    /// Thrown to restart the actor, so that it reloads the object. It is thrown only after all accepted entries are stored, so the restart loses nothing.
+    /// </summary>
     internal sealed class ReloadException : Exception;
 
     private sealed record Opened(Epoch Epoch, Replica Replica);
@@ -624,9 +659,11 @@ namespace Hhs.Actors.Objects;
         public static readonly Reload Instance = new();
     }
 
-    private const int ParallelVerifyMin = 8;   // For fewer entries, waking other threads costs more than parallel signature checks save.
+    // The smallest batch whose signatures are checked in parallel. For fewer entries, waking other threads costs more time than it saves.
+    private const int ParallelVerifyMin = 8;
     private static readonly TimeSpan StoreAgainAfter = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan ResumeIntakeAfter = TimeSpan.FromSeconds(10);   // Long, because each failed attempt reloads the object.
+    // How long entries from peers wait after the store was full. The delay is long, because each failed write makes the actor restart and reload the object.
+    private static readonly TimeSpan ResumeIntakeAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FollowAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromMilliseconds(250);
 }

@@ -4,11 +4,14 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Tracks which objects of a shared store this node owns. Only the registry uses it, on the registry's own thread.</summary>
+/// <summary>Tracks which objects this node owns when several cluster nodes share a store. Only <c>ObjectsActor</c> uses it, on that actor's thread.</summary>
 /// <remarks>
-/// In a cluster, an object's sharding entity acquires the object before it forwards any message, and releases it when the object moves to another node.
-/// In between, the registry passivates and activates the object like any other. If another writer takes the object (fencing), this node does not take
-/// it back: it notifies the entity, and delays the next acquisition. A node that is cut off from the cluster finds that out during the delay.
+/// Each object has an entity actor in Akka Cluster Sharding.
+/// The entity acquires the object before it forwards any message, and releases it when the object moves to another node.
+/// In between, the object is passivated and activated as usual.
+/// If another node takes over writing the object (fencing), this node does not take it back at once.
+/// It notifies the entity, and delays the next acquisition.
+/// If the cause is that this node was cut off from the cluster, the delay gives it time to notice that.
 /// </remarks>
 internal sealed class ObjectOwnership(ActiveObjects active, ObjectSettings settings)
 {
@@ -21,14 +24,20 @@ internal sealed class ObjectOwnership(ActiveObjects active, ObjectSettings setti
 
     public bool IsReleasing(ContentHash id) => _releasing.ContainsKey(id);
 
-    /// <summary>Records an entity's request for an object. Returns the remaining delay after fencing, which is zero or less if there is none.</summary>
+    /// <summary>
+    /// Records that a sharding entity wants this node to own an object.
+    /// Returns how long the request must wait because another node has recently taken the object away. Zero or less means no wait.
+    /// </summary>
     public TimeSpan BeginAcquire(ContentHash id, IActorRef entity, TimeSpan now)
     {
         _acquiring[id] = entity;
         return _fencedUntil.GetValueOrDefault(id) - now;
     }
 
-    /// <summary>Ends the delay after fencing. Returns false if the object was released while the request waited.</summary>
+    /// <summary>
+    /// Continues a request to own the object, and clears the waiting period that applies after another node has taken the object.
+    /// Returns false if the object was released while the request waited.
+    /// </summary>
     public bool TryContinueAcquire(ContentHash id)
     {
         if (!_acquiring.ContainsKey(id)) return false;
@@ -36,7 +45,9 @@ internal sealed class ObjectOwnership(ActiveObjects active, ObjectSettings setti
         return true;
     }
 
-    /// <summary>Marks the object as owned, and returns the entity that asked for it. Returns null if the object was released meanwhile.</summary>
+    /// <summary>
+    /// Marks the object as owned by this node, and returns the sharding entity that requested ownership. Returns null if the object was released meanwhile.
+    /// </summary>
     public IActorRef? CompleteAcquire(ContentHash id)
     {
         if (!_acquiring.Remove(id, out var entity)) return null;
@@ -44,7 +55,9 @@ internal sealed class ObjectOwnership(ActiveObjects active, ObjectSettings setti
         return entity;
     }
 
-    /// <summary>Gives up the object. The requester gets its reply from <see cref="CompleteRelease"/>.</summary>
+    /// <summary>
+    /// Begins to give up this node's ownership of the object. <see cref="CompleteRelease"/> later sends the reply to <paramref name="requester"/>.
+    /// </summary>
     public void BeginRelease(ContentHash id, IActorRef requester)
     {
         _releasing[id] = requester;
@@ -52,13 +65,19 @@ internal sealed class ObjectOwnership(ActiveObjects active, ObjectSettings setti
         _acquiring.Remove(id);
     }
 
-    /// <summary>Confirms the release to its requester. Call it after the journal has finished the object's pending writes.</summary>
+    /// <summary>
+    /// Tells the actor that requested the release that this node no longer owns the object.
+    /// Call it after the journal has finished the object's pending writes.
+    /// </summary>
     public void CompleteRelease(ContentHash id)
     {
         if (_releasing.Remove(id, out var requester)) requester.Tell(new ObjectsProtocol.Released(id));
     }
 
-    /// <summary>Notifies the entity that another writer has taken its object, and delays the next acquisition.</summary>
+    /// <summary>
+    /// Handles the loss of an object to another node, which now writes it (fencing).
+    /// Notifies the object's sharding entity, and makes this node wait for <paramref name="delay"/> before it acquires the object again.
+    /// </summary>
     public void OnFenced(ContentHash id, TimeSpan now, TimeSpan delay)
     {
         if (!_owned.Remove(id, out var owned)) return;
@@ -67,10 +86,13 @@ internal sealed class ObjectOwnership(ActiveObjects active, ObjectSettings setti
         owned.Entity.Tell(new ObjectsProtocol.Lost(id));
     }
 
-    /// <summary>Asks the passivation actor whether peers still sync the objects that have long been inactive.</summary>
+    /// <summary>
+    /// Looks for objects that this node owns but no longer needs.
+    /// For each object that has long been inactive, asks the passivation actor whether a peer still syncs it.
+    /// </summary>
     /// <remarks>
     /// Unused objects must be released, or every object that was ever requested would use memory forever.
-    /// Messages that arrive during a release wait in the shard region for the next entity.
+    /// Releasing loses no messages, because Akka's shard region buffers them until the object is started again.
     /// </remarks>
     public void CheckUnused(TimeSpan now, IActorRef passivation)
     {
@@ -79,12 +101,15 @@ internal sealed class ObjectOwnership(ActiveObjects active, ObjectSettings setti
             if (active.Find(id) is not null) owned.InactiveSince = null;
             else owned.InactiveSince ??= now;
             if (!IsUnused(id, owned, now) || owned.NextCheckAt > now) continue;
-            owned.NextCheckAt = now + settings.PassivateAfter;   // Peers can stay subscribed to a passivated object for a long time.
+            // Wait before asking about this object again, because peers can stay subscribed to a passivated object for a long time.
+            owned.NextCheckAt = now + settings.PassivateAfter;
             passivation.Tell(new PassivationProtocol.WhoTakesPart(id));
         }
     }
 
-    /// <summary>Notifies the entity that it may release its object, if the object is still unused. Call it when no peer syncs the object.</summary>
+    /// <summary>
+    /// If the object is still inactive, tells its sharding entity that this node may give up ownership. Call it after learning that no peer syncs the object.
+    /// </summary>
     public void ReportIfUnused(ContentHash id, TimeSpan now)
     {
         if (_owned.TryGetValue(id, out var owned) && IsUnused(id, owned, now)) owned.Entity.Tell(new ObjectsProtocol.Unused(id));

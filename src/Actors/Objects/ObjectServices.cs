@@ -30,17 +30,24 @@ public sealed record ObjectServices(
     ObjectSettings Settings)
 {
     /// <summary>
-    /// The relay actor, which decides whether an object that a hosted object refers to may be fetched. <c>Nobody</c> if the node is not a relay.
+    /// The relay actor, or <c>Nobody</c> if the node is not a relay.
+    /// When an object that the relay stores refers to another object, this actor decides whether the node may fetch that other object too.
     /// </summary>
     public IActorRef Relay { get; init; } = ActorRefs.Nobody;
 
     /// <summary>Whether the node never connects to peers, so that a missing object will never arrive.</summary>
     internal bool IsOffline { get; init; }
 
-    /// <summary>The key ids of the peers in the settings. Partial copies trust the snapshots that these peers sign.</summary>
+    /// <summary>
+    /// The key ids of the peers in the settings. A partial copy of an object starts from a signed snapshot of its state, and trusts the
+    /// snapshots that these peers sign.
+    /// </summary>
     internal IReadOnlyList<KeyId> ConfiguredPeers { get; init; } = [];
 
-    /// <summary>Whether other nodes use the same store. If so, this node serves an object only after <see cref="ObjectsProtocol.Acquire"/>.</summary>
+    /// <summary>
+    /// Whether other cluster nodes use the same store.
+    /// If so, this node must become an object's owner with <see cref="ObjectsProtocol.Acquire"/> before it serves the object.
+    /// </summary>
     internal bool IsShared { get; init; }
 
     /// <summary>How long this node waits before it acquires an object again, after another writer has taken the object (fencing).</summary>
@@ -52,7 +59,7 @@ public sealed record ObjectServices(
     /// <inheritdoc cref="ObjectMachineSetup.OnAttachmentReferences"/>
     internal Action<ContentHash>? MayName { get; init; }
 
-    /// <summary>The memory budget for pending entries, which all objects share.</summary>
+    /// <summary>The memory budget for received entries that have to wait before they can be validated. All objects share this budget.</summary>
     internal WaitingEntriesBudget WaitingRoom { get; } = new(Sync.WaitingBytesOfAllMax);
 
     /// <summary>The passivation actor, which talks to peers on behalf of passivated objects. The registry sets this property.</summary>
@@ -68,7 +75,10 @@ public sealed record ObjectServices(
             Stopwatch.GetElapsedTime(started)) { IsOffline = IsOffline, StampFor = StampFor, OnAttachmentReferences = MayName };
     }
 
-    /// <summary>Sends a refusal after a short delay, because a local write that is still in progress may satisfy the call first.</summary>
+    /// <summary>
+    /// Sends an error reply to a caller after a short delay. An offline node uses this when a call needs another object that is missing.
+    /// The delay lets a local write in progress supply that object, in which case the real reply arrives first.
+    /// </summary>
     internal static void RefuseSoon(IActorContext context, IActorRef caller, ObjectProtocol.Refused refusal) =>
         context.System.Scheduler.ScheduleTellOnce(RefusalDelay, caller, refusal, context.Self);
 

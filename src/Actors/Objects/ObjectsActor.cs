@@ -30,7 +30,8 @@ namespace Hhs.Actors.Objects;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveObjects _active = new();
     private readonly HashSet<ContentHash> _passivated = [];
-    private readonly HashSet<ContentHash> _failed = [];   // A failed object is loaded from the store again when it is next used.
+    // The objects whose actors have stopped after a failure. Such an object is loaded from the store again when it is next used.
+    private readonly HashSet<ContentHash> _failed = [];
     private readonly PendingDrops _drops = new();
     private readonly ContradictionReporter _contradictions;
     private readonly ObjectOwnership _ownership;
@@ -38,7 +39,7 @@ namespace Hhs.Actors.Objects;
     private readonly Queue<PassivationProtocol.Wake> _pendingActivations = new();
     private ObjectServices _services;
 
-    /// <summary>Returns the props of a node's registry.</summary>
+    /// <summary>Returns the props of the actor that manages a node's objects.</summary>
     public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ObjectsActor(services));
 
     /// <summary>Creates the actor. Call <see cref="Props"/> instead.</summary>
@@ -78,7 +79,8 @@ namespace Hhs.Actors.Objects;
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
         var passivationProps = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared));
         _services = _services with { Passivation = Context.ActorOf(passivationProps, "sleepers") };
-        // An object without usable entries is treated as missing. With a shared store, no objects are listed, because each is acquired individually.
+        // List the stored objects, but skip those without usable entries, which count as missing.
+        // A cluster node lists none, because it takes ownership of each object separately when the object is assigned to it.
         ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(active => active.EntryCount > 0)];
         _passivated.UnionWith(stored.Select(active => active.ObjectId));
         _services.Passivation.Tell(new PassivationProtocol.Asleep(stored));
@@ -96,12 +98,13 @@ namespace Hhs.Actors.Objects;
         Context.System.EventStream.Unsubscribe(Self);
     }
 
-    // A restart repairs two failures. Reloading the index moves a damaged record to quarantine, and discards entries in memory that the journal refused.
+    // An object's actor is restarted after a store error, because reloading the object fixes two problems.
+    // It sets a damaged record aside (quarantine), and it discards the entries in memory that the store refused.
     // An object that keeps failing is stopped, and the other objects continue.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new ObjectStrategy(failure =>
     {
-        // The object moves to another node, so it must not restart on this node.
+        // An object that is being released is moving to another cluster node. If it fails, it must be stopped and not restarted on this node.
         bool isReleased = _active.Find(Sender) is { } one && _ownership.IsReleasing(one.Id);
         if (failure is ObjectActor.NotStoredException { IsTransient: true }) return isReleased ? Directive.Stop : Directive.Restart;
         if (failure is ObjectActor.ReloadException)
@@ -110,12 +113,13 @@ namespace Hhs.Actors.Objects;
             return Directive.Restart;
         }
         if (failure is not ObjectActor.NotStoredException { AffectsWholeStore: true }) _log.Error(failure, "Object {0} failed", Sender.Path.Name);
-        // The passivation actor resumes, because its state came in messages that would not be sent again.
+        // If the passivation actor has failed, let it resume.
+        // A restart would lose its list of objects and peers, which came in messages that nobody would send again.
         if (Sender.Equals(_services.Passivation)) return Directive.Resume;
         var cause = failure is ActorInitializationException ? failure.InnerException : failure;
         if (cause is not (JournalException or ObjectActor.NotStoredException))
         {
-            // Queue later messages for the object's next actor.
+            // The failed actor is about to stop. BeginPassivation makes further messages wait in a queue, from which the object's next actor gets them.
             if (_active.Find(Sender) is { QueuedMessages: null } broken) _active.BeginPassivation(broken);
             return Directive.Stop;
         }
@@ -125,7 +129,7 @@ namespace Hhs.Actors.Objects;
             _ownership.OnFenced(lost.Id, Now, _services.FencedDelay);
             return Directive.Stop;
         }
-        // A restart cancels a pending request to passivate.
+        // The restarted actor will not answer an earlier request to passivate. So treat such a request as declined, which delivers the queued messages.
         if (_active.Find(Sender) is { } failed) Self.Tell(new ObjectsProtocol.StaysAwake(failed.Id));
         return Directive.Restart;
     });
@@ -140,7 +144,8 @@ namespace Hhs.Actors.Objects;
 
     private void OnCreate(ObjectsProtocol.Create create)
     {
-        // A node relays a peer's object of an unknown type without validating it. An object that is created locally must have a known type.
+        // Refuse to create an object of an unknown type.
+        // Unknown types are allowed only for objects from peers, which the node passes on without validating them.
         if (create.Payload.Text("type") is { } type && !_services.Types.TryGet(type, out _))
         {
             Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.Unsupported, $"the type '{type}' is not known here")));
@@ -152,7 +157,9 @@ namespace Hhs.Actors.Objects;
         if (!_drops.TryHold(entry.Hash, create, Sender)) Deliver(entry.Hash, new ObjectProtocol.CreateWith(entry) { Rules = create.Rules });
     }
 
-    // The relay decides whether a hosted object may make this node fetch another object. If so, the relay repeats the request without the By field.
+    // Subscribes the sender to an object, and fetches the object if needed.
+    // On a relay, a stored object (`follow.By`) must not cause arbitrary downloads.
+    // So the relay actor is asked first, and if it agrees, it sends the request again without By.
     private void OnFollow(ObjectsProtocol.Follow follow)
     {
         if (TryForwardToOwner(follow) || _drops.TryHold(follow.Id, follow, Sender)) return;
@@ -163,7 +170,7 @@ namespace Hhs.Actors.Objects;
     private void OnDrop(ContentHash id)
     {
         if (!_drops.Begin(id, Sender)) return;
-        // Stop the actor first, so that all its writes reach the journal before the drop.
+        // Stop the object's actor first, so that all its writes reach the journal before the request to delete the object.
         if (_active.Find(id) is { } active) Context.Stop(active.Actor);
         else DropStored(id);
     }
@@ -191,7 +198,8 @@ namespace Hhs.Actors.Objects;
         {
             AttachmentIndex.Remove(_services.Journal, id);
         }
-        catch (JournalException)   // A leftover mark is harmless: it is still true if the attachment is fetched again.
+        // The id may stay in the index of attachments. That is harmless, because the same id is still an attachment if it is ever fetched again.
+        catch (JournalException)
         {
         }
         OnDropEnded(id, new ObjectsProtocol.Dropped(id));
@@ -207,7 +215,8 @@ namespace Hhs.Actors.Objects;
     private void Forget(ContentHash id)
     {
         _services.Passivation.Tell(new PassivationProtocol.Gone(id));
-        _services.Mesh.Tell(new MeshProtocol.CloseTopic(id, _services.Passivation));   // Closes the topic if the passivation actor still has it.
+        // Stop syncing the object with peers, if the passivation actor is still the actor that handles its sync messages.
+        _services.Mesh.Tell(new MeshProtocol.CloseTopic(id, _services.Passivation));
     }
 
     private void OnToObject(ObjectsProtocol.ToObject envelope)
@@ -268,8 +277,8 @@ namespace Hhs.Actors.Objects;
         ActivatePending();
     }
 
-    // A call to a stopped object gets a refusal, so that the caller does not wait forever.
-    // A session may still send to the gossip actor of an object that has just passivated. Such messages go to the passivation actor.
+    // Handles messages to actors that have stopped. A call to a stopped object gets an error reply, so that the caller does not wait forever.
+    // A peer's sync message for an object that has just passivated is redirected to the passivation actor, which now answers for that object.
     private void OnDeadLetter(DeadLetter letter)
     {
         switch (letter.Message)
@@ -295,8 +304,8 @@ namespace Hhs.Actors.Objects;
     // Returns the id as an actor name. Actor paths cannot contain '/' or '+'.
     internal static string ActorName(ContentHash id) => id.ToString().Replace('/', '_').Replace('+', '-');
 
-    // Passivation: an object is asked to stop after ObjectSettings.PassivateAfter without use, or sooner if more than ActiveMax are active.
-    // The object can decline: see ObjectMachine.IsNeeded.
+    // Handles passivation. An object is asked to stop when it has been unused for ObjectSettings.PassivateAfter, or sooner if more than
+    // ActiveMax objects are active. The object can decline: see ObjectActor.IsNeeded.
 
     private void ReceivePassivation()
     {
@@ -322,7 +331,8 @@ namespace Hhs.Actors.Objects;
         EnforceActiveLimit();
     }
 
-    // A quarter of the capacity is reserved for requests from peers. Otherwise full nodes that wait for each other's replies would all time out.
+    // Returns how many objects may be active when one more is activated for this cause. A quarter of the limit is reserved for answering requests from peers.
+    // Otherwise two nodes could both fill up with objects that wait for the other node's reply, and neither could activate an object to send that reply.
     private int ActiveLimitFor(WakeCause cause) =>
         cause == WakeCause.Asked ? _services.Settings.ActiveMax : Math.Max(1, _services.Settings.ActiveMax - (_services.Settings.ActiveMax / 4));
 
@@ -356,17 +366,21 @@ namespace Hhs.Actors.Objects;
         if (excess > 0) foreach (var idle in _active.UnusedSince(Now - IdleMin, excess)) RequestPassivation(idle, IdleMin);
     }
 
-    // The actor records a use slightly later than the registry does. The idle time is shortened by that delay, so that an idle actor does not decline.
+    // Asks an object's actor to stop if it has been idle for `idleFor`.
+    // The actor sees each message slightly later than this parent does, so it measures a shorter idle time.
+    // The requested time is reduced by that margin, or an idle actor would decline.
     private void RequestPassivation(ActiveObject active, TimeSpan idleFor)
     {
         _active.BeginPassivation(active);
         active.Actor.Tell(new ObjectActor.Passivate(idleFor - (idleFor / 4 < ForwardingDelayMax ? idleFor / 4 : ForwardingDelayMax)));
     }
 
-    // No peer had the object. Later calls are queued for a new actor, which asks the peers again.
+    // Handles an object that no peer supplied, by asking its actor to stop.
+    // Calls that arrive meanwhile are queued for a new actor, which asks the peers again.
     private void OnGaveUp(ContentHash id)
     {
-        if (_active.Find(id) is not { QueuedMessages: null } active) return;   // The actor is already being asked to passivate, and will decline.
+        // Do nothing if the actor is gone, or if it was already asked to passivate. It will decline that request and stay active.
+        if (_active.Find(id) is not { QueuedMessages: null } active) return;
         _active.BeginPassivation(active);
         active.IsBeingReplaced = true;
         active.Actor.Tell(ObjectActor.EndUnknown.Instance);
@@ -379,7 +393,8 @@ namespace Hhs.Actors.Objects;
         foreach (var (message, sender) in waiting) active.Actor.Tell(message, sender);
     }
 
-    // Partial copies. They stay active as long as the node runs, because a passivated partial copy would not be kept up to date.
+    // Handles partial copies, which hold only a selected part of an object.
+    // Their actors are never passivated, because a passivated partial copy would not be kept up to date.
 
     private void ReceiveParts()
     {
@@ -397,13 +412,15 @@ namespace Hhs.Actors.Objects;
         });
     }
 
-    // A cluster has no partial copies, because its sharding only knows full copies.
+    // Starts an actor for each stored partial copy of an object. Does nothing in a cluster, whose sharding supports only full copies.
     private void ActivateStoredParts()
     {
         if (_services.IsShared) return;
         foreach (var id in StoredPart.All(_services.Journal))
         {
-            // If part of the log is stored, resume only a copy that is still fetching its history. Its snapshot and local writes are stored beside the log.
+            // If the store has log entries of the object, it normally is a full copy, so skip it.
+            // The exception is a partial copy that is still downloading the full history (ThenWhole).
+            // Its snapshot and local writes are stored outside the log, so it must resume as a partial copy.
             if (new StoredPart(_services.Journal, id).Terms is not { } terms || (_passivated.Contains(id) && !terms.ThenWhole)) continue;
             _parts.Add(id, terms);
             Activate(id);
@@ -429,7 +446,8 @@ namespace Hhs.Actors.Objects;
         if (!isHere || !IsSame(previous!, take.Terms))
         {
             var stored = new StoredPart(_services.Journal, take.Id);
-            // A selection that the object's type does not support must not replace the existing partial copy.
+            // The caller wants to change which part of the object is copied.
+            // If the object's type does not support the new selection, refuse it and keep the existing partial copy.
             if (isHere && stored.Head is { } head && take.Terms.CheckType(head.Claim.Head.TypeId) is { } why)
             {
                 Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, why)));
@@ -440,7 +458,8 @@ namespace Hhs.Actors.Objects;
             if (!isHere) PartMetrics.Held(1);
             if (_active.Find(take.Id) is { QueuedMessages: null } other)
             {
-                // Replace the actor. The new actor uses the new selection, and gets the messages that are queued meanwhile.
+                // The caller has changed which part of the object is copied, so stop the current actor.
+                // A new actor starts with the new selection, and gets the messages that are queued meanwhile.
                 _active.BeginPassivation(other);
                 other.IsBeingReplaced = true;
                 Context.Stop(other.Actor);
@@ -501,7 +520,8 @@ namespace Hhs.Actors.Objects;
     private void OnRelease(ContentHash id)
     {
         _ownership.BeginRelease(id, Sender);
-        // If the object is being passivated, the request is queued, and goes to the same actor or to a new actor.
+        // Ask the object's actor to stop. If it is being passivated, Deliver queues the request.
+        // The request later goes to the same actor if that stays active, or else to a new actor.
         if (_active.Find(id) is not null) Deliver(id, ObjectActor.Release.Instance);
         else
         {
@@ -512,10 +532,10 @@ namespace Hhs.Actors.Objects;
         }
     }
 
-    // Waits for the object's pending writes, so that they are stored before another node reads the object.
+    // Asks the journal actor to reply when the object's pending writes are stored. Only then may another node take over the object and read it.
     private void Drain(ContentHash id) => _services.JournalActor.Tell(new JournalProtocol.Drain(id));
 
-    // In a cluster, an object may refer to an object that another node owns. Returns true if the request was forwarded for that reason.
+    // In a cluster, the object to subscribe to may be owned by another node. In that case, forwards the request towards that node and returns true.
     private bool TryForwardToOwner(ObjectsProtocol.Follow follow)
     {
         if (!_services.IsShared || _ownership.Owns(follow.Id)) return false;
@@ -541,7 +561,8 @@ namespace Hhs.Actors.Objects;
             else base.ProcessFailure(context, restart, child, cause, stats, children);
         }
 
-        // The decider has already logged the failure, or the journal has logged it once for all objects.
+        // Logs nothing, to avoid duplicates. The supervisor's decision function has already logged the failure.
+        // If the whole store has failed, the journal has logged that once for all objects.
         protected override void LogFailure(IActorContext context, IActorRef child, Exception cause, Directive directive)
         {
         }
@@ -570,6 +591,7 @@ namespace Hhs.Actors.Objects;
     private static readonly TimeSpan ForwardingDelayMax = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan IdleMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TickIntervalMax = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan TickIntervalMin = TimeSpan.FromMilliseconds(10);   // Faster ticks would pile up on a slow machine.
+    // The shortest interval between checks for idle objects. With a shorter one, the timer's messages would pile up on a slow machine.
+    private static readonly TimeSpan TickIntervalMin = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan CheckRetryDelay = TimeSpan.FromSeconds(1);
 }

@@ -6,17 +6,20 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Messages to and from the registry of objects.</summary>
+/// <summary>Messages to and from <c>ObjectsActor</c>, the actor that manages all objects of a node.</summary>
 public static class ObjectsProtocol
 {
-    /// <summary>Creates an object from its create payload.</summary>
+    /// <summary>Creates an object. <c>Payload</c> is the content of its first entry, which names the object's type.</summary>
     /// <remarks>The reply is <see cref="ObjectProtocol.Applied"/> with the object's id, or <see cref="ObjectProtocol.Refused"/>.</remarks>
     public sealed record Create(Model.Json.Literal.Map Payload)
     {
-        /// <summary>The rule set for an object whose type comes from the TypeScript version, or null for this node's default.</summary>
+        /// <summary>
+        /// For a data type that comes from the TypeScript implementation: the validation rules of the version to be compatible with.
+        /// Null selects this node's default.
+        /// </summary>
         internal RuleSet? Rules { get; init; }
 
-        /// <summary>Whether the object is end-to-end encrypted. It then belongs to the node's user.</summary>
+        /// <summary>Whether the new object is end-to-end encrypted. If so, the user of this node becomes its owner.</summary>
         internal bool IsPrivate { get; init; }
 
         /// <summary>Returns the request with an encrypted payload if the object is private, and otherwise unchanged.</summary>
@@ -35,7 +38,9 @@ public static class ObjectsProtocol
     /// <summary>Fetches a partial copy of an object, and keeps it up to date. The reply is the same as for <see cref="Open"/>.</summary>
     internal sealed record TakePart(ContentHash Id, PartTerms Terms);
 
-    /// <summary>Sent by a partial copy that has become a full copy. The registry now treats it like any other object.</summary>
+    /// <summary>
+    /// Sent by the actor of a partial copy when it has downloaded the object's whole history. From then on, the object is treated like any other full copy.
+    /// </summary>
     internal sealed record IsWhole(ContentHash Id);
 
     /// <summary>Deletes the partial copy of an object. The reply is the same as for <see cref="Drop"/>, or <see cref="ObjectProtocol.Refused"/>.</summary>
@@ -47,12 +52,14 @@ public static class ObjectsProtocol
         public static readonly GetParts Instance = new();
     }
 
-    /// <summary>The node's partial copies, each with the selection that was requested.</summary>
+    /// <summary>Lists the objects of which this node has only a partial copy, each with a description of the part that was requested.</summary>
     internal sealed record Parts(IReadOnlyList<(ContentHash Id, PartTerms Terms)> Held);
 
     /// <summary>Opens or fetches an object, and subscribes the sender to its newly stored entries.</summary>
-    /// <param name="Id">The object to follow.</param>
-    /// <param name="By">The object that refers to it, or null if the sender may fetch any object without the relay's approval.</param>
+    /// <param name="Id">The object to subscribe to.</param>
+    /// <param name="By">
+    /// The object that depends on <c>Id</c>. On a relay, the fetch then needs the relay actor's approval. Null if no approval is needed.
+    /// </param>
     internal sealed record Follow(ContentHash Id, ContentHash? By = null);
 
     /// <summary>Stops an object, and deletes it from the store. The reply is <see cref="Dropped"/> or <see cref="DropFailed"/>.</summary>
@@ -68,16 +75,22 @@ public static class ObjectsProtocol
     /// <remarks>The reply is <see cref="Acquired"/>. <see cref="Lost"/> may follow later.</remarks>
     internal sealed record Acquire(ContentHash Id);
 
-    /// <summary>The node owns the object now, and the registry accepts messages for it.</summary>
+    /// <summary>Reply to <c>Acquire</c>: this cluster node owns the object now, and accepts messages for it.</summary>
     internal sealed record Acquired(ContentHash Id);
 
-    /// <summary>Another writer has taken the object. It has stopped on this node, and the cluster must assign it to a node again.</summary>
+    /// <summary>
+    /// Reports that another node has taken over writing the object. The object has stopped on this node, and the cluster must assign it to a node again.
+    /// </summary>
     internal sealed record Lost(ContentHash Id);
 
-    /// <summary>Notifies the acquirer that the object may be released: it has long been passivated or missing, and no peer syncs it.</summary>
+    /// <summary>
+    /// Tells the actor that sent <c>Acquire</c> that this node may give up the object. The object has long been passivated or missing, and no peer syncs it.
+    /// </summary>
     internal sealed record Unused(ContentHash Id);
 
-    /// <summary>Stops an object after storing its admitted entries, so that another node can own it. The reply is <see cref="Released"/>.</summary>
+    /// <summary>
+    /// Stops an object after storing the entries that it has accepted, so that another cluster node can own it. The reply is <see cref="Released"/>.
+    /// </summary>
     internal sealed record Release(ContentHash Id);
 
     /// <summary>The object has stopped on this node, and none of its writes are pending.</summary>
@@ -96,13 +109,16 @@ public static class ObjectsProtocol
     /// <summary>The ids and entry counts of the stored objects, in ordinal order of the ids.</summary>
     public sealed record Objects(IReadOnlyList<(ContentHash Id, long Entries)> Stored);
 
-    /// <summary>Sent by a space that has stored a seal which contradicts another seal.</summary>
+    /// <summary>
+    /// Reports that a space (a group of objects with transactions) has stored two conflicting seals.
+    /// A seal is an entry that makes the order of earlier transactions final.
+    /// </summary>
     internal sealed record Contradicted(ContentHash Id, string SealAuthority, IReadOnlyList<ContentHash> Seals);
 
-    /// <summary>Sent by an object that was asked to passivate and is about to stop. It carries the object's final summary.</summary>
+    /// <summary>Sent by an object's actor that was asked to passivate and is about to stop. It carries the object's final entry count and frontier.</summary>
     internal sealed record FellAsleep(ObjectSummary Summary);
 
-    /// <summary>Sent by an object that has no entries and that no peer supplied. It asks the registry to stop the actor.</summary>
+    /// <summary>Sent by an object's actor when the object is not stored locally and no peer has supplied it. It asks the parent to stop the actor.</summary>
     internal sealed record GaveUp(ContentHash Id);
 
     /// <summary>Sent by an object that declines a request to passivate or to stop.</summary>

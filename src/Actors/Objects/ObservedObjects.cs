@@ -6,16 +6,20 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Private copies of the objects that one object refers to, so that it can validate entries without asking another actor.</summary>
+/// <summary>
+/// Holds one object's own in-memory copies of the objects that it depends on, such as its permissions object.
+/// With these copies, it can validate entries without asking another actor.
+/// </summary>
 /// <remarks>
-/// A copy is read from the journal, and then receives the entries that the referenced object stores. So it holds only entries that the referenced
-/// object has admitted. The copies are cheap, because permissions objects are small and their payloads stay in the journal.
+/// A copy is read from the store, and then receives each entry that the copied object stores.
+/// So it holds only entries that have already been validated.
+/// The copies are cheap, because permissions objects are small and their payloads stay in the store.
 /// </remarks>
 internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
 {
     private readonly Dictionary<ContentHash, Replica> _copies = [];
 
-    /// <summary>The ids of the observed objects.</summary>
+    /// <summary>The ids of the objects of which this instance keeps a copy.</summary>
     public IReadOnlyCollection<ContentHash> Ids => _copies.Keys;
 
     /// <inheritdoc/>
@@ -25,7 +29,7 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
         return obj is not null;
     }
 
-    /// <summary>Starts to observe the objects. Returns true if at least one of them was added.</summary>
+    /// <summary>Starts to keep an in-memory copy of each of the objects. Returns true if at least one copy was added.</summary>
     public bool Observe(IEnumerable<ContentHash> ids)
     {
         bool anyAdded = false;
@@ -33,29 +37,39 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
         return anyAdded;
     }
 
-    /// <summary>Starts to observe the object. Returns false if it is already observed, or if the limit is reached.</summary>
+    /// <summary>
+    /// Starts to keep an in-memory copy of the object. Returns false if there is a copy already, or if the number of copies has reached its limit.
+    /// </summary>
     public bool Observe(ContentHash id)
     {
-        // A set of nested objects that anybody may write to can name any number of objects. Entries that need an object beyond the limit stay deferred.
+        // Limit the number of copies, because anybody who may write to a set of nested objects can make it refer to any number of objects.
+        // An entry that needs an object beyond the limit keeps waiting, and is not validated.
         if (_copies.ContainsKey(id) || _copies.Count >= ObservedMax) return false;
         Load(id);
         return true;
     }
 
-    /// <summary>Asks the registry to open the observed objects, and to report their new entries to the actor of <paramref name="observer"/>.</summary>
+    /// <summary>
+    /// Asks <paramref name="registry"/> to open every object of which this instance keeps a copy.
+    /// Their new entries are then reported to the actor of <paramref name="observer"/>, the object that depends on them.
+    /// </summary>
     public void Follow(ContentHash observer, IActorRef registry)
     {
         foreach (var id in Ids) registry.Tell(new ObjectsProtocol.Follow(id, observer));
     }
 
-    /// <summary>Adds an observed object's newly stored entries to its copy. Returns true if the copy was behind.</summary>
+    /// <summary>
+    /// Adds the entries that another object has just stored to the in-memory copy of that object. Returns true if the copy lacked any entries.
+    /// </summary>
     public bool CatchUp(ObjectProtocol.Grew grew)
     {
         var (id, count, newEntries) = grew;
         if (!_copies.TryGetValue(id, out var copy) || copy.Log.Count >= count) return false;
         if (copy.Object is null || copy.Log.Count < count - newEntries.Count)
         {
-            Load(id);   // The copy has missed entries that were stored between its load and the first notification.
+            // Reload the in-memory copy, because it lacks entries that are not in this notification.
+            // They were stored after the copy was loaded and before notifications began.
+            Load(id);
             return true;
         }
         var keys = new TagCode.KeyPool();
@@ -67,7 +81,8 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
             copy.Log.Append(entry.Header, tags);
             namesRules |= RuleSetResolver.FindInTags(tags) is not null;
         }
-        if (namesRules) Load(id);   // A new entry names a rule set, so the object may have to be read by other rules.
+        // A new entry shows which version's validation rules the object uses. Reload the copy, because it may have been built with other rules.
+        if (namesRules) Load(id);
         return true;
     }
 

@@ -19,7 +19,10 @@ internal sealed class PendingDrops
         return isFirst;
     }
 
-    /// <summary>Holds a message that would activate the object until the deletion ends. Returns false if the object is not being deleted.</summary>
+    /// <summary>
+    /// If the object is being deleted, keeps the message until the deletion ends and returns true. Otherwise returns false.
+    /// Use it for messages that would activate the object.
+    /// </summary>
     public bool TryHold(ContentHash id, object message, IActorRef sender)
     {
         if (!_all.TryGetValue(id, out var dropping)) return false;

@@ -21,7 +21,10 @@ internal sealed class TracedEntries(LocalObject local)
         return verdict;
     }
 
-    /// <summary>Ends the spans of the entries that are now stored. Returns the same notification, with those entries marked as traced.</summary>
+    /// <summary>
+    /// Ends the tracing spans of the entries that are now stored.
+    /// Returns a copy of <paramref name="stored"/> that lists those entries in its <c>Traced</c> property.
+    /// </summary>
     public ObjectProtocol.Judged Stored(ObjectProtocol.Judged stored)
     {
         if (_admitted.Count == 0) return stored;

@@ -6,43 +6,48 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Remembers which peers last announced the same heads as a passivated object.</summary>
+/// <summary>Remembers which peers are in sync with a passivated object, that is, last announced the same frontier as the object has.</summary>
 /// <remarks>
-/// Such peers will not announce their heads again, so this class replays the announcement when the object is activated.
-/// Nearly all peers agree, so only the other peers are stored.
+/// Such a peer will not announce its frontier again, but the object's actor needs it after activation.
+/// So this class recreates the announcement then. Nearly all peers are in sync, so only those that are not are stored.
 /// </remarks>
 internal sealed class AgreeingPeers
 {
     private readonly Dictionary<PeerId, HashSet<ContentHash>> _disagreeing = [];
-    // For each object that is active again, the heads that it had while passivated.
+    // For each object that has been activated again, the frontier that it had while it was passivated.
     private readonly Dictionary<ContentHash, Position> _activatedFrontiers = [];
 
-    /// <summary>Records that a peer may not agree: it has just joined the object, or has announced heads that are not known to match.</summary>
+    /// <summary>
+    /// Records that a peer may be out of sync with the object.
+    /// Either the peer has just begun to sync it, or it has announced a frontier that is not known to equal the object's.
+    /// </summary>
     public void MarkUnknown(ContentHash id, PeerId peer)
     {
         if (!_disagreeing.TryGetValue(peer, out var ids)) _disagreeing.Add(peer, ids = []);
         ids.Add(id);
     }
 
-    /// <summary>Records that a peer has announced the same heads as the passivated object.</summary>
+    /// <summary>Records that a peer is in sync: it has announced the same frontier as the passivated object has.</summary>
     public void MarkAgreeing(ContentHash id, PeerId peer) => Remove(id, peer);
 
-    /// <summary>Records that an object was activated, with the heads that it had while passivated.</summary>
+    /// <summary>Records that an object was activated, with the frontier that it had while it was passivated.</summary>
     public void OnActivated(ContentHash id, Position frontier) => _activatedFrontiers[id] = frontier;
 
     /// <summary>
-    /// Removes a peer that leaves the passivation actor. If the peer agreed with a now active object, returns its announcement as a message.
+    /// Forgets a peer that no longer syncs the object through the passivation actor.
+    /// If the object has been activated and the peer was in sync with it, returns a message that repeats the peer's frontier for the
+    /// object's actor. Otherwise returns no message.
     /// </summary>
     public ReadOnlyMemory<byte>[] OnPeerLeft(ContentHash id, PeerId peer) =>
         !Remove(id, peer) && _activatedFrontiers.TryGetValue(id, out var frontier) ? [EncodeFrontier(id, frontier)] : [];
 
-    /// <summary>Forgets the heads of an object that was passivated again or removed.</summary>
+    /// <summary>Forgets the recorded frontier of an object that was passivated again or removed.</summary>
     public void Forget(ContentHash id) => _activatedFrontiers.Remove(id);
 
     /// <summary>Forgets a peer whose session has ended.</summary>
     public void Forget(PeerId peer) => _disagreeing.Remove(peer);
 
-    /// <summary>Returns the encoded sync message that announces the given heads.</summary>
+    /// <summary>Returns the encoded sync message that announces an object's frontier.</summary>
     public static ReadOnlyMemory<byte> EncodeFrontier(ContentHash id, Position frontier)
     {
         var buffer = new JsonBuffer();

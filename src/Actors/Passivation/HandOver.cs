@@ -3,11 +3,15 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Keeps a peer's messages in order while a topic moves between a gossip actor and the passivation actor.</summary>
+/// <summary>
+/// Keeps a peer's sync messages in order while responsibility for an object passes from one actor to another, on passivation or activation.
+/// </summary>
 /// <remarks>
-/// The session sends PeerLeft to the old actor, and PeerJoined to the new actor. The old actor then passes its unprocessed messages on in
-/// <see cref="PassivationProtocol.HandedOver"/>, which can arrive before or after anything from the session. So the peer's newer messages are held until
-/// both PeerJoined and the hand-over have arrived. Held messages are not released, so the connection's receive window limits their size.
+/// The peer's session sends PeerLeft to the old actor, and PeerJoined to the new actor.
+/// The old actor then sends its unprocessed messages to the new actor in <see cref="PassivationProtocol.HandedOver"/>.
+/// Newer messages from the session can overtake those older ones.
+/// So the new actor holds the newer messages until both PeerJoined and HandedOver have arrived.
+/// Held messages are not reported as processed, so the connection stops reading before too many pile up.
 /// </remarks>
 internal sealed class HandOver
 {
@@ -21,11 +25,12 @@ internal sealed class HandOver
         public List<MeshProtocol.TopicMessage> Later { get; } = [];
     }
 
-    /// <summary>Whether any hand-over is incomplete.</summary>
+    /// <summary>Whether any peer is still being transferred from an object's previous actor, so that its messages are being held back.</summary>
     public bool HasPending => _pending.Count > 0;
 
     /// <summary>
-    /// Records that a peer has joined from the old actor. Returns the messages to process now, which is none until the hand-over has arrived.
+    /// Records that a peer's session has switched to this actor from the object's previous actor.
+    /// Returns the peer's messages that can be processed now. There are none until the previous actor's <c>HandedOver</c> message has arrived too.
     /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Joined(string topic, PeerId peer, TimeSpan now)
     {
@@ -33,7 +38,10 @@ internal sealed class HandOver
         return TakeIfComplete(topic, peer);
     }
 
-    /// <summary>Records the old actor's hand-over. Returns the messages to process now, which is none until the peer has joined.</summary>
+    /// <summary>
+    /// Records the unprocessed messages that an object's previous actor has passed on.
+    /// Returns the peer's messages that can be processed now. There are none until the peer's session has switched to this actor too.
+    /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> OnHandedOver(PassivationProtocol.HandedOver handed, TimeSpan now)
     {
         var pending = GetOrAdd(handed.Topic, handed.Peer, now);
@@ -41,7 +49,10 @@ internal sealed class HandOver
         return TakeIfComplete(handed.Topic, handed.Peer);
     }
 
-    /// <summary>Holds the message and returns true if the peer's hand-over is incomplete.</summary>
+    /// <summary>
+    /// Holds the message and returns true if its peer is still being transferred from the object's previous actor.
+    /// Otherwise returns false, and the caller can process the message.
+    /// </summary>
     public bool TryHold(MeshProtocol.TopicMessage message)
     {
         if (!_pending.TryGetValue((message.Topic, message.Peer), out var pending)) return false;
@@ -53,7 +64,10 @@ internal sealed class HandOver
     public IReadOnlyList<ReadOnlyMemory<byte>> TakeMessages(string topic, PeerId peer) =>
         _pending.Remove((topic, peer), out var pending) ? ReleaseMessages(pending) : [];
 
-    /// <summary>Removes and returns the hand-overs that have timed out. That happens if the old actor has failed.</summary>
+    /// <summary>
+    /// Removes and returns the transfers of peers that have not completed in time, each with its held messages.
+    /// A transfer times out if the object's previous actor has failed.
+    /// </summary>
     public IReadOnlyList<(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages)> TakeOverdue(TimeSpan now) =>
         [.. _pending.Where(w => now - w.Value.Since >= HandOverTimeout).ToArray().Select(w =>
             (w.Key.Topic, w.Key.Peer, TakeMessages(w.Key.Topic, w.Key.Peer)))];

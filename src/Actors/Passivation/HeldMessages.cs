@@ -22,7 +22,10 @@ internal sealed class HeldMessages(int bytesMax)
     /// <summary>Records that the peer is waiting for the object to be activated, without buffering a message.</summary>
     public void AddWaiter(ContentHash id, PeerId peer) => ListOf(id, peer);
 
-    /// <summary>Buffers a message, or returns false if a limit is reached. An announcement of heads replaces the peer's previous announcement.</summary>
+    /// <summary>
+    /// Buffers a message, or returns false if a size limit is reached.
+    /// A message that only announces the peer's frontier replaces the buffered earlier announcement of that peer.
+    /// </summary>
     public bool TryAdd(ContentHash id, PeerId peer, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
         int size = bytes.Length + OverheadBytes;

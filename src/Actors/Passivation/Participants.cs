@@ -3,7 +3,10 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Tracks the peers that sync passivated objects. Only a cluster node needs this, to decide whether it can release an object.</summary>
+/// <summary>
+/// Tracks the peers that sync passivated objects.
+/// Only a cluster node needs this, because it gives up ownership of an idle object only if no peer syncs the object.
+/// </summary>
 internal sealed class Participants
 {
     private readonly Dictionary<ContentHash, HashSet<PeerId>> _peers = [];

@@ -14,23 +14,34 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Talks to peers on behalf of all passivated objects: announces their heads, and has an object activated when a peer needs it.</summary>
+/// <summary>Talks to peers on behalf of all passivated objects: announces their frontiers, and has an object activated when a peer needs it.</summary>
 /// <remarks>
 /// <para>
-/// This actor knows only each object's summary from the journal. A message that it cannot answer from the summary activates the object. Messages that
-/// arrive until the object's gossip actor takes over are handed to that actor in order. <see cref="WakeBudget"/> limits how many objects one peer can
-/// activate without supplying entries. A peer that never supplies the entries it announced gets penalty points.
+/// This actor knows only each object's frontier, and whether the object is large.
+/// A message that it cannot answer from that activates the object.
+/// Messages that arrive during the activation are passed to the object in order.
+/// <see cref="WakeBudget"/> limits how many objects one peer can activate without supplying entries.
+/// A peer that announces entries and never supplies them gets penalty points.
 /// </para>
 /// <para>
-/// Equal heads activate nothing. Neither do heads that are all stored locally: that peer is behind, and gets the local heads again. So the side that lacks
-/// entries activates first. If both sides activated on every difference, each could fill its capacity with objects that wait for the other side.
-/// An object is also activated for a TypeScript peer (which needs pacing), for more heads than the summary's 64 hashes, and if it exceeds one sync stage.
+/// An object stays passivated if a peer announces the same frontier.
+/// It also stays passivated if the peer is merely behind; the peer is then sent the local frontier again.
+/// So only the node that lacks entries activates its object first.
+/// If both nodes activated on every difference, each could reach its limit of active objects with objects that wait for the other node.
 /// </para>
 /// <para>
-/// Two alternatives were rejected. Keeping each object's gossip actor would save only half the memory, and always forwarding through this actor would put
-/// it on the path of every message. The design has these costs. If the heads drop to 64 or fewer again, that is noticed only when the index is next read.
-/// A peer can keep an object active until the peer is banned, or by not reading. A missing permissions object is searched for only while the object is
-/// active. An object that cannot be loaded again is reported only at its first use.
+/// An object is always activated in three cases. The peer runs the TypeScript implementation, which needs pauses between messages.
+/// Or the frontier has more than 64 hashes, too many for the stored summary. Or the object has too many entries to announce at once.
+/// </para>
+/// <para>
+/// Two alternatives were rejected. Keeping each object's sync actor alive would save only half the memory.
+/// Routing all sync messages through this actor, even for active objects, would add a step to every message.
+/// </para>
+/// <para>
+/// The design has four costs. A frontier that shrinks to 64 hashes or fewer is noticed only when the object's index is next read.
+/// A peer can keep an object active until the peer is banned, or by not reading from its connection.
+/// A missing permissions object is searched for only while the object that needs it is active.
+/// An object that can no longer be loaded is reported only at its first use.
 /// </para>
 /// </remarks>
 internal sealed class PassivationActor : HandlerActor, IWithTimers
@@ -93,12 +104,14 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         public static readonly Tick Instance = new();
     }
 
-    // Half the size of an ObjectSummary, because a node can have tens of thousands of passivated objects.
+    // The data that this actor keeps for a passivated object.
+    // It is half the size of an ObjectSummary, which matters because a node can have tens of thousands of passivated objects.
     private readonly record struct PassivatedObject(Position? Frontier, bool IsLarge);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // The timer runs only while an activation is queued or a hand-over is incomplete.
+    // After each message, starts the timer if there is work for it: a queued activation, or a peer whose transfer from another actor may
+    // time out. An idle actor has no timer.
     protected override bool AroundReceive(Receive receive, object message)
     {
         bool isHandled = base.AroundReceive(receive, message);
@@ -111,7 +124,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         _passivated.EnsureCapacity(_passivated.Count + asleep.Objects.Count);
         foreach (var summary in asleep.Objects)
         {
-            // A large object is announced in stages, which only the sync state machine can do.
+            // Remember whether the object is large. A large object's entries are announced to a peer in several steps, which only the
+            // activated object can do.
             _passivated[summary.ObjectId] = new(summary.Frontier, summary.EntryCount > _setup.Sync.NativeStageEntries);
             _agreeing.Forget(summary.ObjectId);
             if (_budget.Release(summary.ObjectId) is { } offender)
@@ -129,11 +143,12 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         if (_setup.IsShared) _participants.Joined(id, joined.Peer);
         if (joined.Before is not null)
         {
-            // The previous actor has already announced the heads to this peer.
+            // The peer comes from the object's previous actor, which has already sent it the object's frontier. So only process the peer's held messages.
             ProcessAll(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             return;
         }
-        if (!_passivated.TryGetValue(id, out var passivated)) return;   // The object is not passivated, so the next actor of the topic announces its heads.
+        // The object is not passivated, so send nothing. The actor that next handles its sync messages will announce the frontier to this peer.
+        if (!_passivated.TryGetValue(id, out var passivated)) return;
         if (joined.Kind == PeerKind.Native && passivated is { IsLarge: false, Frontier: { } frontier })
             AnnounceFrontier(id, joined.Peer, joined.Session, frontier);
         else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.AddWaiter(id, joined.Peer);
@@ -182,7 +197,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         if (message is SyncMessage.NewFrontier && _peers.ContainsKey(peer)) _agreeing.MarkUnknown(id, peer);
         if (!_passivated.TryGetValue(id, out var passivated))
         {
-            Hold(id, peer, bytes, isFrontier);   // The message will be handed over to the object's gossip actor.
+            // The object is not passivated at the moment. Keep the message, so that it can be passed to the actor that takes over syncing the object.
+            Hold(id, peer, bytes, isFrontier);
             return;
         }
         switch (message)
@@ -196,7 +212,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         }
     }
 
-    // Treats pushed entries as an announcement of heads. If the message carries entries, isFrontier is false, because a later announcement cannot replace it.
+    // Decodes a sync message. A message in which the peer sends entries unasked is decoded as an announcement of the peer's frontier.
+    // `isFrontier` is true only for an announcement without entries, because only such a message may be replaced by a later announcement.
     private static bool TryDecode(ContentHash id, ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out SyncMessage? message, out bool isFrontier, out Reject why)
     {
         isFrontier = false;
@@ -217,8 +234,10 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     private void OnDifferentFrontier(ContentHash id, PeerId peer, PassivatedObject passivated, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
-        // A peer that is behind sends a request once it has the local heads, so the object need not be activated yet.
-        // A TypeScript peer may have missed the announcement, and needs the pacing of an active object.
+        // If the peer is merely behind, send it this node's frontier and leave the object passivated.
+        // The peer will then request the entries, which activates the object.
+        // A peer that runs the TypeScript implementation always activates the object.
+        // It may have missed the announcement, and it needs pauses between messages, which only an active object provides.
         bool isNative = _peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native;
         bool canAnnounce = isNative && passivated is { IsLarge: false, Frontier: not null };
         bool behind = canAnnounce && IsKnown(id, theirs);
@@ -235,7 +254,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         }
         catch (JournalException)
         {
-            return false;   // The activated object will hit the same error, and report it.
+            // Treat the peer's entries as unknown, which activates the object. The object then hits the same store error, and reports it.
+            return false;
         }
     }
 

@@ -7,10 +7,15 @@ namespace Hhs.Actors.Passivation;
 /// <summary>Messages to and from the <see cref="PassivationActor"/>.</summary>
 internal static class PassivationProtocol
 {
-    /// <summary>These objects are passivated from now on. The passivation actor does not register their topics with the mesh itself.</summary>
+    /// <summary>
+    /// Tells the passivation actor to answer peers for these objects from now on.
+    /// It does not ask the connections to route the objects' sync messages to it; another actor must do that.
+    /// </summary>
     internal sealed record Asleep(IReadOnlyList<ObjectSummary> Objects);
 
-    /// <summary>The object is being activated. From now on, messages from peers are held for its gossip actor.</summary>
+    /// <summary>
+    /// Reports that the object is being activated. From now on, messages from peers are held until the object's own sync actor can take them.
+    /// </summary>
     internal sealed record Woken(ContentHash Id);
 
     /// <summary>The object has stopped, and must not be activated by peers any more.</summary>
@@ -30,6 +35,8 @@ internal static class PassivationProtocol
     /// <summary>Asks the registry to activate an object, because a peer needs it or has new entries for it.</summary>
     internal sealed record Wake(ContentHash Id, WakeCause Cause);
 
-    /// <summary>Sent by a topic's previous actor to its new actor. It carries the peer's unprocessed messages.</summary>
+    /// <summary>
+    /// Sent when another actor takes over syncing an object with a peer. The previous actor passes the peer's unprocessed messages to the new actor in it.
+    /// </summary>
     internal sealed record HandedOver(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages);
 }

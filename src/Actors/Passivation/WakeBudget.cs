@@ -10,16 +10,22 @@ internal enum WakeCause
     Announced,
     /// <summary>The peer sent a request.</summary>
     Asked,
-    /// <summary>The peer joined the topic, and only the active object can announce its heads to that peer.</summary>
+    /// <summary>
+    /// The peer has begun to sync the object, and the object must be active to announce its frontier to that peer.
+    /// This applies to large objects, for example.
+    /// </summary>
     Joined,
 }
 
-/// <summary>Limits how many objects one peer can have activated at a time without supplying entries. Further activations are queued.</summary>
+/// <summary>
+/// Limits how many passivated objects one peer can cause to be activated at a time without supplying entries. Further activations are queued.
+/// </summary>
 /// <remarks>
-/// An activation occupies a slot until the object stores new entries or is passivated again. Requests use separate slots, which expire after a moment.
-/// So two nodes that have filled each other's slots with announcements can still answer each other's requests.
+/// Each peer has two pools of slots. An activation because the peer requests data takes a slot from one pool, and that slot expires after a
+/// moment. Any other activation takes a slot from the second pool, until the object stores new entries or is passivated again.
+/// The pools are separate so that two nodes can still answer each other's requests when both have filled the second pool.
 /// </remarks>
-/// <param name="slotsMax">The number of slots per peer, for each of the two kinds.</param>
+/// <param name="slotsMax">The number of slots in each of a peer's two pools.</param>
 /// <param name="waitingMax">The maximum number of queued activations of all peers. Further activations are dropped.</param>
 internal sealed class WakeBudget(int slotsMax, int waitingMax)
 {
@@ -39,7 +45,10 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
     /// <summary>Whether activations are queued, so that <see cref="Next"/> must be called periodically.</summary>
     public bool HasQueued => _waiting > 0;
 
-    /// <summary>Takes a slot for the object, or queues the activation. Returns false if the queue is full too.</summary>
+    /// <summary>
+    /// Asks to activate an object for a peer. Takes one of the peer's limited activation slots, or queues the activation if none is free.
+    /// Returns false if the queue is full too.
+    /// </summary>
     /// <param name="id">The object's id.</param>
     /// <param name="by">The peer that causes the activation.</param>
     /// <param name="cause">The reason for the activation.</param>
@@ -86,20 +95,27 @@ internal sealed class WakeBudget(int slotsMax, int waitingMax)
         return next;
     }
 
-    /// <summary>Frees the object's slot, because new entries have arrived. The slot of a request expires by time instead.</summary>
+    /// <summary>
+    /// Reports that the object has stored new entries, which frees the slot that its activation took from the peer's quota.
+    /// A slot taken for a peer's request is not freed here, because it expires by time.
+    /// </summary>
     public void Grew(ContentHash id)
     {
         if (_slots.TryGetValue(id, out var slot) && slot.Cause != WakeCause.Asked) Free(id, slot);
     }
 
-    /// <summary>Records that the peer's messages were handed to the active object. Only from now on can the peer be blamed for missing entries.</summary>
+    /// <summary>
+    /// Records that the peer's buffered messages were passed to the activated object.
+    /// Only after that can the peer be penalized for not supplying the entries that it announced.
+    /// </summary>
     public void MarkDelivered(ContentHash id, PeerId peer)
     {
         if (_slots.TryGetValue(id, out var slot) && slot.By == peer) _slots[id] = slot with { WasDelivered = true };
     }
 
     /// <summary>
-    /// Frees the slot of an object that was passivated or removed. Returns the peer that announced entries and never supplied them, or null.
+    /// Frees the activation slot of an object that was passivated or removed.
+    /// If a peer caused the activation by announcing entries and never supplied them, returns that peer. Otherwise returns null.
     /// </summary>
     public PeerId? Release(ContentHash id)
     {

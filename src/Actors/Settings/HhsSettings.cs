@@ -29,17 +29,21 @@ public sealed record HhsSettings
     public IJournal? Store { get; init; }
 
     /// <summary>
-    /// Creates the actor that manages the objects. It must handle the messages of <see cref="ObjectsActor"/>, the default, which runs them on this node.
+    /// Creates the actor that manages the node's objects. The default is <see cref="ObjectsActor"/>, which runs all objects on this node.
+    /// A replacement must handle the same messages.
     /// </summary>
     public Func<ObjectServices, Props> Registry { get; init; } = ObjectsActor.Props;
 
-    /// <summary>Hosts the actors that must run only once among all nodes that act as one peer.</summary>
+    /// <summary>Starts the actors that must run only once in a whole cluster. Outside a cluster, they are ordinary actors of this node.</summary>
     internal ISingletonHost Singletons { get; init; } = LocalSingletons.Instance;
 
     /// <summary>Whether the node works only on local data, and will never be given a peer.</summary>
     internal bool IsOffline { get; init; }
 
-    /// <summary>Whether the command line runs the node. Only such a node executes commands from other processes.</summary>
+    /// <summary>
+    /// Whether the node runs inside the <c>hhs</c> command-line tool, and not inside an app.
+    /// Only such a node executes commands that other <c>hhs</c> processes send to it.
+    /// </summary>
     internal bool IsCommandLine { get; init; }
 
     /// <summary>Cancelled when the caller stops waiting for the node to start. The node then stops waiting for its store.</summary>
@@ -60,7 +64,9 @@ public sealed record HhsSettings
     /// <summary>Whether each write records its time, which every reader of the object can see.</summary>
     public bool Times { get; init; } = true;
 
-    /// <see cref="Name"/> and <see cref="Times"/> in the form that writes use.
+    /// <summary>
+    /// The settings <see cref="Name"/> and <see cref="Times"/>, combined into the value that adds the author's name and the time to each write.
+    /// </summary>
     internal StampSettings Stamps => new(Name, Times);
 
     /// <summary>The addresses on which to accept connections, such as <c>ws://127.0.0.1:4000</c>. Port 0 selects a free port.</summary>
@@ -69,10 +75,16 @@ public sealed record HhsSettings
     /// <summary>The peers to stay connected to.</summary>
     public IReadOnlyList<PeerAddress> Peers { get; init; } = [];
 
-    /// <summary>The blind relays through which peers can reach this node. The node stays connected to them, and reveals no object to them.</summary>
+    /// <summary>
+    /// The blind relays through which peers can reach this node. A blind relay is a server that only forwards encrypted connections.
+    /// The node stays connected to each relay, and reveals no object to it.
+    /// </summary>
     public IReadOnlyList<PeerAddress> Via { get; init; } = [];
 
-    /// <summary>Whether to discover peers on the local network. Everyone there can see that a node exists, but only its peers learn which one.</summary>
+    /// <summary>
+    /// Whether to discover peers on the local network.
+    /// Everyone on that network can then see that some node is running, but only the node's peers can tell its identity.
+    /// </summary>
     public bool Lan { get; init; }
 
     /// <summary>Whether local network discovery is forbidden, even for a command that would turn <see cref="Lan"/> on to find a peer.</summary>
@@ -93,17 +105,26 @@ public sealed record HhsSettings
     /// <summary>The data types that the node understands.</summary>
     public TypeRegistry Types { get; init; } = TypeRegistry.BuiltIn;
 
-    /// <summary>The version of the TypeScript implementation to assume for objects of its types, unless another is chosen or their logs show one.</summary>
+    /// <summary>
+    /// The version of the TypeScript implementation to be compatible with, for the data types that come from it.
+    /// It applies to an object unless a version was chosen for that object or its log shows one.
+    /// </summary>
     /// <remarks><see cref="OriginalVersion"/> lists the known versions.</remarks>
     public string Original { get; init; } = OriginalVersion.Newest;
 
-    /// <see cref="Types"/> with the rules of the TypeScript version that <see cref="Original"/> selects.
+    /// <summary>
+    /// The data types in <see cref="Types"/>, set to use by default the validation rules of the TypeScript implementation's version named
+    /// in <see cref="Original"/>.
+    /// </summary>
     internal TypeRegistry TypesWithRules => Types.WithAssumedRules(OriginalVersion.Find(Original));
 
-    /// <summary>Whether to refuse peers that lack this library's key agreement, as the TypeScript implementation does.</summary>
+    /// <summary>
+    /// Whether to refuse peers that do not support this library's own key agreement in the handshake.
+    /// Peers that run the TypeScript implementation do not support it, so they are refused.
+    /// </summary>
     public bool RefuseOriginal { get; init; }
 
-    /// <summary>The kind of store, and the limits of the group commit.</summary>
+    /// <summary>Selects the kind of store, and limits how many writes are combined into one commit.</summary>
     public JournalSettings Journal { get; init; } = new();
 
     /// <summary>Limits and timeouts of open objects.</summary>

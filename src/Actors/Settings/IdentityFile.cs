@@ -9,8 +9,13 @@ using Argon2Parameters = NSec.Cryptography.Argon2Parameters;
 
 namespace Hhs.Actors.Settings;
 
-/// <summary>A node's identity file: JSON with the signature suite and both keys in Base64, readable only by its owner.</summary>
-/// <remarks>The TypeScript version's tracker stores the same fields. A file with a passphrase has the format of <see cref="SealedIdentity"/>.</remarks>
+/// <summary>
+/// Reads and writes a node's identity file. The file is JSON with the signature algorithm, the public key and the secret key, and only its owner may read it.
+/// </summary>
+/// <remarks>
+/// The keys are in Base64. The tracker of the TypeScript implementation stores the same fields.
+/// A file with a passphrase has the format of <see cref="SealedIdentity"/>.
+/// </remarks>
 [EditorBrowsable(Never)] public static class IdentityFile
 {
     /// <summary>The name of the identity file in a data folder.</summary>
@@ -49,7 +54,7 @@ namespace Hhs.Actors.Settings;
         try
         {
             string text = File.ReadAllText(path);
-            // Use this library's JSON reader, because loading System.Text.Json would slow down every command.
+            // Use this library's own JSON reader. Every command-line command reads this file, and loading System.Text.Json would slow down its start.
             if (!LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var json, out var fault)) throw new FormatException($"{fault.Detail}.");
             string suite = TextIn(json, "suite");
             if (suite == SealedIdentity.SuiteName)
@@ -93,7 +98,8 @@ namespace Hhs.Actors.Settings;
     internal static void Save(string path, SecretKey key, string passphrase, Argon2Parameters cost)
     {
         byte[] text = passphrase.Length == 0 ? ToPlainJson(key) : SealedIdentity.Seal(key, passphrase, cost).Write();
-        // Replace the target of a symbolic link. Replacing the link itself would leave the old, unprotected key on disk.
+        // If the path is a symbolic link, write to the file that it points to.
+        // Replacing the link itself would leave that file on disk, with the key not protected by the new passphrase.
         if (File.Exists(path)) path = RealPath.Resolve(path);
         using var lockFile = TakeLock(path);
         if (PublicKeyOf(path) is { } existing && existing.KeyId != key.KeyId)
@@ -101,8 +107,8 @@ namespace Hhs.Actors.Settings;
         Write(path, text, overwrite: true);
     }
 
-    // Removes other users' access to the file. Group access is removed silently, because Kubernetes grants it again at each start of a pod.
-    // Access for everybody is an error, except on disks such as FAT, which give everybody the same permissions.
+    // Makes the file accessible only to its owner. Group access is removed without an error, because Kubernetes grants it again at each start of a pod.
+    // If everybody has access, this throws, because the key may have leaked. It does not throw on file systems such as FAT, which cannot restrict access.
     [UnsupportedOSPlatform("windows")]
     private static void RestrictToOwner(string path, Action<string>? log)
     {
@@ -116,7 +122,7 @@ namespace Hhs.Actors.Settings;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The file belongs to another user, or the disk has no permissions.
+            // The permissions cannot be changed: the file belongs to another user, or the file system does not support them. A warning is logged below.
         }
         if ((File.GetUnixFileMode(path) & Others) != 0)
             log?.Invoke($"{path} is readable by other users, and its permissions cannot be changed there: they can act as this node");
@@ -191,7 +197,9 @@ namespace Hhs.Actors.Settings;
         }
     }
 
-    // Takes a lock file. On Unix, File.Move checks for the target and moves in two steps, so concurrent creators could overwrite each other.
+    // Takes an exclusive lock file, so that two processes cannot create the identity at once.
+    // File.Move alone does not prevent that: on Unix it checks for the target and moves in two steps, so one process could overwrite the
+    // other's file.
     private static FileStream TakeLock(string path)
     {
         string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;

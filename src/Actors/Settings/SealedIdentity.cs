@@ -19,10 +19,15 @@ namespace Hhs.Actors.Settings;
 /// <remarks>Source: docs/protocol/identities.md#identity-files.</remarks>
 internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int MemoryKiB, int Passes, byte[] Salt, byte[] SealedKey)
 {
-    /// <summary>The suite name of such files. Releases without passphrases report it as unknown, and leave the file unchanged.</summary>
+    /// <summary>
+    /// The value of the <c>suite</c> field in an identity file that has a passphrase.
+    /// Older releases without passphrase support report this value as unknown, and leave the file unchanged.
+    /// </summary>
     public const string SuiteName = "ed25519-with-passphrase";
 
-    /// <summary>The default cost of the key derivation. Tests may pass another.</summary>
+    /// <summary>
+    /// The default Argon2 parameters, which set the memory and time needed to derive the key from the passphrase. Tests may use other parameters.
+    /// </summary>
     public static readonly Argon2Parameters Cost = new() { DegreeOfParallelism = 1, MemorySize = 256 << 10, NumberOfPasses = 3 };
 
     /// <summary>Encrypts a secret key with a passphrase.</summary>
@@ -87,11 +92,13 @@ internal sealed record SealedIdentity(string Suite, byte[] PublicKey, int Memory
         }
     }
 
-    // Normalizes to NFC, the form that most keyboards produce. string.Normalize is avoided, because it does nothing on systems without culture data.
+    // Encodes the passphrase as UTF-8 in Unicode normal form NFC, which most keyboards produce.
+    // This avoids string.Normalize, which does nothing on systems without culture data.
     private static byte[] Utf8(string passphrase) =>
         Encoding.UTF8.GetBytes(ENSNormalize.NF.NFC(string.Concat(passphrase.TrimEnd('\r', '\n').EnumerateRunes())));
 
-    // Returns the authenticated data. It consists of the values instead of the file's text, because an editor may reformat the file.
+    // Returns the unencrypted fields that the cipher protects against changes.
+    // It is built from the field values and not from the file's text, so that reformatting the JSON does not break decryption.
     private byte[] AssociatedData() => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture,
         $"{Suite} {Convert.ToBase64String(PublicKey)} {MemoryKiB} {Passes} {Convert.ToBase64String(Salt)}"));
 

@@ -32,7 +32,10 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
             ? address
             : throw new ConfigurationException($"hhs.announce: '{text}' is not an address, such as wss://node.example:443");
 
-    /// <summary>Parses a web origin into the form that browsers send, without a default port. It accepts <c>*</c>, and refuses a path.</summary>
+    /// <summary>
+    /// Parses a web origin, such as <c>https://app.example</c>, and returns it as browsers send it, without a default port.
+    /// Accepts <c>*</c>, and throws if the text includes a path.
+    /// </summary>
     public string Origin(string text)
     {
         if (text == "*") return text;

@@ -6,7 +6,8 @@ namespace Hhs.Actors.Telemetry;
 
 /// <summary>Diagnostic description of an actor: its purpose, current phase, age and restart count.</summary>
 /// <remarks>
-/// The description is stored outside the actor, so that it can be read without a message. A busy actor would reply late, and get more load.
+/// The description is stored outside the actor, so that diagnostic tools can read it without sending a message.
+/// A busy actor would answer such a message late, and the message would add to its load.
 /// </remarks>
 internal sealed class ActorNote
 {
@@ -21,7 +22,7 @@ internal sealed class ActorNote
     /// <summary>The name of the actor's current behaviour, or null if it has only one.</summary>
     public string? Phase { get; set; }
 
-    /// <summary>The actor's subject, such as a peer, or null if its name already shows that.</summary>
+    /// <summary>The thing that the actor works on, such as a peer's address. Null if the actor's name already shows that.</summary>
     public string? About { get; set; }
 
     /// <summary>How often the actor was restarted after a failure.</summary>
@@ -30,7 +31,11 @@ internal sealed class ActorNote
     /// <summary>The time since the actor was first started.</summary>
     public TimeSpan Age => Stopwatch.GetElapsedTime(_started);
 
-    /// <summary>Creates an actor's description, or counts a restart if it exists. An actor calls this once while it is constructed.</summary>
+    /// <summary>
+    /// Creates the diagnostic description of an actor.
+    /// If the description exists already, the actor has restarted, so its restart count is increased.
+    /// Each actor calls this once while it is constructed.
+    /// </summary>
     public static ActorNote Begin(IActorContext context, string purpose)
     {
         if (Notes.TryGetValue(context.Self, out var note))

@@ -53,12 +53,15 @@ internal static partial class EntrySpans
     }
 
     /// <summary>
-    /// Records that a write was acknowledged, in a span that links to the caller's span. Returns the new span's context, or null if none was created.
+    /// Adds a span for an acknowledged write to the entry's own trace, with a link to the span of the calling code.
+    /// Returns the new span's context, or null if no span was created.
     /// </summary>
     public static ActivityContext? Written(ContentHash id, ContentHash entry, Activity caller) =>
         Record("hhs.entry.write", ActivityKind.Internal, id, entry, caller.StartTimeUtc, caller: caller);
 
-    /// <summary>Marks a span as failed. Quoted text is removed from the detail, and ids are shortened.</summary>
+    /// <summary>
+    /// Marks a span as failed. Spans are exported, so quoted text (possible user content) is removed from <paramref name="detail"/>, and ids are shortened.
+    /// </summary>
     public static void Fail(Activity span, string type, string detail)
     {
         string redacted = WholeId().Replace(Quoted().Replace(detail, "'...'"), id => ContentHash.TryParse(id.Value, out var whole) ? whole.Short : id.Value);
@@ -94,7 +97,7 @@ internal static partial class EntrySpans
         }
     }
 
-    // Matches up to the last quote, because the quoted text can contain quotes too.
+    // Matches text in single quotes. The match extends to the last quote in the string, because the quoted text can contain quotes too.
     [GeneratedRegex(@"(?<=^|[\s(])'.*'", RegexOptions.Singleline)]
     private static partial Regex Quoted();
 

@@ -21,7 +21,8 @@ internal sealed class StderrLogger : HandlerActor
         });
     }
 
-    // Limits repeated warnings from outside this library to one per minute. Akka warns twice a second while messages go to a node that is down.
+    // Returns false for a warning from outside this library if the same text was logged within the last minute.
+    // Without this, Akka would warn twice a second while messages go to a node that is down.
     private bool ShouldLog(LogEvent e)
     {
         if (e.LogLevel() != LogLevel.WarningLevel || e.LogClass?.Namespace?.StartsWith("Hhs.", StringComparison.Ordinal) == true) return true;

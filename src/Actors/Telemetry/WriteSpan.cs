@@ -6,7 +6,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Actors.Telemetry;
 
 /// <summary>Records the tracing span of a write in the caller's trace, from the call to the acknowledgement.</summary>
-/// <remarks>The span and the entry's own trace link to each other.</remarks>
+/// <remarks>The log entry that the write creates has a separate trace, which follows it across nodes. This span and that trace link to each other.</remarks>
 internal static class WriteSpan
 {
     /// <summary>Whether a trace listener is attached.</summary>

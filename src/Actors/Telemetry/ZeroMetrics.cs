@@ -2,7 +2,10 @@ using System.Diagnostics.Metrics;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>Initializes metrics with 0. Otherwise a series would start at 1 with its first event, and Prometheus would see no increase.</summary>
+/// <summary>
+/// Records an initial 0 for the metrics. Otherwise a counter would first appear with the value 1, and Prometheus would not see its first
+/// event as an increase.
+/// </summary>
 internal static class ZeroMetrics
 {
     /// <summary>Initializes a node's metrics. Call it before the store is opened. Only listeners that are already attached get the values.</summary>

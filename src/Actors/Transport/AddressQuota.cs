@@ -49,7 +49,8 @@ internal sealed class AddressQuota(ConnectionLimits limits)
 
     private static IPAddress Normalize(IPAddress remote) => remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote;
 
-    // IPv4 and IPv6 keys cannot collide: an IPv4 key starts with 64 zero bits, and no IPv6 network with that prefix is assigned.
+    // Returns the number under which an address is counted: the whole IPv4 address, or the first 64 bits of an IPv6 address.
+    // The two kinds cannot collide, because an IPv4 number starts with 64 zero bits, and no assigned IPv6 network does.
     private static UInt128 KeyOf(IPAddress remote)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -30,14 +30,15 @@ public sealed record ConnectionLimits
     /// The reverse proxies whose <c>X-Forwarded-For</c> header is trusted. The client address in that header is used for logs and for all per-address limits.
     /// </summary>
     /// <remarks>
-    /// A proxy on this machine is always trusted, but its clients count toward <see cref="InboundPerAddressMax"/> only if the proxy is listed.
+    /// The header of a proxy on this machine is trusted even if the proxy is not in this list.
+    /// But <see cref="InboundPerAddressMax"/> is applied to each of a proxy's clients only if the proxy is in this list.
     /// </remarks>
     public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
     /// <summary>
     /// The origins of the web pages that may open a WebSocket to this node, such as <c>https://app.example</c>. <c>*</c> allows all origins.
     /// </summary>
-    /// <remarks>Clients other than browsers send no origin, and need no entry.</remarks>
+    /// <remarks>Clients other than browsers send no origin, and are not restricted by this list.</remarks>
     public IReadOnlyList<string> Origins { get; init; } = [];
 
     /// <summary>The timeout for opening an outbound connection.</summary>

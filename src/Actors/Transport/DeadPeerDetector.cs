@@ -4,8 +4,10 @@ namespace Hhs.Actors.Transport;
 
 /// <summary>WebSocket reader that detects when the remote has stopped responding without closing the connection.</summary>
 /// <remarks>
-/// The WebSocket sends pings. Its pongs queue behind unread frames while reading is paused, so silence counts only during a read.
-/// The class counts timer ticks instead of reading a clock, so that a machine that was suspended or overloaded does not mistake its peers for dead.
+/// The WebSocket sends pings, and the remote counts as dead if nothing arrives for a while.
+/// Only time spent in a read counts, because the replies to the pings cannot be seen while this side has paused reading.
+/// Time is measured in timer ticks and not with a clock.
+/// So a machine that was suspended or overloaded does not mistake its own pause for silence of the remote.
 /// </remarks>
 internal sealed class DeadPeerDetector : IDisposable
 {
@@ -24,8 +26,8 @@ internal sealed class DeadPeerDetector : IDisposable
     public DeadPeerDetector(WebSocket socket, ReadCountingStream stream, TimeSpan keepAlive, Action onDead)
     {
         (_socket, _stream, _onDead) = (socket, stream, onDead);
-        // A ping is sent after one interval, plus a delay of up to a quarter interval or one second. Its pong may take another interval.
-        // Five checks together last longer than that.
+        // The remote counts as dead after five checks in a row without data, so five checks must outlast a ping and its reply.
+        // A ping is sent after `keepAlive`, plus a delay of up to a quarter of that or one second. The reply may take another `keepAlive`.
         var checkInterval = (keepAlive / 2) + TimeSpan.FromMilliseconds(250);
         _timer = new(_ => Check(), null, checkInterval, checkInterval);
     }

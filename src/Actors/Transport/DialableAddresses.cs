@@ -27,7 +27,10 @@ internal static class DialableAddresses
         return [At(listening, listening.HostNameType == UriHostNameType.IPv6 ? "::1" : "127.0.0.1")];
     }
 
-    /// <summary>Returns the addresses to put into an invitation, up to its limit. Relayed addresses come last, but their slots are reserved first.</summary>
+    /// <summary>
+    /// Returns the addresses to put into an invitation, which holds only a limited number.
+    /// Direct addresses come first, followed by addresses at relays. If there are too many, direct addresses are dropped first.
+    /// </summary>
     /// <param name="listening">The addresses that the listeners have bound.</param>
     /// <param name="announce">The setting <c>hhs.announce</c>, which replaces the bound addresses.</param>
     /// <param name="tls">The TLS settings, whose certificate supplies the names for <c>wss://</c>.</param>
@@ -35,7 +38,8 @@ internal static class DialableAddresses
     public static IReadOnlyList<Uri> ForInvitation(IReadOnlyList<Uri> listening, IReadOnlyList<Uri> announce, TlsSettings tls, IReadOnlyList<Uri> relayed)
     {
         var configured = announce.Count > 0 ? announce : listening.Where(address => address.Port > 0);
-        // Each listener's best address comes before any listener's second.
+        // Each listener can have several addresses, with the best first.
+        // Take the first address of every listener, then the second of every listener, and so on.
         var direct = configured.SelectMany(address => Of(address, [], tls).Index()).OrderBy(indexed =>
             indexed.Index).Select(indexed => indexed.Item).Distinct();
         return [.. direct.Take(InvitationCodec.EndpointsMax - relayed.Count).Concat(relayed).Take(InvitationCodec.EndpointsMax)];
@@ -45,7 +49,8 @@ internal static class DialableAddresses
     public static IReadOnlyList<Uri> ExpandWildcard(Uri listening, IReadOnlyList<AddressRange> networks)
     {
         bool acceptsIPv6 = listening.HostNameType == UriHostNameType.IPv6;
-        bool acceptsIPv4 = !acceptsIPv6 || listening.Scheme != "tcp";   // A web server on [::] accepts both IPv4 and IPv6.
+        // A WebSocket listener on [::] accepts both IPv4 and IPv6. A tcp:// listener on [::] accepts only IPv6.
+        bool acceptsIPv4 = !acceptsIPv6 || listening.Scheme != "tcp";
         return [.. from network in networks
                    let own = new IPAddress(network.Address.Span)
                    where own.AddressFamily == AddressFamily.InterNetwork ? acceptsIPv4 : acceptsIPv6

@@ -3,7 +3,7 @@ namespace Hhs.Actors.Transport;
 /// <summary>Wrapper that delivers a dialled connection to an actor, and closes the connection if the actor stops without taking it.</summary>
 /// <remarks>
 /// A stopped actor never reads the rest of its mailbox.
-/// A bare connection in such a message would stay open, and would occupy a connection slot at the remote end.
+/// Without this wrapper, a connection in an unread message would stay open, and would count against the remote's connection limit.
 /// </remarks>
 internal sealed class DialledConnection
 {

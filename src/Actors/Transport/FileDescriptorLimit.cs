@@ -10,18 +10,18 @@ internal static class FileDescriptorLimit
     /// <summary>Advice for the user when the limit is too low.</summary>
     private const string Advice = "raise that with 'ulimit -n 4096', or LimitNOFILE= of a service";
 
-    /// <summary>The minimum limit for a command. With a lower limit, the command would fail partway through.</summary>
+    /// <summary>The lowest limit of open files at which a command-line command may run. With a lower limit, the command would fail partway through.</summary>
     public const int MinForCommands = 128;
 
-    /// <summary>The minimum limit for a node that listens for connections.</summary>
+    /// <summary>The lowest limit of open files at which a node may listen for connections.</summary>
     public const int MinForNodes = 256;
 
-    /// <summary>The soft limit, or null if it is unlimited or unknown.</summary>
+    /// <summary>The process's soft limit of open files, or null if it is unlimited or unknown.</summary>
     public static int? Max
     {
         get
         {
-            // Every command reads this property first, so each API used below adds loading time to every start.
+            // Keep this code to a few basic APIs. Every command-line command reads this property at its start, and each further API would add loading time.
             string limits = File.Exists(LimitsPath) ? File.ReadAllText(LimitsPath) : "";
             int at = limits.IndexOf(LimitName, StringComparison.Ordinal);
             if (at < 0) return null;
@@ -45,7 +45,7 @@ internal static class FileDescriptorLimit
     /// <param name="warn">Called with a warning if the limits were lowered.</param>
     public static ConnectionLimits CapConnections(ConnectionLimits limits, Action<string> warn)
     {
-        // Halve the count, because the same number of connections can be waiting for their WebSocket upgrade.
+        // Use only half of the free descriptors for established connections, because just as many connections can be waiting for their WebSocket upgrade.
         int connectionsMax = Math.Max(ConnectionsMin, ((Max ?? int.MaxValue) - Reserve) / 2);
         if (limits.InboundMax <= connectionsMax) return limits;
         warn($"No more than {connectionsMax} connections are accepted at a time, instead of {limits.InboundMax}: only {Max} files can be open; {Advice}");
@@ -54,6 +54,7 @@ internal static class FileDescriptorLimit
 
     private const string LimitsPath = "/proc/self/limits";
     private const string LimitName = "Max open files";
-    private const int Reserve = 300;   // A node without connections uses up to 250 descriptors.
+    // The number of file descriptors that are kept free of inbound connections. A node without connections uses up to 250.
+    private const int Reserve = 300;
     private const int ConnectionsMin = 8;
 }

@@ -15,7 +15,8 @@ namespace Hhs.Actors.Transport;
 internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
 {
     private readonly Channel<ReadOnlyMemory<byte>> _outgoing = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true });
-    // Never disposed, because Close may still be called. Once cancelled, the source holds no resources.
+    // This token source is never disposed, because Close may use it even after the connection has ended.
+    // That leaks nothing, as a cancelled source holds no resources.
     private readonly CancellationTokenSource _ended = new();
     private readonly SemaphoreSlim _windowAvailable = new(0);
     private IActorRef _owner = ActorRefs.Nobody;
@@ -33,7 +34,9 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
     public bool IsPaused => Interlocked.Read(ref _unconsumed) > limits.ReceiveWindowBytes;
 
     /// <summary>Reads the next complete frame. Returns null at the end of the connection.</summary>
-    /// <remarks>An implementation adds bytes to the metrics as they arrive, because a large frame can take a long time.</remarks>
+    /// <remarks>
+    /// An implementation must count received bytes in the metrics as they arrive, and not once per frame, because a large frame can take a long time.
+    /// </remarks>
     /// <exception cref="FrameFaultException">The remote violated the transport protocol.</exception>
     protected abstract ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel);
 
@@ -74,10 +77,11 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
     public void Close(string reason)
     {
         BeginClose(new(reason));
-        _ended.CancelAfter(CloseGrace);   // A remote that does not read must not keep the connection open.
+        // Abort after a grace period. Otherwise a remote that does not read the queued frames would keep the connection open forever.
+        _ended.CancelAfter(CloseGrace);
     }
 
-    // Only the first reason is reported to the owner.
+    // Records why the connection closes, and accepts no more frames for sending. If this is called several times, the first reason is kept.
     private void BeginClose(ConnectionClosed reason)
     {
         Interlocked.CompareExchange(ref _closeReason, reason, null);
@@ -104,7 +108,8 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
         {
             bool full = Interlocked.Add(ref _unconsumed, frame.Length + FrameOverheadBytes) > limits.ReceiveWindowBytes;
             _owner.Tell(new FrameReceived(frame));
-            // The semaphore may hold a stale signal from an earlier time when the window was full, so check the window after each wait.
+            // Pause reading while too many received bytes are unprocessed.
+            // Check IsPaused again after each wait, because the semaphore may hold a leftover signal from an earlier pause.
             while (full && IsPaused) await _windowAvailable.WaitAsync(_ended.Token).ConfigureAwait(false);
         }
     }
@@ -150,7 +155,8 @@ internal abstract class FramePump(ConnectionLimits limits) : IFrameConnection
         }
     }
 
-    // The overhead of a frame in queues and mailboxes, in bytes. Without it, an unlimited number of empty frames could pile up.
+    // The number of bytes that each frame adds to the send and receive limits, on top of its size.
+    // Without this charge, an unlimited number of empty frames could pile up in queues.
     private const int FrameOverheadBytes = 256;
     private const int FlushThresholdBytes = 64 << 10;
     private static readonly TimeSpan CloseGrace = TimeSpan.FromSeconds(2);

@@ -43,7 +43,8 @@ internal static class HappyEyeballs
     }
 
     /// <summary>
-    /// Returns the first connection that succeeds. The next attempt starts when an attempt fails, or when the latest attempt's head start has elapsed.
+    /// Tries to connect to the addresses, and returns the first connection that succeeds.
+    /// Attempts overlap: the next one starts as soon as an attempt fails, or after a short delay.
     /// </summary>
     /// <param name="addresses">The addresses, in the order that the system prefers.</param>
     /// <param name="connect">Makes one connection attempt.</param>
@@ -91,7 +92,8 @@ internal static class HappyEyeballs
         addresses.GroupBy(address => address.AddressFamily).SelectMany(family => family.Index()).OrderBy(indexed =>
             indexed.Index).Select(indexed => indexed.Item);
 
-    // A local error such as "IPv6 is unavailable" helps the user less than an error from the remote machine.
+    // Returns true for an error that arises on this machine, such as "IPv6 is unavailable".
+    // If several attempts fail, an error from the remote machine is reported instead, because it helps the user more.
     private static bool IsLocalError(SocketException failure) =>
         failure.SocketErrorCode is SocketError.NetworkUnreachable or SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported;
 

@@ -1,9 +1,9 @@
 namespace Hhs.Actors.Transport;
 
-/// <summary>The listeners of one actor. All are closed when the actor stops, including listeners that are still starting.</summary>
+/// <summary>Holds the network listeners of one actor, so that all are closed when the actor stops, including listeners that are still starting.</summary>
 /// <remarks>
-/// Use this class only on the actor's thread. A listener that was delivered only in a message would keep its port if the actor stopped
-/// before reading that message.
+/// Use this class only on the actor's thread. Without it, the actor would learn of a started listener only through a message.
+/// If the actor stopped before reading that message, nobody would close the listener's port.
 /// </remarks>
 internal sealed class Listeners
 {

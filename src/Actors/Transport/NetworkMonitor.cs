@@ -21,7 +21,7 @@ internal sealed class NetworkMonitor : IDisposable
         }
         catch (NetworkInformationException)
         {
-            // Some containers forbid subscribing to network changes. Lost connections are then detected later.
+            // Some containers forbid subscribing to network changes. The node works without these events, but takes longer to notice lost connections.
         }
     }
 
@@ -36,8 +36,8 @@ internal sealed class NetworkMonitor : IDisposable
 
     private void OnAddress(object? sender, EventArgs args) => _watcher.Tell(new Changed());
 
-    // A cable or Wi-Fi link can reconnect with the same address.
-    // Linux reports that through this event, but also reports every other route change, so compare the interfaces first.
+    // Detects a cable or Wi-Fi link that reconnects with the same IP address, which raises no address event.
+    // Linux raises this event for every route change too, so the watcher is notified only if the interfaces have changed.
     private void OnAvailability(object? sender, NetworkAvailabilityEventArgs args)
     {
         string current = DescribeInterfaces();
@@ -54,7 +54,8 @@ internal sealed class NetworkMonitor : IDisposable
                 where card.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
                 let properties = card.GetIPProperties()
                 from unicast in properties.UnicastAddresses
-                where !unicast.Address.IsIPv6LinkLocal   // Every interface that comes up assigns itself a link-local address.
+                // Ignore link-local addresses. Every interface gets one when it comes up, so they do not show a real change of network.
+                where !unicast.Address.IsIPv6LinkLocal
                 select $"{unicast.Address} {string.Join(' ', properties.GatewayAddresses.Select(gateway => gateway.Address))}");
         }
         catch (NetworkInformationException)

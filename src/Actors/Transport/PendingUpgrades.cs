@@ -4,8 +4,9 @@ namespace Hhs.Actors.Transport;
 
 /// <summary>Queue of connections that have not been upgraded to a WebSocket yet. When the queue is full, the oldest connection is aborted.</summary>
 /// <remarks>
-/// These connections have their own limit. A client that opens idle connections from many addresses therefore takes no slots from upgraded
-/// connections, and its connections are soon evicted. This class is thread-safe.
+/// These connections are limited separately from established WebSockets.
+/// So an attacker who opens many idle connections cannot use up the limit for real peers, and newer connections soon push the idle ones out
+/// of the queue. This class is thread-safe.
 /// </remarks>
 /// <param name="max">The maximum number of waiting connections.</param>
 internal sealed class PendingUpgrades(int max)

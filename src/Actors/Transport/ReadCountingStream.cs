@@ -1,7 +1,10 @@
 namespace Hhs.Actors.Transport;
 
-/// <summary>Stream underneath a WebSocket that counts its read calls.</summary>
-/// <remarks>A new read starts only after the previous read has returned data. So the count also reveals pongs, which the WebSocket does not report.</remarks>
+/// <summary>Stream that lies underneath a WebSocket and counts the calls to read from it.</summary>
+/// <remarks>
+/// The WebSocket starts a new read only after the previous read has returned data.
+/// So a rising count shows that the remote is alive, even if it only sends pongs, which the WebSocket API does not report.
+/// </remarks>
 internal sealed class ReadCountingStream(Stream inner) : Stream
 {
     private long _reads;

@@ -4,7 +4,8 @@ namespace Hhs.Actors.Transport;
 
 /// <summary>Cache of certificate files, which reloads them when they are renewed while the node runs.</summary>
 /// <remarks>
-/// After a failed reload, the files are read again on every use, because fixing their owner or permissions does not change their timestamps.
+/// A renewal is normally detected by the files' timestamps.
+/// After a failed reload, the files are read again on every use instead, because fixing their owner or permissions does not change their timestamps.
 /// </remarks>
 internal sealed class ReloadingFiles<T>
 {
@@ -59,7 +60,8 @@ internal sealed class ReloadingFiles<T>
 
     private Stamp[] ReadStamps() => [.. _files.Select(StampOf)];
 
-    // Include the resolved path, because Certbot and Kubernetes renew by pointing a symbolic link at other files, whose timestamps may be the same.
+    // Returns the values by which a change of the file is detected: its real path and its timestamp.
+    // The path is needed because Certbot and Kubernetes renew by pointing a symbolic link at a new file, which may have the same timestamp.
     private static Stamp StampOf(string file)
     {
         try
@@ -69,7 +71,7 @@ internal sealed class ReloadingFiles<T>
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return default;   // Reading the file will report the error.
+            return default;   // Ignore the error here. It occurs again when the file's content is read, and is reported then.
         }
     }
 

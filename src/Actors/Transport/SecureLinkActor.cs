@@ -8,7 +8,8 @@ using Hhs.Protocols.Session;
 namespace Hhs.Actors.Transport;
 
 /// <summary>
-/// Base actor for either end of a connection to a tracker or a blind relay. Exchanges whole messages over a <see cref="SecureLink"/>, without multiplexing.
+/// Base actor for either end of a connection to a tracker (a server for finding peers) or a blind relay (a server that forwards
+/// connections). It exchanges whole messages over an encrypted <see cref="SecureLink"/>, without multiplexing.
 /// </summary>
 /// <remarks>The phases are Handshaking, Secured and Closing. Source: docs/protocol/trackers.md, docs/protocol/relayed-connections.md.</remarks>
 internal abstract class SecureLinkActor : HandlerActor, IWithTimers
@@ -22,7 +23,7 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>The reason why the connection is ending. Null while it is open, and if it was closed normally.</summary>
+    /// <summary>The error because of which the connection is ending. Null while the connection is open, and also after a normal close.</summary>
     protected Reject? CloseReason { get; private set; }
 
     /// <summary>The reason that the transport reported when the remote closed the connection.</summary>
@@ -94,7 +95,9 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
             else if (!wasSecured && _link.Remote is { } remote)
             {
                 _note.Phase = "Secured";
-                _link.ArmDeadline(TimeSpan.MaxValue);   // The first message gets the same timeout as the whole handshake.
+                // Start the timeout for the first message after the handshake.
+                // The value is capped at the handshake timeout, so MaxValue selects that timeout.
+                _link.ArmDeadline(TimeSpan.MaxValue);
                 OnSecured(remote);
             }
             ExecuteEffects();
@@ -129,7 +132,8 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
                 case SessionEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
                 case SessionEffect.Close(var reason, _): End(reason); break;
                 case SessionEffect.Send(var frame, _, _): _connection!.Send(frame); break;
-                default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case above.
+                // Reached only if the link returns a new kind of SessionEffect that has no case in this switch.
+                default: throw new UnreachableException(effect.GetType().Name);
             }
         }
     }

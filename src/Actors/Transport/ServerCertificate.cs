@@ -37,7 +37,7 @@ internal sealed class ServerCertificate
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            return [];   // The listener reports the error.
+            return [];   // Ignore the error here. The listener reads the same certificate, and reports the error.
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class ServerCertificate
         try
         {
             var certificate = X509Certificate2.CreateFromPemFile(_certificate, _key);
-            // TLS on Windows cannot use a private key that exists only in memory.
+            // On Windows, export and reload the certificate, because TLS there cannot use a private key that exists only in memory.
             if (OperatingSystem.IsWindows()) certificate = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
             var chain = new X509Certificate2Collection();
             chain.ImportFromPemFile(_certificate);

@@ -3,16 +3,20 @@ using System.Net.Sockets;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Source of a connection, reduced to the host and network by which quotas are applied.</summary>
+/// <summary>The origin of a connection, as two keys for applying quotas: the remote host and its network.</summary>
 /// <remarks>
 /// A host is an IPv4 address or an IPv6 /64, because one machine can use a whole /64.
-/// A network is an IPv4 /24 or an IPv6 /48, which one customer can easily obtain. All clients of an untrusted proxy count as one host.
+/// A network is an IPv4 /24 or an IPv6 /48, because one customer of a provider can easily get that many addresses.
+/// All clients behind a proxy that is not trusted count as one host.
 /// </remarks>
 /// <param name="Host">The key by which requests are rate-limited.</param>
 /// <param name="Network">The key by which scarce capacity is shared fairly.</param>
 internal readonly record struct SourceAddress(string Host, string Network)
 {
-    /// <summary>Parses a remote address such as <c>127.0.0.1:4000</c>. A host that is not an IP address serves as both the host and the network.</summary>
+    /// <summary>
+    /// Parses a remote address such as <c>127.0.0.1:4000</c>.
+    /// If the part before the port is not an IP address, that text becomes both <c>Host</c> and <c>Network</c>.
+    /// </summary>
     public static SourceAddress Of(string remote)
     {
         int port = remote.LastIndexOf(':');

@@ -16,7 +16,8 @@ internal sealed class TcpFrameConnection(Socket socket, string remote, Connectio
     private readonly TimeSpan _readTimeout = limits.RequestTimeout;
     private readonly NetworkStream _stream = new(socket);
     private CancellationTokenSource? _readDeadline;
-    private bool _awaitsFirstBytes = ended is not null;   // On an inbound connection, the client must send first, within the timeout.
+    // True on an inbound connection until the client has sent its first bytes. The client must send them within the read timeout.
+    private bool _awaitsFirstBytes = ended is not null;
 
     // Buffers received bytes that have not been parsed yet, because one read can return several small frames.
     private readonly byte[] _readBuffer = new byte[ReadBufferBytes];
@@ -55,8 +56,8 @@ internal sealed class TcpFrameConnection(Socket socket, string remote, Connectio
         }
     }
 
-    // The buffer grows only as bytes arrive, so a large length prefix alone costs little memory.
-    // The request timeout applies to each part of a frame. So a large frame can cross a slow link, but a stalled frame times out.
+    // Reads exactly `length` bytes. The buffer grows only as bytes arrive, so a remote that merely announces a large frame uses little memory.
+    // The timeout restarts for every 64 KiB. So a large frame can cross a slow network, but a stalled frame times out.
     private async ValueTask<byte[]> ReadAsync(int length)
     {
         byte[] bytes = new byte[Math.Min(length, PartBytes)];

@@ -67,7 +67,8 @@ namespace Hhs.Actors.Transport;
     // Enables TCP keep-alive, which detects a remote that has disappeared without closing the connection.
     private void ConfigureSocket(Socket socket)
     {
-        int seconds = Math.Clamp((int)limits.KeepAlive.TotalSeconds, 1, 32_767);   // This is the maximum that Linux accepts.
+        // 32,767 seconds is the longest keep-alive time that Linux accepts.
+        int seconds = Math.Clamp((int)limits.KeepAlive.TotalSeconds, 1, 32_767);
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / KeepAliveProbes));

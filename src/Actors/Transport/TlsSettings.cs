@@ -2,8 +2,9 @@ namespace Hhs.Actors.Transport;
 
 /// <summary>Certificate settings for <c>wss://</c>. HOCON: <c>hhs.transport.tls</c>.</summary>
 /// <remarks>
-/// The handshake inside every connection authenticates the peer, so a wrong or stolen certificate does not allow impersonating a peer.
-/// TLS serves to pass through proxies and to hide metadata from the network, such as the use of the HHS protocol.
+/// Peers do not rely on TLS for authentication. They run their own handshake inside every connection, so a wrong or stolen certificate does
+/// not let anyone impersonate a peer. TLS helps connections pass through proxies, and hides metadata from the network, such as which
+/// protocol is in use.
 /// </remarks>
 public sealed record TlsSettings
 {

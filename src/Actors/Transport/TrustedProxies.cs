@@ -15,8 +15,9 @@ internal sealed class TrustedProxies
 
     public TrustedProxies(IReadOnlyList<IPNetwork> listed)
     {
-        // The header is read from its end, past all listed proxies, up to the first other address.
-        // Earlier addresses are ignored, because the client may have forged them.
+        // Each proxy appends an address to the X-Forwarded-For header.
+        // So the header is read from its end, and the first address that is not a trusted proxy is the client.
+        // Addresses further to the left are ignored, because the client may have forged them.
         var options = new ForwardedHeadersOptions { ForwardedHeaders = Overrides.ForwardedHeaders.XForwardedFor, ForwardLimit = listed.Count == 0 ? 1 : null };
         foreach (var network in listed) options.KnownIPNetworks.Add(network);
         (_listed, _headers) = (listed, new(_ => Task.CompletedTask, NullLoggerFactory.Instance, Options.Create(options)));

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Transport;
 /// <summary>Standalone Kestrel server for a node's listeners.</summary>
 /// <remarks>
 /// It runs without the ASP.NET Core host. A host would take over Ctrl-C and SIGTERM, and would read the appsettings.json and environment of
-/// the app that embeds the node. Tools that search for a host would also mistake it for the app's own.
+/// the app that embeds the node. Development tools that look for the app's host could also pick this one by mistake.
 /// </remarks>
 internal sealed class WebServer : IAsyncDisposable
 {

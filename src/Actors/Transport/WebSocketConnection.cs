@@ -5,7 +5,10 @@ using Hhs.Model;
 namespace Hhs.Actors.Transport;
 
 /// <summary>Frame connection over a WebSocket, with one frame in each WebSocket message.</summary>
-/// <remarks>If no underlying stream is given, only the session's own pings detect a remote that has stopped responding.</remarks>
+/// <remarks>
+/// This class watches <c>stream</c>, the stream underneath the WebSocket, to detect a remote that has stopped responding.
+/// If <c>stream</c> is null, only the pings of the peer session on top of this connection detect that.
+/// </remarks>
 internal class WebSocketConnection(WebSocket socket, ReadCountingStream? stream, string remote, ConnectionLimits limits) : FramePump(limits)
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -37,11 +37,15 @@ namespace Hhs.Actors.Transport;
     internal Socket? BoundSocket { get; init; }
 
     /// <summary>
-    /// Handler for special request paths, which runs before the origin check. Returns null if the request should become an ordinary peer connection.
+    /// An optional handler that sees each WebSocket request before its Origin header is checked, so that it can serve special paths.
+    /// It returns a task if it takes the request, or null to let the request become an ordinary peer connection.
     /// </summary>
     internal Func<WebSocketRequest, Task?>? PathHandler { get; init; }
 
-    /// <summary>Receives warnings about an unusable renewed certificate or a refused web page. Called on a connection's thread.</summary>
+    /// <summary>
+    /// Receives a warning if a renewed certificate cannot be used, or if a browser's connection is refused because of its origin.
+    /// Called on a connection's thread.
+    /// </summary>
     internal Action<string>? Warn { get; init; }
 
     /// <inheritdoc/>
@@ -58,10 +62,11 @@ namespace Hhs.Actors.Transport;
             {
                 kestrel.AddServerHeader = false;
                 kestrel.Limits.MaxConcurrentUpgradedConnections = limits.InboundMax;
-                // The extra slots are for connections that are closing.
+                // Allow for established WebSockets, for connections that await their upgrade, and for 16 more that are still closing.
                 kestrel.Limits.MaxConcurrentConnections = limits.InboundMax + PendingUpgrades.MaxFor(limits) + 16;
                 kestrel.Limits.RequestHeadersTimeout = limits.RequestTimeout;
-                // This timeout starts on connecting, so a client cannot hold a connection without sending a request.
+                // Kestrel's keep-alive timeout also covers the time before the first request.
+                // So a client cannot keep a connection open without sending a request.
                 kestrel.Limits.KeepAliveTimeout = limits.RequestTimeout;
                 kestrel.Limits.MaxRequestBodySize = 0;
                 if (BoundSocket is null) kestrel.Listen(ListenAddress.Of(address), address.Port, Serve);
@@ -126,7 +131,8 @@ namespace Hhs.Actors.Transport;
         socket.Options.CollectHttpResponseDetails = true;
         ReadCountingStream? bytes = null;
         IPAddress? local = null;
-        using var invoker = new HttpMessageInvoker(new SocketsHttpHandler   // Safe to dispose: after the upgrade, the WebSocket owns the connection.
+        // The invoker can be disposed when this method returns, because the WebSocket owns the connection after the upgrade.
+        using var invoker = new HttpMessageInvoker(new SocketsHttpHandler
         {
             UseProxy = false, AllowAutoRedirect = false, UseCookies = false, SslOptions = trust.Options(),
             ConnectCallback = async (context, token) =>
@@ -151,7 +157,7 @@ namespace Hhs.Actors.Transport;
         return new WebSocketConnection(socket, bytes!, address.Authority, limits) { Local = local };
     }
 
-    // Explains the HTTP statuses that a blind relay, or a node behind a proxy, returns. Returns null for other statuses.
+    // Returns an explanation for the user of an HTTP status with which a relay or a proxied node refuses a WebSocket. Returns null for other statuses.
     internal static string? DescribeStatus(HttpStatusCode status) => status switch
     {
         HttpStatusCode.NotFound => "the peer behind this relay is offline: it has to run, and be connected to the relay",
@@ -180,13 +186,14 @@ namespace Hhs.Actors.Transport;
         {
             pending.Leave(pendingNode);
             if (isCounted) quota.Leave(remote);
-            // No other metric counts a connection that never requests a WebSocket.
+            // Count a connection that ended without requesting a WebSocket as refused. Otherwise it would appear in no metric.
             if (!connection.Items.ContainsKey(RequestedKey)) SyncMetrics.ConnectionRefused("no WebSocket request");
         }
     }
 
-    // A connection from a listed proxy counts toward the quota of its client, whose address is known only from the request.
-    // If the request names no client, the connection counts toward the proxy's quota.
+    // Applies the per-address connection limit to a request that came through a configured proxy.
+    // This must wait for the request, because only its X-Forwarded-For header names the real client.
+    // If the header names no client, the connection counts against the proxy's own address.
     private static async Task AdmitClientAsync(AddressQuota quota, TrustedProxies proxies, HttpContext context, RequestDelegate next)
     {
         bool isCounted = proxies.IsListed(context.Connection.RemoteIpAddress ?? IPAddress.None);
@@ -236,11 +243,13 @@ namespace Hhs.Actors.Transport;
         using var owned = socket;
         var connection = new WebSocketConnection(socket, bytes, request.Remote, limits) { Local = context.Connection.LocalIpAddress };
         accepted(connection);
-        await connection.Ended.ConfigureAwait(false);   // Kestrel closes the socket as soon as this handler returns.
+        // Wait until the connection has ended, because Kestrel closes the socket as soon as this handler returns.
+        await connection.Ended.ConfigureAwait(false);
     }
 
-    // A page cannot see why it was refused, and reconnects repeatedly, so log each origin only once.
-    // The origin is untrusted input, so limit the number of origins and log only printable characters.
+    // Logs that a web page was refused because of its origin. The browser does not tell the page why, so the page keeps reconnecting.
+    // Each origin is therefore logged only once.
+    // The origin is untrusted input, so the number of remembered origins is limited, and only printable characters are logged.
     private void WarnOnce(string origin)
     {
         string printable = string.Concat(origin.Take(OriginLengthMax).Select(unit => unit is > ' ' and <= '~' ? unit : '?'));
@@ -255,8 +264,9 @@ namespace Hhs.Actors.Transport;
     private const string TooManyFromAddress = "too many from one address";
     private static readonly object RequestedKey = new(), PendingNodeKey = new();
 
-    // A WebSocket sends pings only if it also has a pong timeout.
-    // That timeout would run even while reading is paused, so it is set very high, and WebSocketConnection detects dead peers instead.
+    // A pong timeout so long that it never expires. The WebSocket sends pings only if some timeout is set.
+    // But a real timeout would close a healthy connection while this side has paused reading and cannot see the pongs.
+    // WebSocketConnection detects dead peers instead.
     private static readonly TimeSpan DisabledPongTimeout = TimeSpan.FromDays(20);
 
     private sealed class Listener(WebServer server, Uri address) : ITransportListener

@@ -13,18 +13,21 @@ namespace Hhs.Cluster.Journal;
 
 /// <summary>Store on top of an Akka.Persistence.Sql journal (PostgreSQL or SQLite), for apps that already run such a journal.</summary>
 /// <remarks>
-/// <para>Each object has two persistent streams. The index stream holds its log, and the payload stream is separate so that opening the
-/// object does not read the payloads. Settings, the list of objects and the quarantine are in the <see cref="SharedTable"/>.</para>
-/// <para>The database fences writers, because it accepts each sequence number of a stream only once.
-/// Acquiring an object appends an event to its index stream, so the previous owner's next write uses a number that is already taken.
-/// Within the process, one lock serializes appends, drops and repairs.</para>
+/// <para>Each object has two event streams. The index stream holds the headers of its log entries, and the payload stream holds their
+/// contents. So opening an object does not read the payloads.
+/// Settings, the list of objects and the list of damaged records are in the <see cref="SharedTable"/>.</para>
+/// <para>Only one process can write an object, because the database accepts each sequence number of a stream only once.
+/// A process takes ownership by appending an event to the index stream.
+/// The previous owner's next write then uses a number that is already taken, and fails.
+/// Within the process, one lock serializes appends, deletions and repairs.</para>
 /// <para><see cref="StreamCommitter"/> sends each commit to the plugin as one request, which Akka.Persistence.Sql runs as one transaction.
 /// Other Akka journals guarantee atomicity for only one stream, so no other plugin is accepted.
-/// The plugin may combine several requests in a transaction.
-/// A conflict of this store can therefore fail a write of the app's own actors, unless the store has its own plugin section.</para>
-/// <para>Some costs differ from the other stores. Listing objects needs a query for each object that this process does not own.
-/// The first append to an object, or the first lookup of an entry, reads its whole index.
-/// An object that was acquired but never written leaves an event behind.</para>
+/// The plugin may combine several requests in one transaction.
+/// So a write conflict in this store can also fail a write of the app's own actors, unless the store has its own plugin section in the
+/// configuration.</para>
+/// <para>Some operations cost more than in the other stores. Listing objects needs a query for each object that this process does not own.
+/// The first append to an object, or the first lookup of an entry, reads its whole index stream.
+/// Taking ownership of an object leaves an event behind, even if the object is never written.</para>
 /// <para>Two alternatives were rejected. A persistent actor for each object could not commit two objects atomically.
 /// A separate commit stream would work with any plugin, but would add a write to each commit. Source: docs/decisions.md.</para>
 /// </remarks>
@@ -167,7 +170,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
             RunInParallel(ids.Length, i =>
             {
                 var head = HeadOf(ids[i]);
-                // An object without entries was dropped during the listing.
+                // An object that has no entries was deleted while this list was being built, so leave it out.
                 objects[i] = head.Next > 0 ? new(ids[i], head.Entries, head.Frontier) : null;
             });
             return [.. objects.OfType<ObjectSummary>()];
@@ -272,7 +275,10 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     public IKeyFile? RecoveryKey { get; set; }
 
     /// <inheritdoc/>
-    /// <remarks>PostgreSQL retains dead rows. Rewriting Akka's table would block all its users, so the operator must do that.</remarks>
+    /// <remarks>
+    /// On PostgreSQL, the old values remain on disk in dead rows until the operator rewrites Akka's table.
+    /// This method does not do that, because a rewrite blocks everyone who uses the table.
+    /// </remarks>
     public void EraseOldValues()
     {
         StreamAppend? snapshot = null;
@@ -297,7 +303,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
 
     // Helpers for writing
 
-    // Updates the cached state after an acquisition. The cached entries remain valid, because only the head has changed.
+    // Updates an object's cached state after this process has taken ownership of the object.
+    // That changes only the object's summary (Head), so the cached entries remain valid.
     private void AdvanceCachedHead(ContentHash id, long last, Head head)
     {
         if (_states.Find(id) is not { } state) return;
@@ -311,7 +318,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     private StreamAppend BuildIndexEvent(ContentHash id, long sequence, string manifest, Head head, IReadOnlyCollection<long>? condemned = null) =>
         new(IndexStream(id), sequence, [IndexEvents.Write(id, new(IndexStream(id), sequence, manifest), head, condemned: condemned)]);
 
-    // Discards outdated states, because a reader can cache a state that is older than the latest write. Returns true if any state was outdated or missing.
+    // Removes the cached state of each object in the batches if the database has newer events.
+    // That can happen when a reader caches a state that it read before the latest write. Returns true if any state was outdated or not cached.
     private bool EvictOutdated(IReadOnlyList<ObjectBatch> batches)
     {
         bool any = false;
@@ -358,8 +366,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         });
     }
 
-    // Encodes an object's position in the list of objects. The high bits are the table's sequence number, which always increases.
-    // The low bits are the index within the commit, which adds far fewer objects than those bits can count.
+    // Returns a number that sorts a new object after all earlier objects. The high bits are the shared table's next sequence number, which always increases.
+    // The low 24 bits are `indexInCommit`, which orders the objects within one commit. A commit never adds enough objects to overflow them.
     private byte[] EncodeObjectNumber(int indexInCommit)
     {
         byte[] place = new byte[sizeof(long)];
@@ -400,11 +408,13 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         return ReadLastHead(id).Head;
     }
 
-    // The cached state of an owned object stays current until another node acquires the object. The next write detects that.
+    // Returns whether this process owns the object, in which case its cached state can be used without a query.
+    // If another node has taken the object meanwhile, the next write detects that.
     private bool IsOwned(StreamState state) => _ownedEpochs.TryGetValue(state.Id, out var epoch) && state.Head.Epoch == epoch.Number;
 
     /// <summary>
-    /// Returns the sequence number of an object's last index event, and the head in that event. Uses the cache if this process owns the object.
+    /// Returns the sequence number of the last event in an object's index stream, and the object's summary (<c>Head</c>) from that event.
+    /// Uses the cache if this process owns the object.
     /// </summary>
     private (long Last, Head Head) ReadLastHead(ContentHash id)
     {
@@ -414,7 +424,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
             long last = _streams.LastSequence(IndexStream(id));
             if (last == 0) return (0, Head.Of(0));
             var events = _streams.Read(IndexStream(id), last, last).Events;
-            // The events were deleted, so the object has been dropped.
+            // The stream has a sequence number but no event. Its events were deleted, which means that the object was deleted.
             if (events.Count == 0) return (last, Head.Of(_streams.LastSequence(PayloadStream(id))));
             if (IndexEvents.ReadHead(id, IndexStream(id), events[0]) is { } head) return (last, head);
             if (attempt > 0)
@@ -478,7 +488,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         return CanonicalJson.IsHashOf(entry.Header.PayloadHash, literal) ? null : "the payload does not hash to the header's payload hash";
     }
 
-    // Repair. An event cannot be removed from a stream, so a further event lists the damaged records that readers must ignore.
+    // Sets an object's damaged records aside, and returns them.
+    // A single event cannot be removed from a stream, so this appends an event that lists the records which readers must ignore.
 
     private List<QuarantinedRecord> Repair(ContentHash objectId, IReadOnlyDictionary<long, string> damaged)
     {
@@ -502,12 +513,14 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         var log = ReadLog(id);
         var scan = log.Scan(damaged);
         var state = StateOf(log, scan.Scan(log.Usable));
-        if (!scan.NeedsRepair) return new([], [], () => { });   // The object was dropped meanwhile, or another caller has repaired it.
+        // There is nothing left to repair: the object was deleted meanwhile, or another caller has repaired it.
+        if (!scan.NeedsRepair) return new([], [], () => { });
         foreach (var condemned in scan.BadRecords) quarantined.Add(new(id, condemned.Entry, condemned.Reason));
         if (scan.Missing > 0) quarantined.Add(new(id, null, $"{scan.Missing} records are missing"));
 
-        // A writer on another node still has the quarantined entries in memory, so a new epoch fences it.
-        // A writer in this process detects the damage by its own reads.
+        // If another node owns the object, it still has the damaged entries in memory and must not build on them.
+        // So the repair sets a new epoch (ownership number), which makes that node's next write fail.
+        // If this process owns the object, the epoch stays, because the local writer finds the damage through its own reads.
         bool isOwned = _ownedEpochs.TryGetValue(id, out var epoch) && (log.Head.Epoch == epoch.Number || !log.IsTrusted);
         var head = new Head(
             Epoch: isOwned ? epoch.Number : log.LastSequence + 1,
@@ -528,7 +541,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         });
     }
 
-    // Recomputes an object's size by reading all remaining payloads. The cost is acceptable, because damage is rare.
+    // Recomputes an object's size after a repair, by reading all its remaining payloads. That is slow, but repairs are rare.
     private long BytesOf(ContentHash id, IndexLog log, StreamState state)
     {
         var numbers = state.Locations.Values.Select(n => n.Number).ToHashSet();
@@ -551,7 +564,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
             if (command.ExecuteScalar() is not 0L)
                 throw JournalFaults.Of(JournalFault.Locked, _system.Store, "its log cannot be emptied while somebody reads it");
         }
-        // A connection string for another driver causes an ArgumentException.
+        // SqliteConnection throws ArgumentException if the connection string was written for another SQLite driver.
         catch (Exception failure) when (failure is SqliteException or ArgumentException)
         {
             throw _streams.ToJournalException(failure);
@@ -574,7 +587,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     private const int SchemaVersion = 1;
     private const int IndexInCommitBits = 24;
     private const int ParallelismMax = 8, EventsPerRead = 100;
-    private const string ProbeKey = "looked";   // This row never exists, so removing it tests write access without changing data.
+    // The key of a row that never exists. The health check deletes this row, which tests write access without changing any data.
+    private const string ProbeKey = "looked";
     private const string VersionKey = "version", ObjectPrefix = "o/";
     private static readonly IReadOnlyDictionary<long, string> NoKnownDamage = new Dictionary<long, string>();
 }

@@ -27,7 +27,7 @@ internal sealed class EventWriter
 
     internal EventWriter Put(string text) => Put(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Appends a checksum over the event's address and all bytes written so far.</summary>
+    /// <summary>Appends a checksum. It covers all bytes written so far, and the event's stream, sequence number and manifest.</summary>
     internal EventWriter PutChecksum(in EventAddress place) => Put(place.Checksum(_bytes.WrittenSpan));
 
     internal bool IsEmpty => _bytes.WrittenCount == 0;
@@ -56,7 +56,9 @@ internal ref struct EventReader(ReadOnlySpan<byte> bytes)
 
     internal string Text() => Encoding.UTF8.GetString(Bytes());
 
-    /// <summary>Reads a checksum, and returns true if it matches the event's address and all preceding bytes.</summary>
+    /// <summary>
+    /// Reads a checksum, and returns whether it is correct. It covers all preceding bytes, and the event's stream, sequence number and manifest.
+    /// </summary>
     internal bool ReadChecksumMatches(in EventAddress place)
     {
         long expected = place.Checksum(_bytes[.._position]);
@@ -76,7 +78,10 @@ internal ref struct EventReader(ReadOnlySpan<byte> bytes)
     }
 }
 
-/// <summary>Address of an event. Checksums include the address, so an event that is stored at the wrong position is detected.</summary>
+/// <summary>
+/// Identifies an event by its stream, sequence number and manifest.
+/// Checksums cover these values, so an event that is stored at the wrong position is detected.
+/// </summary>
 internal readonly record struct EventAddress(string Stream, long Sequence, string Manifest)
 {
     internal long Checksum(ReadOnlySpan<byte> bytes)

@@ -4,13 +4,15 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Summary of an object after an event of its index stream. Every event contains a head, so reading the last event is enough.</summary>
-/// <param name="Epoch">The sequence number of the event that last acquired the object. The process that wrote that event owns the object.</param>
+/// <summary>
+/// Summary of an object's stored state. Every event in the object's index stream begins with the current summary, so the last event alone gives the state.
+/// </summary>
+/// <param name="Epoch">The sequence number of the event by which a process last took ownership of the object. Only that process may write the object.</param>
 /// <param name="Entries">The number of usable entries.</param>
 /// <param name="Next">The arrival number for the next entry. Arrival numbers count the entries in the order in which they were stored.</param>
 /// <param name="Bytes">The object's size in the store.</param>
-/// <param name="Payloads">The sequence number of the last event in the payload stream.</param>
-/// <param name="Frontier">The object's latest entries, or null if there are too many to store in the head.</param>
+/// <param name="Payloads">The sequence number of the last event in the stream that holds the object's payloads.</param>
+/// <param name="Frontier">The object's latest entries, or null if there are too many to store in the summary.</param>
 /// <param name="Mark">A random number by which a writer recognizes its own event.</param>
 internal sealed record Head(long Epoch, long Entries, long Next, long Bytes, long Payloads, Position? Frontier, long Mark)
 {
@@ -31,10 +33,11 @@ internal sealed class IndexRecord(long number, byte[] hash, byte[] payloadHash, 
 
 /// <summary>Codec for the events of an object's index stream: <c>acquired-1</c>, <c>entries-1</c>, <c>condemned-1</c> and <c>dropped-1</c>.</summary>
 /// <remarks>
-/// Each event starts with the head and its checksum. In <c>entries-1</c>, index records follow.
-/// Each has its own length and checksum (<see cref="RecordCodec"/>), so a damaged record does not affect the others.
-/// In <c>condemned-1</c>, the arrival numbers of the quarantined records and a checksum follow.
-/// A new format needs a new manifest, and must be readable one release before it is written.
+/// Each event starts with the object's summary (<c>Head</c>) and a checksum.
+/// An <c>entries-1</c> event continues with one record for each new log entry.
+/// Each record has its own length and checksum (<see cref="RecordCodec"/>), so a damaged record does not affect the others.
+/// A <c>condemned-1</c> event continues with the numbers of the damaged records that readers must ignore, and a checksum.
+/// A new format needs a new manifest name. Ship the code that reads it one release before the code that writes it.
 /// </remarks>
 internal static class IndexEvents
 {
@@ -62,7 +65,9 @@ internal static class IndexEvents
         return new(place.Manifest, to.PutChecksum(place).ToArray());
     }
 
-    /// <summary>Returns an event's head, or null if the head is damaged or the manifest is unknown.</summary>
+    /// <summary>
+    /// Returns the object summary (<c>Head</c>) at the start of an event. Returns null if the summary is damaged or the event's manifest is unknown.
+    /// </summary>
     internal static Head? ReadHead(ContentHash objectId, string stream, SequencedEvent e) => ReadHead(objectId, stream, e, out _);
 
     private static Head? ReadHead(ContentHash objectId, string stream, SequencedEvent e, out int length)
@@ -84,7 +89,8 @@ internal static class IndexEvents
         log.ApplyHead(e, head);
         if (e.Manifest == Entries)
         {
-            // The records start after the head. They can be read despite a damaged head, as long as the head's length field is intact.
+            // The entry records follow the summary at the start of the event.
+            // They can be read even if the summary is damaged, as long as its length can still be determined.
             var from = new EventReader(e.Bytes.AsSpan(Math.Min(length, e.Bytes.Length)));
             while (!from.IsAtEnd && !from.Failed) if (ReadRecord(from.Bytes()) is { } record) log.Rows.Add(record);
         }
@@ -104,7 +110,8 @@ internal static class IndexEvents
         long number = from.Number(), payload = from.Number();
         byte[] hash = from.Bytes().ToArray(), payloadHash = from.Bytes().ToArray(), prev = from.Bytes().ToArray(), tags = from.Bytes().ToArray();
         long checksum = from.Number();
-        // Arrival numbers index an in-memory list, so an implausibly large number counts as damage.
+        // Return null for a damaged record. An implausibly large entry number counts as damage too, because the number is later used as an
+        // index into an in-memory list.
         if (from.Failed || !from.IsAtEnd) return null;
         if (number is < 0 or >= RecordCodec.NumbersMax) return null;
         return new(number, hash, payloadHash, prev, tags, checksum, payload);

@@ -13,10 +13,12 @@ internal sealed class IndexLog(ContentHash objectId, long payloads)
     /// <summary>The sequence number of the last event, or 0 if the stream never had an event.</summary>
     internal long LastSequence { get; set; }
 
-    /// <summary>The head of the last event whose head is readable.</summary>
+    /// <summary>The object's summary, taken from the last event in which the summary is not damaged.</summary>
     internal Head Head { get; private set; } = Head.Of(payloads);
 
-    /// <summary>True if <see cref="Head"/> comes from the last event, and false if the last event's head is damaged.</summary>
+    /// <summary>
+    /// True if <see cref="Head"/> is up to date. False if the summary in the last event is damaged, so that <c>Head</c> comes from an earlier event.
+    /// </summary>
     internal bool IsTrusted { get; private set; } = true;
 
     internal List<IndexRecord> Rows { get; } = [];

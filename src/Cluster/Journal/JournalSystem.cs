@@ -7,12 +7,14 @@ using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Private actor system that hosts the Akka.Persistence plugin for one journal.</summary>
+/// <summary>A separate actor system that hosts the Akka.Persistence plugin for one store.</summary>
 /// <remarks>
-/// There are three reasons not to use the node's system. This system ends only when the journal is disposed, which is after the last write.
-/// It has its own threads, so blocked callers cannot starve the plugin. It also leaves the plugin settings of the app's own actors unchanged.
-/// Two settings must differ. Akka's replay filter would drop the events of a writer that was replaced and later returned.
-/// Akka's circuit breaker would let one fenced object block all objects.
+/// <para>There are three reasons not to use the node's actor system.
+/// A separate system ends only when the store is disposed, which is after the last write.
+/// It has its own threads, so blocked callers cannot starve the plugin.
+/// And it can change plugin settings without affecting the app's own persistent actors.</para>
+/// <para>Two such settings are changed. The replay filter is off, because it would drop the events of a node that lost an object and later
+/// owned it again. The circuit breaker is effectively off, because the refused writes of one object would make it block all objects.</para>
 /// </remarks>
 internal sealed class JournalSystem : IDisposable
 {
@@ -52,7 +54,10 @@ internal sealed class JournalSystem : IDisposable
 
     public void Dispose() => System.Terminate().Wait();
 
-    /// <summary>Returns the plugin's connection string. For PostgreSQL, the defaults of the built-in PostgreSQL store apply, such as PGSSLMODE.</summary>
+    /// <summary>
+    /// Returns the plugin's connection string. For PostgreSQL, it is completed with the same defaults as in this library's built-in
+    /// PostgreSQL store, for example from the environment variable PGSSLMODE.
+    /// </summary>
     internal static string ConnectionStringOf(AkkaPersistenceSettings settings)
     {
         string configured = settings.Config.GetString(settings.Plugin + ".connection-string");
@@ -78,7 +83,8 @@ internal sealed class JournalSystem : IDisposable
         }
     }
 
-    // These settings override all others. The CLR shutdown hook is off, because the node still has writes to finish when the process begins to exit.
+    // Akka settings that take precedence over the app's configuration.
+    // Akka's shutdown on process exit is turned off, because the node still has writes to finish at that point.
     private const string SystemOverrides =
         """
         akka {

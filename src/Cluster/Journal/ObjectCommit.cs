@@ -4,7 +4,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>The entries that one commit adds to one object. The object's cached state changes only after they are stored.</summary>
+/// <summary>The entries that one commit adds to one object. The object's cached state is updated only after the entries are stored.</summary>
 internal sealed class ObjectCommit
 {
     private readonly StreamState _state;
@@ -22,14 +22,14 @@ internal sealed class ObjectCommit
     internal ObjectCommit(StreamState state, string index, string payloads)
     {
         (_state, _indexStream, _payloadStream) = (state, index, payloads);
-        // Copy the state, because a concurrent acquisition can change it. The commit builds on this copy.
+        // Copy these values under the lock, because another thread changes them when it takes ownership of the object. The commit is built from the copies.
         lock (state) (_lastSequence, _before, _tips) = (state.LastSequence, state.Head, [.. state.Tips]);
         _after = _before;
     }
 
     internal ContentHash Id => _state.Id;
 
-    /// <summary>The object's head before this commit.</summary>
+    /// <summary>The object's summary (owner, entry count, size and frontier) before this commit.</summary>
     internal Head Before => _before;
 
     internal bool IsEmpty => _added.Count == 0;
@@ -71,7 +71,9 @@ internal sealed class ObjectCommit
         (_payloadGroup, _payloadGroupBytes) = (new(), 0);
     }
 
-    /// <summary>Returns the events for the payload stream and the index stream.</summary>
+    /// <summary>
+    /// Returns the events that store this commit: the entries' contents for the object's payload stream, and their headers for its index stream.
+    /// </summary>
     internal IReadOnlyList<StreamAppend> Prepare(long mark)
     {
         FlushPayloadGroup();
@@ -94,7 +96,8 @@ internal sealed class ObjectCommit
     {
         lock (_state)
         {
-            if (_state.LastSequence != _lastSequence) return _state;   // The state has changed since the commit was prepared, so it will be reloaded.
+            // The cached state has changed since the commit was prepared, so do not apply the commit to it. The state will be reloaded from the database.
+            if (_state.LastSequence != _lastSequence) return _state;
             foreach (var (header, record) in _added) _state.Add(header, record.Place, record.Payload);
             _state.Advance(_lastSequence + 1, _after);
             return _state;

@@ -2,23 +2,28 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Codec for the events of an object's payload stream.</summary>
+/// <summary>Codec for the events that hold the payloads (contents) of an object's log entries.</summary>
 /// <remarks>
-/// The index stream is read completely when the object is opened, but payloads are read on demand.
-/// For each payload, a <c>payloads-1</c> event holds the arrival number, the checksum (<see cref="RecordCodec.PayloadChecksum"/>), the
+/// Payloads have their own event stream, so that they can be read on demand. The entries' headers, in contrast, are all read when the object is opened.
+/// For each payload, a <c>payloads-1</c> event holds the entry's number, the checksum (<see cref="RecordCodec.PayloadChecksum"/>), the
 /// length and the JSON text.
 /// </remarks>
 internal static class PayloadEvents
 {
     internal const string Payloads = "payloads-1";
 
-    /// <summary>Payloads are grouped into one event until it reaches this size in bytes. Reading one payload reads its whole event.</summary>
+    /// <summary>
+    /// The size in bytes at which an event takes no further payloads. It is small, because reading one payload reads the whole event that contains it.
+    /// </summary>
     internal const int GroupBytes = 16 << 10;
 
     internal static void Add(EventWriter to, long number, byte[] hash, ReadOnlySpan<byte> body) =>
         to.Put(number).Put(RecordCodec.PayloadChecksum(number, hash, body)).Put(body);
 
-    /// <summary>Returns an event's payloads by arrival number. Parsing stops at the first payload whose framing is damaged.</summary>
+    /// <summary>
+    /// Returns the payloads in an event, keyed by the number of their entry in the object's log.
+    /// Parsing stops at the first payload that is cut off or has an invalid length.
+    /// </summary>
     internal static Dictionary<long, (long Checksum, byte[] Body)> Read(SequencedEvent e)
     {
         var found = new Dictionary<long, (long, byte[])>();

@@ -5,7 +5,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Quarantine of the store: one row of the <see cref="SharedTable"/> for each damaged record.</summary>
+/// <summary>The store's list of damaged records that have been set aside (the quarantine). Each record is one row of the <see cref="SharedTable"/>.</summary>
 /// <remarks>This class reads the rows and builds changes to them. The caller commits the changes.</remarks>
 internal sealed class QuarantineRows(SharedTable table)
 {
@@ -19,7 +19,10 @@ internal sealed class QuarantineRows(SharedTable table)
     /// <summary>Returns the number of an object's quarantined records, without refreshing the table.</summary>
     internal int Count(ContentHash id) => table.Rows(PrefixOf(id)).Length;
 
-    /// <summary>Returns the changes that add an object's damaged records, which the index event number <paramref name="sequence"/> excludes.</summary>
+    /// <summary>
+    /// Returns the table changes that add one row for each of an object's damaged records.
+    /// <paramref name="sequence"/> is the sequence number of the event that marks the records as damaged, and becomes part of each row's key.
+    /// </summary>
     internal static SharedTable.Change[] ChangesToAdd(ContentHash id, long sequence, IEnumerable<QuarantinedRecord> records) =>
     [
         .. records.Select((record, i) => new SharedTable.Change(
@@ -36,7 +39,10 @@ internal sealed class QuarantineRows(SharedTable table)
         return [.. table.Rows(Prefix).Select(row => new SharedTable.Change(row.Key, null))];
     }
 
-    /// <summary>Returns the changes that remove the rows of the quarantined entries that a commit stores again.</summary>
+    /// <summary>
+    /// Finds the entries in the commit that were earlier set aside as damaged, and are now stored again.
+    /// Returns the table changes that remove them from the quarantine.
+    /// </summary>
     internal IEnumerable<SharedTable.Change> ChangesForRestored(ObjectCommit commit)
     {
         var rows = table.Rows(PrefixOf(commit.Id));

@@ -2,12 +2,16 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Key-value table for the store's data other than logs: the settings, the list of objects and the quarantine.</summary>
+/// <summary>
+/// Key-value table for everything in the store except the objects' logs: the settings, the list of objects and the list of damaged records.
+/// </summary>
 /// <remarks>
-/// The table is one stream to which all nodes append. The database refuses a write that is based on an outdated table, so the writer refreshes and retries.
+/// The table is stored as one event stream, to which all nodes append their changes.
+/// If another node has appended first, the database refuses the write, and the writer refreshes its table and retries.
 /// All rows are cached in memory, and a refresh reads only the new events.
 /// When most events are obsolete, a node writes a snapshot of the whole table and deletes the earlier events.
-/// Both <c>changes-1</c> and <c>table-1</c> events hold a random mark, a count, the rows (key, has-value flag, value) and a checksum.
+/// A change event (<c>changes-1</c>) and a snapshot (<c>table-1</c>) have the same format: a random number that identifies the write, the
+/// row count, the rows (key, has-value flag, value) and a checksum.
 /// </remarks>
 internal sealed class SharedTable(StreamClient streams, string stream, Func<long> newMark, string store)
 {
@@ -50,7 +54,7 @@ internal sealed class SharedTable(StreamClient streams, string stream, Func<long
     {
         var from = new EventReader(e.Bytes);
         var changes = new List<Change>();
-        from.Number();   // Skip the random mark.
+        from.Number();   // Skip the random number at the start of the event. It only lets a writer recognize its own event.
         for (long remaining = from.Number(); remaining > 0 && !from.Failed; remaining--)
         {
             string key = from.Text();
@@ -95,21 +99,21 @@ internal sealed class SharedTable(StreamClient streams, string stream, Func<long
         }
     }
 
-    /// <summary>The next sequence number, according to the cached state.</summary>
+    /// <summary>The sequence number that the table's next event will get, unless another node has appended since the last refresh.</summary>
     internal long NextSequence
     {
         get { lock (_lock) return _lastSequence + 1; }
     }
 
-    /// <summary>Builds the event that applies changes to the cached version of the table. Nothing is written yet.</summary>
+    /// <summary>Builds an event with the changes, numbered to follow the last event that this node has read. The event is not written yet.</summary>
     internal StreamAppend Prepare(IReadOnlyList<Change> changes)
     {
         lock (_lock) return new(stream, _lastSequence + 1, [Write(_lastSequence + 1, ChangesManifest, changes)]);
     }
 
     /// <summary>
-    /// Returns true if an addition targets this table and its sequence number was already used.
-    /// The database detects that only until the earlier event is deleted.
+    /// Returns true if <paramref name="addition"/> appends to this table's stream with a sequence number that was already used.
+    /// The database alone would not notice the duplicate if compaction has deleted the earlier event.
     /// </summary>
     internal bool IsOutdated(StreamAppend addition) => addition.Stream == stream && streams.LastSequence(stream) >= addition.Sequence;
 
@@ -131,7 +135,7 @@ internal sealed class SharedTable(StreamClient streams, string stream, Func<long
     {
         lock (_lock)
         {
-            // Otherwise a refresh has already applied the event, or will apply it.
+            // Apply the event only if it directly follows the cached state. In any other case, a refresh has already applied it or will apply it.
             if (_lastSequence == addition.Sequence - 1) Apply(addition.Sequence, changes, isSnapshot: false);
             if (_eventsSinceSnapshot < CompactionEventsMin || _eventsSinceSnapshot < 2 * _rows.Count) return;
             var snapshot = PrepareSnapshot();

@@ -26,7 +26,9 @@ internal sealed class StreamClient(JournalSystem system, TimeSpan retryTimeout)
 {
     private readonly CancellationTokenSource _closing = new();
 
-    /// <summary>The database's outage state. Writes do not update it, because a read follows every failed write.</summary>
+    /// <summary>
+    /// Tracks whether the database is currently unreachable. Writes need not update it, because every failed write is followed by a read, which does.
+    /// </summary>
     internal Outage Outage { get; } = new(system.Store);
 
     /// <summary>Makes all waiting and later calls throw <see cref="ObjectDisposedException"/>.</summary>
@@ -94,7 +96,8 @@ internal sealed class StreamClient(JournalSystem system, TimeSpan retryTimeout)
             }
             catch (Exception e) when (e is not ObjectDisposedException)
             {
-                // The first failure does not start an outage, because it may come from a stale connection after a server restart.
+                // Report an outage only from the second failure on, or if no time is left to retry.
+                // A first failure may just come from a stale connection after a server restart.
                 if ((delay > FirstRetryDelay || WouldTimeOut(started, delay)) && IsOutage(e)) Outage.Begin(e.GetBaseException());
                 WaitBeforeRetry(e, started, ref delay);
             }
@@ -117,7 +120,7 @@ internal sealed class StreamClient(JournalSystem system, TimeSpan retryTimeout)
         }
         catch (AggregateException)
         {
-            // The return statement below throws the unwrapped exception.
+            // Ignore the AggregateException. GetResult below throws the original exception without that wrapper.
         }
         return done.Task.GetAwaiter().GetResult();
     }
@@ -129,7 +132,8 @@ internal sealed class StreamClient(JournalSystem system, TimeSpan retryTimeout)
         _ => true,
     });
 
-    // Returns true if a failure indicates an outage. A cancellation counts, because the plugin's circuit breaker cancels slow calls.
+    // Returns true if a failure means that the database is unreachable.
+    // That includes OperationCanceledException, because the plugin's circuit breaker cancels calls that take too long.
     private static bool IsOutage(Exception failure) => IsTransient(failure) && !Causes(failure).Any(PostgresFaults.IsBusy)
         && Causes(failure).Any(cause => cause is NpgsqlException or IOException or SocketException or TimeoutException or OperationCanceledException);
 
@@ -151,7 +155,8 @@ internal sealed class StreamClient(JournalSystem system, TimeSpan retryTimeout)
         }
     }
 
-    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMilliseconds(500);   // This limit detects a recovered server within a second.
+    // The longest pause between retries. It is short, so that a recovered database server is noticed within a second.
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Temporary actor that receives the plugin's responses to one request, in place of a persistent actor.</summary>
     private abstract class Caller<T> : ReceiveActor
@@ -201,8 +206,10 @@ internal sealed class StreamClient(JournalSystem system, TimeSpan retryTimeout)
     {
         public Writing(TaskCompletionSource<bool> done) : base(done)
         {
-            Receive<WriteMessagesSuccessful>(_ => { });   // A response for each event follows this message.
-            Receive<WriteMessageSuccess>(_ => Complete(true));   // The first success is enough, because all events are in one transaction.
+            // Ignore this message. The plugin follows it with one response for each event, and those complete the request.
+            Receive<WriteMessagesSuccessful>(_ => { });
+            // The plugin confirms each event separately. The first confirmation is enough, because all events are written in one transaction.
+            Receive<WriteMessageSuccess>(_ => Complete(true));
             Receive<WriteMessagesFailed>(failed => Fail(failed.Cause));
             Receive<WriteMessageFailure>(failed => Fail(failed.Cause));
             Receive<WriteMessageRejected>(rejected => Fail(rejected.Cause));

@@ -3,8 +3,10 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>One attempt at a commit.</summary>
-/// <param name="Additions">The events to write in one transaction. The last addition contains a random mark, which identifies the attempt.</param>
+/// <summary>Describes one attempt to write a commit to the database.</summary>
+/// <param name="Additions">
+/// The events to write in one transaction. The last item contains a random number, so that reading it back shows whether this attempt was stored.
+/// </param>
 /// <param name="Objects">The objects whose cached states are discarded if the attempt fails.</param>
 /// <param name="OnStored">Runs after the events have been stored.</param>
 internal sealed record CommitPlan(IReadOnlyList<StreamAppend> Additions, IReadOnlyList<ContentHash> Objects, Action OnStored);
@@ -12,10 +14,11 @@ internal sealed record CommitPlan(IReadOnlyList<StreamAppend> Additions, IReadOn
 /// <summary>Retry loop that writes each commit of an <see cref="AkkaPersistenceJournal"/>, with optimistic concurrency.</summary>
 internal sealed class StreamCommitter(StreamClient streams, SharedTable table, StreamStateCache states)
 {
-    /// <summary>Prepares and writes a commit, and repeats both after a conflict or a transient failure.</summary>
+    /// <summary>Prepares and writes a commit, and repeats both steps after a conflict or a transient failure.</summary>
     /// <remarks>
-    /// The database refuses a commit if another node has written first. The next call of <paramref name="prepare"/> then finds out whether this node
-    /// still owns the object. A write that reports a failure may also have succeeded with only the response lost, so its last addition is read back.
+    /// The database refuses a commit if another node has written first.
+    /// The next call of <paramref name="prepare"/> then finds out whether this node still owns the object.
+    /// A write that reports a failure may have succeeded, with only the response lost. So before a retry, an event of the commit is read back to check that.
     /// </remarks>
     internal void Commit(Func<CommitPlan> prepare)
     {

@@ -3,8 +3,10 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 
-/// <summary>Cached state of one object's index stream up to some event: the head, and the location of each entry.</summary>
-/// <remarks>Only the journal's single writer adds entries. Other threads read under a lock on this instance.</remarks>
+/// <summary>
+/// Cached state of one object, as of some event in its index stream. It holds the object's summary (<c>Head</c>), and records where each entry is stored.
+/// </summary>
+/// <remarks>Only the one thread that writes to the store adds entries. Other threads read under a lock on this instance.</remarks>
 internal sealed class StreamState(ContentHash id, long last, Head head)
 {
     internal ContentHash Id => id;
@@ -14,10 +16,15 @@ internal sealed class StreamState(ContentHash id, long last, Head head)
 
     internal Head Head { get; private set; } = head;
 
-    /// <summary>For each entry's hash, the arrival number and the sequence number of the event with its payload.</summary>
+    /// <summary>
+    /// Maps each entry's hash to two numbers: the entry's position in the order of storing, and the sequence number of the event that holds its payload.
+    /// </summary>
     internal Dictionary<ContentHash, (long Number, long Payload)> Locations { get; } = [];
 
-    /// <summary>All entries without a successor. Unlike the frontier in the head, this set has no size limit.</summary>
+    /// <summary>
+    /// The object's frontier: all entries without a successor.
+    /// This set is always complete, whereas <c>Head.Frontier</c> is null if the frontier is too large.
+    /// </summary>
     internal HashSet<ContentHash> Tips { get; } = [];
 
     internal long LastUsed { get; set; }
@@ -65,7 +72,7 @@ internal sealed class StreamStateCache
     {
         lock (_lock)
         {
-            // Keep the cached instance, because a writer may be using it.
+            // If the cache already has a state that is at least as recent, keep that instance, because a writer may be using it.
             if (_states.TryGetValue(state.Id, out var cached) && cached != state && cached.LastSequence >= state.LastSequence) return;
             Remove(state.Id);
             _states[state.Id] = state;
@@ -85,7 +92,7 @@ internal sealed class StreamStateCache
         if (_states.Remove(id, out var cached)) _totalWeight -= cached.Weight;
     }
 
-    // Evicts down to half the limit, so that the states need not be sorted again soon.
+    // Evicts the least recently used states until the cache is half full. Evicting needs a sort of all states, so freeing this much keeps it rare.
     private void Trim()
     {
         foreach (var state in _states.Values.OrderBy(s => s.LastUsed).ToArray())
@@ -95,6 +102,6 @@ internal sealed class StreamStateCache
         }
     }
 
-    // Each cached entry takes about 100 bytes.
+    // The size limit of the cache, roughly as a number of log entries. Each cached entry takes about 100 bytes.
     private const long WeightMax = 1 << 20;
 }

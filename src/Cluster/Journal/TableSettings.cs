@@ -30,7 +30,8 @@ internal sealed class TableSettings(SharedTable table, StreamCommitter committer
         table.Refresh();
         committer.Commit(() =>
         {
-            // Prepare before comparing. A concurrent change then uses the same sequence number, which makes this write fail.
+            // Build the event before comparing the value, because that fixes its sequence number.
+            // Any later change to the table takes that same number, so this write then fails and is retried.
             var addition = table.Prepare(changes);
             byte[]? current = table.Find(SettingPrefix + name);
             bool isExpected = before is null

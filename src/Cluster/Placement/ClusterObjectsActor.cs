@@ -11,15 +11,16 @@ using Hhs.Cluster.Wire;
 namespace Hhs.Cluster.Placement;
 
 /// <summary>
-/// Object registry of a cluster node, which replaces <see cref="ObjectsActor"/>. It forwards each request to the node that runs the object.
+/// Manages the objects on a cluster node, in place of <see cref="ObjectsActor"/>. It forwards each request to the node that runs the object.
 /// </summary>
 /// <remarks>
 /// <para><see cref="ObjectMessageExtractor"/> hashes an object's id to a shard, and Akka's default strategy assigns the shard to a node.
-/// Sessions use the shard region only to locate an object, because the region would buffer their frames without limit while the object
-/// moves. A session cannot move to the object's node, because one connection carries all of a peer's objects.</para>
-/// <para>A fenced node does not acquire the object again for <c>hhs.cluster.left-after-fenced</c>, even if it is the rightful owner.
-/// Otherwise two nodes would keep taking the object from each other.
-/// An object's mode (SetMode) applies only on the node where it was set (decision 060).</para>
+/// A peer's session uses the shard region only to locate an object, and then sends to it directly.
+/// The region would buffer the session's messages without limit while the object moves.
+/// The session cannot move to the object's node instead, because one connection carries all of a peer's objects.</para>
+/// <para>If another node takes an object over, this node waits for <c>hhs.cluster.left-after-fenced</c> before it takes the object back,
+/// even if sharding assigns the object to it. Otherwise two nodes would keep taking the object from each other.
+/// An object's discovery mode (<c>SetMode</c>) applies only on the node where it was set (decision 060).</para>
 /// </remarks>
 internal sealed class ClusterObjectsActor : ReceiveActor
 {
@@ -49,7 +50,8 @@ internal sealed class ClusterObjectsActor : ReceiveActor
         Context.ActorOf(compatibility, "kin");
         topics.Tell(new TopicsActor.Begin(Context.ActorOf(RemoteSessionsActor.Props(region, topics, settings), "remote-sessions")));
 
-        // An object's id depends on its rule set, so the request names the rule set for the other node.
+        // The request is routed by the new object's id, and that id depends on the validation rules chosen for the object.
+        // So choose the rules here and put them into the request, so that the receiving node computes the same id.
         Receive<ObjectsProtocol.Create>(create =>
         {
             create = create.Sealed(services);
@@ -60,8 +62,10 @@ internal sealed class ClusterObjectsActor : ReceiveActor
         Receive<ObjectsProtocol.Follow>(follow => region.Forward(new ToEntity(follow.Id, follow)));
         Receive<ObjectsProtocol.Drop>(drop => region.Forward(new ToEntity(drop.Id, drop)));
         Receive<ObjectsProtocol.ToObject>(to => region.Forward(new ToEntity(to.Id, to)));
-        Receive<ObjectsProtocol.GetObjects>(registry.Forward);   // The local registry can list all objects, because the store is shared.
-        Receive<ObjectsProtocol.TakePart>(registry.Forward);   // The local registry refuses, because a cluster has no partial copies.
+        // No other node needs to be asked. All nodes share one store, so the local objects actor can list every object.
+        Receive<ObjectsProtocol.GetObjects>(registry.Forward);
+        // A cluster does not support partial copies of objects. The local objects actor replies with that error.
+        Receive<ObjectsProtocol.TakePart>(registry.Forward);
         Receive<ObjectsProtocol.DropPart>(registry.Forward);
         Receive<ObjectsProtocol.GetParts>(registry.Forward);
     }
@@ -69,7 +73,8 @@ internal sealed class ClusterObjectsActor : ReceiveActor
     /// <summary>The entity type name of objects in Akka Cluster Sharding.</summary>
     internal const string ShardType = "objects";
 
-    // Resume a failed child instead of restarting it. Its state, such as the local objects and their sessions, would not be sent again.
+    // A failed child resumes instead of restarting.
+    // A restart would lose its state, such as the local objects and their sessions, which came in messages that nobody would send again.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
         Context.GetLogger().Error(failure, "{0} failed", Sender.Path);

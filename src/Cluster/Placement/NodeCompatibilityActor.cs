@@ -6,10 +6,13 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Compatibility check between nodes. If identity, store, shard count or message version differ, the younger node stops.</summary>
+/// <summary>
+/// Checks that the nodes of a cluster are compatible.
+/// If two nodes differ in identity, store, shard count or message version, the node that joined later stops.
+/// </summary>
 /// <remarks>
-/// The actor first reads the store's name, or assigns a name.
-/// It then sends its <see cref="NodeCompatibility"/> to each member that it sees, and once more in reply to that member's first message.
+/// A store is identified by a random name that is saved in it. The actor first reads that name, or assigns one.
+/// It then sends its <see cref="NodeCompatibility"/> to each cluster member that it sees, and once more in reply to that member's first message.
 /// </remarks>
 internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
 {
@@ -82,7 +85,8 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
     {
         if (store.IsNew)
         {
-            // Two nodes may name a new store concurrently, and the last write wins. Read the name again after such writes have finished.
+            // This node has just given the store its random name, but another node may have done the same, and the last write wins.
+            // So read the name again after a delay.
             Timers.StartSingleTimer(nameof(ReadStore), ReadStore.Instance, RereadDelay);
             return;
         }

@@ -10,15 +10,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>
-/// Shard entity of an object. While this actor lives, this node owns the object. While the object moves, messages wait in this actor or in the shard region.
-/// </summary>
+/// <summary>The Akka Cluster Sharding entity of one object. While this actor lives, this node owns the object.</summary>
 /// <remarks>
-/// The states are Acquiring (messages are stashed until the store grants ownership), Hosting, optionally Losing (another node has taken the
-/// object), and Leaving.
-/// Leaving begins when the region moves or passivates the object, or when the node leaves the cluster.
-/// Entries that were already accepted are still stored in that state.
-/// The region buffers new messages meanwhile, and starts the entity again only after this actor has stopped.
+/// <para>The actor starts in Acquiring, and stashes messages until the node owns the object. It then forwards them in Hosting.
+/// If another node takes the object, it goes to Losing. It always ends in Leaving.</para>
+/// <para>Leaving begins when the shard region moves or passivates the object, or when the node leaves the cluster.
+/// The object then finishes storing the entries that it has accepted.
+/// The shard region buffers new messages meanwhile, and starts a new entity only after this actor has stopped.</para>
 /// </remarks>
 internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
 {
@@ -38,7 +36,9 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
 
     public IStash Stash { get; set; } = null!;
 
-    /// <summary>Stop message of the entity: releases the object, because it moves to another node or is passivated.</summary>
+    /// <summary>
+    /// Tells the sharding entity to give up ownership of its object and to stop. Akka sends it when the object moves to another node or is passivated.
+    /// </summary>
     internal sealed record StopEntity
     {
         public static readonly StopEntity Instance = new();
@@ -66,11 +66,12 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
     private void Hosting()
     {
         Receive<Join>(_proxies.Forward);
-        // The serializer has replaced a request that it could not transfer with a refusal. Return that refusal to the sender.
+        // If a request from another node could not be serialized, the serializer has put a Refused error in its place. Send that error back to the caller.
         Receive<ObjectsProtocol.ToObject>(to => to.Message is ObjectProtocol.Refused or ObjectProtocol.Awaited { Question: ObjectProtocol.Refused },
             to => Sender.Tell(to.Message is ObjectProtocol.Awaited awaited ? awaited.Question : to.Message));
         Receive<StopEntity>(_ => Leave());
-        // The next request makes the region start the entity again on the right node.
+        // Another node has taken the object, so ask the shard to stop this entity.
+        // The next request for the object starts a new entity on the node that should own it.
         Receive<ObjectsProtocol.Lost>(_ =>
         {
             Context.Parent.Tell(new Passivate(StopEntity.Instance));
@@ -80,7 +81,9 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
         ReceiveAny(_registry.Forward);
     }
 
-    // Stash messages for the next entity until the region stops this one. The local registry would report that the object does not exist.
+    // The behaviour after another node has taken the object.
+    // Messages are stashed until this entity is stopped, and then go to the next entity.
+    // If they were handled locally, callers would get an error that the object does not exist.
     private void Losing()
     {
         Receive<StopEntity>(_ => Leave());
@@ -91,7 +94,8 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
     {
         _leavingSince = Stopwatch.GetTimestamp();
         Become(_note.Enter(Leaving));
-        // This must precede the closing of the local topic, so that the other nodes keep the topic open.
+        // Send Leaving before Release, which ends the object's sync on this node.
+        // The topics actor then knows that the object is moving and not deleted, so the other nodes keep syncing it with their peers.
         _topics.Tell(new TopicsActor.Leaving(_id));
         _registry.Tell(new ObjectsProtocol.Release(_id));
     }
@@ -107,7 +111,7 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
             _topics.Tell(new TopicsActor.Left(_id));
             Context.Stop(Self);
         });
-        // Return the stashed messages to the region, which now buffers all messages for the object.
+        // Send the stashed messages back to the shard region. It buffers them, and delivers them when the object has started again.
         ReceiveAny(message => ClusterSharding.Get(Context.System).ShardRegion(ClusterObjectsActor.ShardType).Forward(new ToEntity(_id, message)));
         Stash.UnstashAll();
     }

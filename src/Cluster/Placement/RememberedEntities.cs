@@ -5,18 +5,21 @@ using Hhs.Cluster.Journal;
 
 namespace Hhs.Cluster.Placement;
 
-/// <summary>Store configuration for <c>akka.cluster.sharding.remember-entities</c>, which uses its own tables in the shared database.</summary>
+/// <summary>
+/// Configures where Akka stores its list of running objects if <c>akka.cluster.sharding.remember-entities</c> is on.
+/// The list gets its own tables in the cluster's database.
+/// </summary>
 /// <remarks>
 /// The feature is off by default, because it slows start-up and loads unused objects.
-/// Akka's alternative, durable Distributed Data, would need LMDB files on each node.
+/// Akka's other way to store the list, durable Distributed Data, would need LMDB files on each node.
 /// </remarks>
 internal static class RememberedEntities
 {
     /// <summary>
-    /// Adds this store's settings to a configuration as a fallback.
-    /// Returns the configuration unchanged for journals other than PostgreSQL and Akka.Persistence.
+    /// Adds the settings for storing Akka's remembered entities to a configuration, as a fallback.
+    /// Returns the configuration unchanged unless the node's store is PostgreSQL or Akka.Persistence.
     /// </summary>
-    /// <remarks>The tables are in the journal's schema, which the journal creates before the first object starts.</remarks>
+    /// <remarks>The tables are in the same database schema as the node's store, which creates that schema before the first object starts.</remarks>
     internal static Config AddAsFallback(Config config, JournalSettings journal)
     {
         var persistence = journal.AkkaPersistence;

@@ -19,7 +19,7 @@ internal static class ClusterConfiguration
     {
         var all = own.WithFallback(reference);
         UnknownKeys.ThrowIfAny(all, reference, "hhs.cluster", "cluster.conf");
-        _ = ClusterSettings.FromConfig(all);   // This call validates the values.
+        _ = ClusterSettings.FromConfig(all);   // The result is not needed. The call throws if a cluster setting is invalid.
         bool tls = ClusterTlsSettings.FromConfig(all) is { } settings && CheckCertificates(settings);
         string scheme = tls ? $"akka.{TlsTransport.Scheme}" : "akka.tcp";
         all = ClusterSettings.AkkaAddresses(all, scheme, system).WithFallback(all);

@@ -34,7 +34,8 @@ internal sealed record ClusterTlsSettings(string Certificate, string Key, string
         return new(Path.GetFullPath(certificate), Path.GetFullPath(key ?? certificate), Path.GetFullPath(ca), [.. names], revoked);
     }
 
-    // Normalizes a serial number as OpenSSL prints it, with or without colons. Leading zeros are removed, because .NET pads to whole bytes.
+    // Converts a certificate's serial number, as OpenSSL prints it with or without colons, to a form for comparing.
+    // Leading zeros are removed, because .NET pads serial numbers with zeros to whole bytes.
     private static string Serial(string text)
     {
         string digits = text.Replace(":", "", StringComparison.Ordinal).ToUpperInvariant();

@@ -47,7 +47,8 @@ internal sealed class NodeCertificate
             CertificateChainPolicy = PolicyFor(files, ClientAuthentication),
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) => IsAccepted(certificate as X509Certificate2, chain, errors, onRefused),
             AllowRenegotiation = false,
-            AllowTlsResume = false,   // Without resumption, a revoked node cannot reconnect through an old TLS session.
+            // Disable TLS session resumption. A resumed session skips the certificate check, so a node with a revoked certificate could reconnect.
+            AllowTlsResume = false,
         };
     }
 
@@ -63,7 +64,8 @@ internal sealed class NodeCertificate
             ClientCertificateContext = files.Own,
             EnabledSslProtocols = Protocols,
             CertificateChainPolicy = PolicyFor(files, ServerAuthentication),
-            // Ignore a host name mismatch. All nodes have equal rights, so the authority's signature matters and the address does not.
+            // Accept a certificate whose host name differs from the dialled address.
+            // All cluster nodes have equal rights, so it only matters that the cluster's certificate authority signed the certificate.
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 IsAccepted(certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, onRefused),
             AllowRenegotiation = false,
@@ -119,7 +121,8 @@ internal sealed class NodeCertificate
         return files;
     }
 
-    // Throws if other nodes would refuse this node's certificate, so that the operator sees the error on the affected node.
+    // Checks this node's own certificate as the other nodes will, and throws if they would refuse it.
+    // The operator then sees the error on the node that has the bad certificate.
     private void ValidateOwnCertificate(X509Certificate2 own, X509Certificate2Collection presentedChain, CertificateFiles files, string use)
     {
         using var chain = new X509Chain { ChainPolicy = PolicyFor(files, use) };

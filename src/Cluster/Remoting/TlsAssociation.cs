@@ -22,7 +22,7 @@ internal sealed class TlsAssociation : AssociationHandle
     private readonly int _frameBytesMax;
     private readonly TimeSpan _flushTimeout;
     private readonly Action<TlsAssociation> _ended;
-    // Write limits this queue by its size in bytes.
+    // The frames that wait to be sent. The channel is unbounded, because the Write method limits the total size in bytes instead.
     private readonly Channel<ByteString> _outbound = Channel.CreateUnbounded<ByteString>(new() { SingleReader = true });
     private readonly CancellationTokenSource _aborted = new();
     private readonly TaskCompletionSource _whenEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);

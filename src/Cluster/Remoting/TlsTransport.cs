@@ -103,7 +103,8 @@ internal sealed class TlsTransport : Transport
         _listenSocket?.Dispose();
         var all = _open.Keys.ToArray();
         foreach (var association in all) association.CloseGracefully();
-        await Task.WhenAll(all.Select(a => a.Ended)).ConfigureAwait(false);   // Each association closes by itself when the flush timeout expires.
+        // This wait is bounded, because each connection closes by itself when its flush timeout expires.
+        await Task.WhenAll(all.Select(a => a.Ended)).ConfigureAwait(false);
         await _stopping.CancelAsync().ConfigureAwait(false);
         return true;
     }
@@ -128,12 +129,13 @@ internal sealed class TlsTransport : Transport
             }
             catch (SocketException failure)
             {
-                // For example, the process may have run out of file descriptors.
+                // Log the error and retry after a delay. It may be temporary, for example if the process has run out of file descriptors.
                 _log.Warning("Could not accept a connection: {0}", failure.Message);
                 await Task.Delay(AcceptRetryDelay, CancellationToken.None).ConfigureAwait(false);
                 continue;
             }
-            // Limit concurrent handshakes, so that unauthenticated clients can hold only a bounded number of connections until the timeout.
+            // Limit the number of concurrent TLS handshakes.
+            // An unauthenticated client can keep each one open until its timeout, and could otherwise hold any number of connections.
             if (Interlocked.Increment(ref _handshakes) > HandshakesMax)
             {
                 Interlocked.Decrement(ref _handshakes);

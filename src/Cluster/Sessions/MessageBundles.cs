@@ -3,8 +3,13 @@ using Hhs.Cluster.Wire;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Groups identical messages for several sessions, so that each is sent to the other node only once.</summary>
-/// <remarks>Each session's messages stay in order, because a session is added only to a bundle that follows the session's previous bundle.</remarks>
+/// <summary>
+/// Groups identical messages for several peer sessions on another cluster node into bundles, so that each message crosses the network only once.
+/// </summary>
+/// <remarks>
+/// Each session's messages stay in order. A session is added to an existing bundle only if that bundle is sent after the session's previous
+/// message. Otherwise a new bundle is started.
+/// </remarks>
 internal sealed class MessageBundles
 {
     private readonly List<(ReadOnlyMemory<byte> Message, List<Receiver> To)> _bundles = [];
@@ -33,8 +38,9 @@ internal sealed class MessageBundles
 
         public bool Equals(ReadOnlyMemory<byte> one, ReadOnlyMemory<byte> other) => one.Span.SequenceEqual(other.Span);
 
-        // Peers control the content, so the whole message is hashed with .NET's randomized string hash to resist collision attacks.
-        // An odd last byte is ignored.
+        // Peers control the content, and could craft messages whose hashes collide.
+        // So the bytes are read as characters and hashed with .NET's randomized string hash.
+        // If the length is odd, the last byte is not hashed.
         public int GetHashCode(ReadOnlyMemory<byte> message) => string.GetHashCode(MemoryMarshal.Cast<byte, char>(message.Span));
     }
 }

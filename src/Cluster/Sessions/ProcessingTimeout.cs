@@ -2,9 +2,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Per-object timeout for messages that a remote object's channel has not processed yet.</summary>
+/// <summary>
+/// Tracks, for each object on another cluster node, how long a peer's message may stay unprocessed.
+/// After that time the message counts as lost, and the peers subscribe to the object again.
+/// </summary>
 /// <remarks>
-/// Rejoining adds load to a channel that is merely slow. So the timeout doubles after each expiry, up to a limit, until the channel processes a message.
+/// Subscribing again adds load to an object that is merely slow. So the timeout doubles after each expiry, up to a limit.
+/// It is reset when the object processes a message.
 /// </remarks>
 /// <param name="initial">The initial timeout.</param>
 internal sealed class ProcessingTimeout(TimeSpan initial)

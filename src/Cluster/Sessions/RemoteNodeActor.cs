@@ -6,11 +6,15 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Outbox for the sessions of one other node. A message for several of those sessions crosses the network only once.</summary>
+/// <summary>
+/// Sends messages from this node's objects to the peer sessions on one other cluster node.
+/// A message for several of those sessions crosses the network only once.
+/// </summary>
 /// <remarks>
-/// Every message to such a session passes through this actor, from a channel or from the <see cref="SessionProxyActor"/>, which preserves the order.
-/// Nothing is buffered: each batch from a channel is bundled and sent at once. The channel applies its own flow control, as for a local session.
-/// DistributedPubSub is not used for announcing new entries.
+/// All messages to those sessions pass through this actor, whether an object sends them directly or through a
+/// <see cref="SessionProxyActor"/>. That keeps them in order.
+/// Nothing is buffered: each batch from an object is sent at once. The object applies its own flow control, as it does for a local session.
+/// Akka's DistributedPubSub is not used to announce new entries.
 /// It would gossip a registry entry for each object and node, lose messages silently, reorder a session's messages, and lack flow control
 /// (decision 064).
 /// </remarks>
@@ -32,12 +36,12 @@ internal sealed class RemoteNodeActor : ReceiveActor
         Receive<Drained>(OnDrained);
     }
 
-    /// <summary>Registers a session's subscription to an object, or changes the subscription's channel.</summary>
+    /// <summary>Registers a remote session's subscription to an object, or reports that another actor now handles the object's sync messages.</summary>
     /// <param name="Route">The id of the subscription.</param>
     /// <param name="Topic">The object's id.</param>
-    /// <param name="Peer">The name of the session's proxy.</param>
-    /// <param name="Channel">The object's channel, or null if it currently has none.</param>
-    /// <param name="Generation">The channel's generation, which increases with each change of channel.</param>
+    /// <param name="Peer">The name of the actor that represents the session on this node.</param>
+    /// <param name="Channel">The actor that handles the object's sync messages, or null if there is none at the moment.</param>
+    /// <param name="Generation">A counter that increases whenever <c>Channel</c> changes.</param>
     internal sealed record RouteUpdated(long Route, string Topic, PeerId Peer, IActorRef? Channel, int Generation);
 
     /// <summary>Removes a session's subscription to an object.</summary>

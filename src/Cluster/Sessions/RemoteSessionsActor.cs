@@ -8,12 +8,16 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Local channel for all objects that run on other nodes. It connects this node's sessions to their proxies on those nodes.</summary>
+/// <summary>
+/// Handles the sync messages for all objects that run on other cluster nodes.
+/// It connects each peer session on this node to a proxy actor on the object's node.
+/// </summary>
 /// <remarks>
-/// A session joins an object through the shard region, which locates or places the object. After that, this actor and the proxy communicate directly.
-/// Back-pressure works end to end. A peer's message is released only after the remote channel has processed it.
-/// A channel's message is reported as drained only after the local session has sent it.
-/// If a node dies or a message is lost, the sessions join the object again.
+/// A session subscribes to an object through Akka's shard region, which finds or starts the object.
+/// After that, this actor and the proxy communicate directly.
+/// Back-pressure works end to end. A peer's message counts as processed only after the remote object has processed it.
+/// An object's message counts as sent only after the local session has sent it.
+/// If a node dies or a message is lost, the sessions subscribe to the object again.
 /// </remarks>
 internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
 {
@@ -79,10 +83,12 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         public ContentHash Topic => topic;
         public MeshProtocol.PeerJoined Peer => joined;
         public IActorRef? Proxy { get; set; }
-        public IActorRef? Outbox { get; set; }   // This is the RemoteNodeActor on the object's node, which receives the drain reports.
+        // The RemoteNodeActor on the node that runs the object. It gets reports of how many bytes the session has sent to the peer, for flow control.
+        public IActorRef? Outbox { get; set; }
         public TimeSpan RetryAt { get; set; }
         public int JoinAttempts { get; set; }
-        // These messages are not released yet, so the connection's receive window bounds the list.
+        // The peer's messages that wait until the object's node has confirmed the subscription.
+        // The list stays small: the messages are not yet reported as processed, so the connection stops reading when too many wait.
         public List<MeshProtocol.TopicMessage> Waiting { get; } = [];
         public Dictionary<long, (Action Release, TimeSpan At)> Unprocessed { get; } = [];
         public long Received { get; set; }
@@ -107,8 +113,9 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         SendJoin(route);
     }
 
-    // Sends a join request, except during shutdown. A leaving node's region stops only after forwarding all buffered messages.
-    // A join would therefore delay the shutdown until the object has moved.
+    // Asks the object's node to subscribe a session to the object, unless this node is shutting down.
+    // The request goes through the shard region, which does not stop until it has forwarded all buffered messages.
+    // So a request for an object that is moving would delay the shutdown until the move has finished.
     private void SendJoin(Route route)
     {
         if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null) return;
@@ -122,10 +129,12 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     {
         if (!_routes.TryGetValue(joined.Route, out var route))
         {
-            Sender.Tell(new Leave(joined.Topic, joined.Route));   // The session has left meanwhile.
+            // The session stopped syncing the object while the request was under way, so cancel the new subscription.
+            Sender.Tell(new Leave(joined.Topic, joined.Route));
             return;
         }
-        if (route.Proxy is { } known && known.Equals(Sender)) return;   // This is the response to a repeated join request.
+        // Ignore a duplicate confirmation, which arrives if the join request was sent more than once.
+        if (route.Proxy is { } known && known.Equals(Sender)) return;
         route.Proxy = Sender;
         Context.Watch(Sender);
         _sessions[route.Peer.Peer].Proxies.Add(Sender);
@@ -135,7 +144,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
 
     private void OnTopicMessage(MeshProtocol.TopicMessage message)
     {
-        if (!_byTopic.TryGetValue((message.Topic, message.Peer), out var route)) message.Release();   // The session has left the object.
+        // The session no longer syncs this object. Drop the message, but report it as processed so that the connection keeps reading.
+        if (!_byTopic.TryGetValue((message.Topic, message.Peer), out var route)) message.Release();
         else if (route.Proxy is null) route.Waiting.Add(message);
         else Send(route, message);
     }
@@ -166,7 +176,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         session.Actor.Tell(new MeshProtocol.SendOnTopic(route.Peer.Topic, message));
     }
 
-    // A session reports drained bytes in sending order and without a topic, so the queue attributes them to routes.
+    // Handles a session's report that it has sent `bytes` to its peer. The report does not say for which object.
+    // Messages are sent in order, so the queue of unsent messages shows which objects to credit.
     private void OnDrained(Session session, int bytes)
     {
         while (bytes > 0 && session.Unsent.TryDequeue(out var first))
@@ -216,7 +227,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         if (lost.Count > 0) _topics.Tell(new TopicsActor.RejoinTopics(lost));
     }
 
-    // Keep the delay short, because it adds to the round trip of the send window.
+    // How long reports of sent bytes are collected before they go to the object's node.
+    // Keep it short, because an object that has reached its send limit waits for these reports.
     private static readonly TimeSpan DrainReportDelay = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan JoinRetryDelay = TimeSpan.FromSeconds(5);

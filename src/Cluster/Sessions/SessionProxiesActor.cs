@@ -7,13 +7,17 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Registry of the <see cref="SessionProxyActor"/>s on this node, and of the current channel of each local object.</summary>
+/// <summary>
+/// Manages the <see cref="SessionProxyActor"/>s on this node, which represent peer sessions of other cluster nodes.
+/// It also tracks which actor currently handles each local object's sync messages.
+/// </summary>
 internal sealed class SessionProxiesActor : ReceiveActor
 {
     private readonly Dictionary<ContentHash, IActorRef> _channels = [];
     private readonly TopicSubscribers<IActorRef> _subscribers = new();
     private readonly Dictionary<(IActorRef Node, PeerId Peer), IActorRef> _proxies = [];
-    private readonly Dictionary<IActorRef, (IActorRef Node, PeerId Peer)> _sessions = [];   // Maps each proxy to its remote session.
+    // Maps each proxy actor to the peer session on another cluster node that it represents.
+    private readonly Dictionary<IActorRef, (IActorRef Node, PeerId Peer)> _sessions = [];
     private readonly Dictionary<IActorRef, IActorRef> _outboxes = [];   // Maps each remote node to its RemoteNodeActor.
     private long _count;
 
@@ -37,7 +41,7 @@ internal sealed class SessionProxiesActor : ReceiveActor
         Receive<Terminated>(terminated => OnTerminated(terminated.ActorRef));
     }
 
-    /// <summary>Announces the current channel of a local object. The channel is null if the object currently has none.</summary>
+    /// <summary>Announces which actor now handles a local object's sync messages. <c>Channel</c> is null if no actor does at the moment.</summary>
     internal sealed record ChannelChanged(ContentHash Topic, IActorRef? Channel);
 
     /// <summary>Announces that an object has left this node.</summary>
@@ -65,7 +69,8 @@ internal sealed class SessionProxiesActor : ReceiveActor
     private void OnTerminated(IActorRef terminated)
     {
         if (RemoveProxy(terminated)) return;
-        // A remote node or its outbox has terminated. Stop that node's proxies, so that its sessions join again.
+        // Another cluster node has terminated, or the local actor that sends to it has. Stop the proxies for that node's peer sessions.
+        // Sessions that are still alive notice that, and subscribe to their objects again.
         var (node, outbox) = _outboxes.FirstOrDefault(h => h.Key.Equals(terminated) || h.Value.Equals(terminated));
         if (node is null) return;
         _outboxes.Remove(node);
@@ -86,7 +91,8 @@ internal sealed class SessionProxiesActor : ReceiveActor
         return true;
     }
 
-    // Stop a failed proxy, because a restart would lose its subscriptions. The session joins again when the proxy terminates.
+    // A failed proxy is stopped, because a restart would lose its subscriptions unnoticed.
+    // The peer session that it represents sees the proxy terminate, and subscribes to its objects again.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
         Context.GetLogger().Error(failure, "A proxy failed");

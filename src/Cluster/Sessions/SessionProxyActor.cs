@@ -7,9 +7,12 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Proxy that represents another node's session to the channels of local objects. <see cref="RemoteNodeActor"/> carries their responses.</summary>
+/// <summary>
+/// Represents a peer session of another cluster node to the objects on this node. The objects' responses go back through <see cref="RemoteNodeActor"/>.
+/// </summary>
 /// <remarks>
-/// If an object's channel is replaced, the proxy switches as a local session does (SessionTopics). The old channel can then hand over unprocessed messages.
+/// The actor that handles an object's sync messages can change, for example on passivation.
+/// The proxy then switches to the new actor, as <c>PeerSessionActor</c> does, so that the old actor can pass on its unprocessed messages.
 /// </remarks>
 internal sealed class SessionProxyActor : ReceiveActor
 {
@@ -35,7 +38,7 @@ internal sealed class SessionProxyActor : ReceiveActor
         });
         Receive<Leave>(leave =>
         {
-            // The session has left already, or has joined again with a new route.
+            // Ignore an outdated request. The session has already unsubscribed from the object, or has subscribed again under a new route number.
             if (!_subscriptions.TryGetValue(leave.Topic, out var subscription) || subscription.Route != leave.Route) return;
             _subscriptions.Remove(leave.Topic);
             Unsubscribe(leave.Topic, subscription);
@@ -51,7 +54,9 @@ internal sealed class SessionProxyActor : ReceiveActor
         Receive<MeshProtocol.Charge>(charge => _node.Tell(new Charged(_peer.Peer, charge.Why, charge.Points)));
     }
 
-    /// <summary>Subscribes the session to an object. The channel is null if the object currently has none.</summary>
+    /// <summary>
+    /// Subscribes the session to an object. <c>Channel</c> is the actor that handles the object's sync messages, or null if there is none at the moment.
+    /// </summary>
     internal sealed record JoinTopic(Join Join, IActorRef? Channel);
 
     private sealed record Done(ContentHash Topic, long Number);
@@ -60,9 +65,11 @@ internal sealed class SessionProxyActor : ReceiveActor
     {
         public long Route => route;
         public IActorRef? Channel { get; set; }
-        public int Generation { get; set; }   // The channel's generation, which increases with each change of channel.
+        // A counter that increases whenever Channel changes. It identifies flow-control reports that were meant for an earlier actor.
+        public int Generation { get; set; }
         public HashSet<long> Unprocessed { get; } = [];
-        // Messages that arrived while there was no channel. They are not acknowledged yet, so the receive window bounds the list.
+        // The peer's messages that arrived while no actor handled the object.
+        // The list stays small: the messages are not acknowledged yet, so the peer's connection stops reading when too many wait.
         public List<FromPeer> Buffered { get; } = [];
     }
 
@@ -71,7 +78,8 @@ internal sealed class SessionProxyActor : ReceiveActor
         var (topic, route) = (request.Join.Topic, request.Join.Route);
         if (_subscriptions.TryGetValue(topic, out var subscription) && subscription.Route >= route)
         {
-            if (subscription.Route == route) _node.Tell(new Joined(topic, route));   // The join request was repeated.
+            // The same join request has arrived a second time, so confirm it again.
+            if (subscription.Route == route) _node.Tell(new Joined(topic, route));
             return;
         }
         if (subscription is not null) Unsubscribe(topic, subscription);
@@ -87,7 +95,8 @@ internal sealed class SessionProxyActor : ReceiveActor
         (subscription.Channel, subscription.Generation) = (next, subscription.Generation + 1);
         _outbox.Tell(new RemoteNodeActor.RouteUpdated(subscription.Route, name, _self, next, subscription.Generation));
         before?.Tell(new MeshProtocol.PeerLeft(name, _self, next), Self);
-        // Acknowledge the pending messages now, because the old channel either hands them over or drops them.
+        // Acknowledge the unprocessed messages now, so that the peer's connection keeps reading.
+        // The object's previous actor will not acknowledge them: it either passes them to the new actor or drops them.
         foreach (long number in subscription.Unprocessed) _node.Tell(new Processed(subscription.Route, number));
         subscription.Unprocessed.Clear();
         if (next is null) return;
@@ -107,7 +116,7 @@ internal sealed class SessionProxyActor : ReceiveActor
 
     private void OnFromPeer(FromPeer from)
     {
-        // The session has left the object.
+        // If the message belongs to a subscription that has ended, drop it but acknowledge it, so that the peer's connection keeps reading.
         if (!_subscriptions.TryGetValue(from.Topic, out var subscription) || subscription.Route != from.Route)
             _node.Tell(new Processed(from.Route, from.Number));
         else if (subscription.Channel is { } channel) Deliver(from, subscription, channel);

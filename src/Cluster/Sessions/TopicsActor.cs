@@ -11,10 +11,10 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Sessions;
 
-/// <summary>Router between this node's mesh and the objects on all nodes. It decides which channel receives each object's sync messages.</summary>
+/// <summary>Decides which actor on this cluster node receives the peers' sync messages for each object.</summary>
 /// <remarks>
-/// A local object uses the channel that it opens itself. All remote objects use <see cref="RemoteSessionsActor"/>.
-/// When an object moves, its topic is closed and reopened. That cancels all pending requests, and the peers exchange their versions again when they rejoin.
+/// An object on this node registers its own actor. Messages for objects on other nodes go to <see cref="RemoteSessionsActor"/>.
+/// When an object moves, its sync with all peers is closed and reopened. That cancels all pending requests, and the peers exchange their frontiers again.
 /// A broadcast announces each new object to the other nodes. Each node also polls the store, because a broadcast can be lost.
 /// </remarks>
 internal sealed class TopicsActor : ReceiveActor, IWithTimers
@@ -26,7 +26,8 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
     private readonly Dictionary<ContentHash, IActorRef> _localChannels = [];
     private readonly HashSet<ContentHash> _remoteObjects = [];
     private readonly HashSet<ContentHash> _leaving = [];
-    // The local and remote objects that are attachments, whose topics are opened as quiet topics.
+    // The ids of the objects, on this or another node, that are attachments.
+    // They are synced as "quiet" topics: only on request, without being announced to peers.
     private readonly HashSet<ContentHash> _quiet = [];
     private long _highestNumber, _polls;
     private bool _isPolling, _isPollPending;
@@ -49,7 +50,9 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         });
     }
 
-    /// <summary>Provides the channel for remote objects. This must be the first message.</summary>
+    /// <summary>
+    /// Provides the actor that forwards sync messages to objects on other nodes. This must be the first message that <c>TopicsActor</c> receives.
+    /// </summary>
     internal sealed record Begin(IActorRef Remote);
 
     /// <summary>Announces that an object is about to stop on this node, so that another node can run it.</summary>
@@ -58,7 +61,9 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
     /// <summary>Announces that an object has left this node.</summary>
     internal sealed record Left(ContentHash Id);
 
-    /// <summary>Makes peers join these remote objects again, because the objects have moved or messages were lost.</summary>
+    /// <summary>
+    /// Makes peers subscribe again to these objects, which run on other nodes. It is sent when the objects have moved or messages were lost.
+    /// </summary>
     internal sealed record RejoinTopics(IReadOnlyCollection<ContentHash> Ids);
 
     private sealed record PollStore
@@ -68,7 +73,10 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private sealed record StoreListing(IReadOnlyList<NumberedObject> Objects)
     {
-        /// <summary>The ids of the store's attachments. Null if they have not been read, which is necessary only when an object is new.</summary>
+        /// <summary>
+        /// The ids of the store's attachments, or null if they have not been read.
+        /// They are read only if the listing contains an object that this node does not know yet.
+        /// </summary>
         public IReadOnlySet<ContentHash>? Quiet { get; init; }
     }
 
@@ -99,14 +107,16 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         Receive<PollStore>(_ => Poll());
         Receive<ClusterEvent.MemberUp>(_ =>
         {
-            // Poll twice more, because broadcasts do not reach a new member until the subscriptions have spread.
+            // A node has joined the cluster. It misses broadcasts about new objects until the other nodes have learned of its subscription.
+            // So poll the store twice in the next seconds to find those objects.
             Timers.StartSingleTimer(nameof(FirstPollDelay), PollStore.Instance, FirstPollDelay);
             Timers.StartSingleTimer(nameof(SecondPollDelay), PollStore.Instance, SecondPollDelay);
         });
         Receive<StoreListing>(OnStoreListing);
         Receive<Status.Failure>(failure =>
         {
-            Context.GetLogger().Warning(failure.Cause, "Could not list the objects in the store");   // The next poll tries again.
+            // No retry is needed here, because the next periodic poll lists the objects again.
+            Context.GetLogger().Warning(failure.Cause, "Could not list the objects in the store");
             OnPolled();
         });
         Receive<SubscribeAck>(_ => { });
@@ -130,7 +140,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void Open(ContentHash id, IActorRef channel) => _mesh.Tell(new MeshProtocol.OpenTopic(id, channel) { IsQuiet = _quiet.Contains(id) });
 
-    // Returns true if the flag has changed.
+    // Records whether the object is an attachment. Returns true if that differs from what was recorded before.
     private bool SetQuiet(ContentHash id, bool isQuiet) => isQuiet ? _quiet.Add(id) : _quiet.Remove(id);
 
     private void OnOpen(ContentHash id, IActorRef channel, bool isQuiet)
@@ -145,7 +155,8 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void OnClose(ContentHash id, IActorRef channel)
     {
-        if (!_localChannels.TryGetValue(id, out var current) || !current.Equals(channel)) return;   // A newer channel has replaced this channel.
+        // Ignore the request unless it names the actor that currently handles the object. A newer actor may have replaced that actor.
+        if (!_localChannels.TryGetValue(id, out var current) || !current.Equals(channel)) return;
         _localChannels.Remove(id);
         _mesh.Tell(new MeshProtocol.CloseTopic(id, channel));
         _proxies.Tell(new SessionProxiesActor.ChannelChanged(id, null));
@@ -161,14 +172,16 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void OnCarried(Carried carried)
     {
-        if (_localChannels.ContainsKey(carried.Id)) return;   // The message is this node's own broadcast, or is outdated.
+        // Ignore a broadcast about an object that runs on this node. It is either this node's own broadcast, or outdated.
+        if (_localChannels.ContainsKey(carried.Id)) return;
         bool hasChanged = SetQuiet(carried.Id, carried.IsQuiet);
         if (carried.IsOpen && (_remoteObjects.Add(carried.Id) || hasChanged)) Open(carried.Id, _remoteChannel);
         else if (!carried.IsOpen && _remoteObjects.Remove(carried.Id)) _mesh.Tell(new MeshProtocol.CloseTopic(carried.Id, _remoteChannel));
     }
 
-    // Polls the store for new objects, with at most one query at a time. New objects usually have the highest numbers.
-    // An object that was acquired long before its first entry is the exception, so some polls read the whole list.
+    // Polls the store for new objects, with at most one query at a time. Objects are numbered in order, so most polls read only the highest numbers.
+    // Some polls read the whole list, because an object can appear late with a low number.
+    // That happens if a node took ownership of it long before its first entry was stored.
     private void Poll()
     {
         _isPollPending = _isPolling;
