@@ -65,7 +65,8 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
         for (int i = 0, o = 0; i < 44; i += 4, o += 3)
         {
             int w = DecodeDigit(ascii[i]), x = DecodeDigit(ascii[i + 1]), y = DecodeDigit(ascii[i + 2]);
-            // The last group encodes two bytes. Its two spare bits must be zero, or four different texts would give the same hash.
+            // The last group of Base64 digits encodes only two bytes, which leaves two unused bits.
+            // They must be zero, or four different texts would decode to the same hash.
             int z = i == 40 ? 0 : DecodeDigit(ascii[i + 3]);
             if ((w | x | y | z) < 0 || (i == 40 && (y & 3) != 0)) return false;
             int bits = (w << 18) | (x << 12) | (y << 6) | z;

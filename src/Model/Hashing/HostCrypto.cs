@@ -1,6 +1,9 @@
 namespace Hhs.Model.Hashing;
 
-/// <summary>SHA-256 and ChaCha20-Poly1305 supplied by the host. In a browser they are faster in JavaScript, because .NET code is interpreted there.</summary>
+/// <summary>
+/// SHA-256 and ChaCha20-Poly1305 as supplied by the environment that hosts the .NET runtime.
+/// A browser supplies them in JavaScript, which is faster there because .NET code is interpreted.
+/// </summary>
 /// <remarks>An implementation must produce the same bytes as the managed code that it replaces. Source: FIPS 180-4, RFC 8439.</remarks>
 internal abstract class HostCrypto
 {
@@ -20,6 +23,9 @@ internal abstract class HostCrypto
     /// </summary>
     public abstract bool TryDecrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message);
 
-    /// <summary>The minimum message length, in bytes, for encrypting in the host. For shorter messages, the call costs more than it saves.</summary>
+    /// <summary>
+    /// The minimum message length, in bytes, for which the host's cipher (JavaScript in a browser) is used.
+    /// For shorter messages, the interop call costs more than it saves.
+    /// </summary>
     public const int BytesMin = 1024;
 }

@@ -4,7 +4,7 @@ namespace Hhs.Model.Identity;
 
 /// <summary>A point of the curve of Ed25519 in extended coordinates: x = X/Z, y = Y/Z, xy = T/Z.</summary>
 /// <remarks>
-/// The addition law is complete on this curve, so points of small order need no case of their own.
+/// The addition formula is valid for every pair of points on this curve, so points of small order need no special handling.
 /// Source: Hisil, Wong, Carter, Dawson, "Twisted Edwards Curves Revisited" (2008), sections 3.1 and 3.3; RFC 8032 section 5.1.
 /// </remarks>
 internal readonly struct EdwardsPoint
@@ -63,7 +63,7 @@ internal readonly struct EdwardsPoint
 
     public EdwardsPoint Add(in Addend q) => Combine((_y - _x) * q.Minus, (_y + _x) * q.Plus, _t * q.TwiceDT, _z * q.TwiceZ);
 
-    // -Q swaps y + x with y - x and negates T.
+    // Subtracts a point by adding its negation. Negating a point swaps its precomputed values y + x and y - x, and negates its coordinate T.
     public EdwardsPoint Subtract(in Addend q) => Combine((_y - _x) * q.Plus, (_y + _x) * q.Minus, -(_t * q.TwiceDT), _z * q.TwiceZ);
 
     private static EdwardsPoint Combine(in FieldElement a, in FieldElement b, in FieldElement c, in FieldElement d)
@@ -82,11 +82,12 @@ internal readonly struct EdwardsPoint
     {
         Span<byte> encoding = stackalloc byte[32];
         encoding.Fill(0x66);
-        encoding[0] = 0x58;   // The base point has y = 4/5 and an even x.
+        encoding[0] = 0x58;   // These bytes (0x58, then 31 times 0x66) encode the Ed25519 base point, which has y = 4/5 and an even x.
         return TryDecode(encoding, out var point) ? point : throw new UnreachableException("base point");
     }
 
-    // These constants are properties because Base needs them, and static fields declared below Base would not be initialized yet.
+    // The curve constants below are properties, not static fields.
+    // The initializer of the static field `Base` uses them, and it would run before fields declared this far down are initialized.
     private static FieldElement D => FieldElement.FromBytes(
     [
         0xA3, 0x78, 0x59, 0x13, 0xCA, 0x4D, 0xEB, 0x75, 0xAB, 0xD8, 0x41, 0x41, 0x4D, 0x0A, 0x70, 0x00,

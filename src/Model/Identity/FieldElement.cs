@@ -31,7 +31,7 @@ internal readonly struct FieldElement
     public static FieldElement operator +(in FieldElement x, in FieldElement y) =>
         new(x._0 + y._0, x._1 + y._1, x._2 + y._2, x._3 + y._3, x._4 + y._4);
 
-    // Add 16p first, so that no limb becomes negative.
+    // Subtracts modulo the prime p. It adds 16p first, which does not change the result but keeps each unsigned limb from underflowing.
     public static FieldElement operator -(in FieldElement x, in FieldElement y) => Carry(
         x._0 + (16 * (Mask - 18)) - y._0, x._1 + (16 * Mask) - y._1, x._2 + (16 * Mask) - y._2,
         x._3 + (16 * Mask) - y._3, x._4 + (16 * Mask) - y._4);
@@ -115,7 +115,8 @@ internal readonly struct FieldElement
     private (ulong L0, ulong L1, ulong L2, ulong L3, ulong L4) Canonical()
     {
         var x = Carry(_0, _1, _2, _3, _4);
-        // The value is now below 2p; q is 1 exactly when it is p or more, i.e. when adding 19 carries out of bit 255.
+        // The value is now below 2p. Compute q, which is 1 if the value is at least p, and 0 otherwise.
+        // Since p = 2^255 - 19, q is the carry into bit 255 when 19 is added.
         ulong q = (x._0 + 19) >> 51;
         q = (x._1 + q) >> 51;
         q = (x._2 + q) >> 51;
@@ -130,7 +131,8 @@ internal readonly struct FieldElement
         (l0 & Mask) + ((l4 >> 51) * 19), (l1 & Mask) + (l0 >> 51), (l2 & Mask) + (l1 >> 51),
         (l3 & Mask) + (l2 >> 51), (l4 & Mask) + (l3 >> 51));
 
-    // Returns the upper 64 bits of the product. The callers shift the factors left by 13 bits in total, so this is the product's bits from 51 on.
+    // Returns the upper 64 bits of the 128-bit product.
+    // Callers first shift the two factors left by 13 bits in total, so they get the unshifted product divided by 2^51.
     private static ulong High(ulong x, ulong y) => Bmi2.X64.IsSupported ? Bmi2.X64.MultiplyNoFlags(x, y) : Math.BigMul(x, y, out _);
 
     private const ulong Mask = (1UL << 51) - 1;

@@ -13,7 +13,8 @@ internal sealed class MultiScalarSum
     private readonly int _width;
     private readonly EdwardsPoint[] _points;
     private readonly EdwardsPoint.Addend[] _addends;
-    private readonly sbyte[] _digits;   // Ordered by digit position and then by point, because Total reads one position at a time.
+    // The digits of all scalars, grouped by digit position and then by point, because `Total` reads one position at a time.
+    private readonly sbyte[] _digits;
     private int _count;
     private int _places;
 

@@ -64,7 +64,9 @@ internal sealed class SignatureBatch
         return sum.Total().Double().Double().Double().IsIdentity;
     }
 
-    // Derives the seed of the weights. Each k is a hash of R, A and the message, so hashing k and S covers every input of the equation.
+    // Derives the seed for the batch's pseudorandom weights by hashing k and S of every signature.
+    // Each k is already a hash of the signature's R, the public key and the message.
+    // So the weights depend on every input, and an attacker cannot choose them.
     private void WriteSeed(Span<byte> seed)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA512);

@@ -7,7 +7,10 @@ namespace Hhs.Model.Identity;
 /// </remarks>
 internal static class WeakSignature
 {
-    /// <summary>Returns true if the stricter rules refuse this key or signature for every message.</summary>
+    /// <summary>
+    /// Returns true if the public key has small order, or if the key or the signature's point R is not canonically encoded.
+    /// Strict verification refuses such a signature for any message.
+    /// </summary>
     public static bool IsWeak(ReadOnlySpan<byte> key, ReadOnlySpan<byte> signature)
     {
         if (key.Length != 32 || signature.Length != 64) return false;
@@ -29,7 +32,8 @@ internal static class WeakSignature
     // Returns true if y is less than p = 2^255 - 19.
     private static bool IsBelowPrime(ReadOnlySpan<byte> point) => point[0] < 0xED || (point[31] & 0x7F) != 0x7F || point[1..31].ContainsAnyExcept((byte)0xFF);
 
-    // The little-endian y coordinates of the eight points whose order divides 8: 1, -1, 0, and two values of order 8 that negate each other.
+    // The y coordinates of the eight curve points of small order, as five little-endian numbers of 32 bytes.
+    // They are 1, -1, 0, and the two y values of the points of order 8.
     private static ReadOnlySpan<byte> SmallOrderY =>
     [
         0x01, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00, 0x00,

@@ -18,7 +18,8 @@ internal static class Zip215
         if (!IsScalar(signature[32..])) return false;
         if (!EdwardsPoint.TryDecode(publicKey, out var a) || !EdwardsPoint.TryDecode(signature[..32], out var r)) return false;
 
-        // Reducing k modulo L changes [k]A only by a point of small order, which the factor 8 removes.
+        // Reduce the hash k modulo the group order L. This can change the product [k]A by a point of small order, but the final
+        // multiplication by 8 cancels any such point.
         var k = HashToScalar(signature[..32], publicKey, message) % L;
         var s = new BigInteger(signature[32..], isUnsigned: true);
         var difference = SubtractProducts(s, k, a).Subtract(r.ToAddend());
@@ -111,7 +112,8 @@ internal static class Zip215
         return (buffer >> (at & 7)) & ((1 << count) - 1);
     }
 
-    // A scalar below L has 253 bits. The extra bits hold the last carry, and round the length up to whole bytes.
+    // The number of digits in a scalar's non-adjacent form (NAF). A scalar has 253 bits.
+    // The extra digits hold the last carry, and round the length up to a multiple of 8.
     private const int NafLength = 264;
     private const int KeyWindow = 5;
     private const int BaseWindow = 8;

@@ -1,12 +1,16 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Background maintenance of a private object on a member's node: requests missing keys, answers key requests, and closes spent links.</summary>
+/// <summary>
+/// Background maintenance of a private (encrypted) object: requests missing keys, answers key requests, and closes invitation links that
+/// must no longer be used.
+/// </summary>
 /// <remarks>
-/// Each entry removes the reason for writing it. So the work ends, however many nodes do it at once. Source: docs/protocol/private.md#who-lacks-a-key.
+/// Each entry that this class writes completes the task that caused it, and other nodes see that.
+/// So the work ends, even if many nodes do it at once. Source: docs/protocol/private.md#who-lacks-a-key.
 /// </remarks>
 /// <param name="obj">The private object.</param>
 /// <param name="contents">The object's decrypted contents on this device.</param>
-/// <param name="keys">The epoch keys that this device has.</param>
+/// <param name="keys">The encryption keys that this device has.</param>
 /// <param name="rotation">Finds the readers that lack a key.</param>
 /// <param name="writer">Builds the payloads.</param>
 /// <param name="own">The secret with which this device writes.</param>
@@ -14,8 +18,10 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
     KeyRotation rotation, SealedWriter writer, MemberSecret own)
 {
     private readonly HashSet<int> _answered = [];   // The key requests that are fully answered, by entry number.
-    private DagVersion _answeredAt = DagVersion.Empty;   // The version of rights for which the answered requests were determined.
-    private DagVersion _allClosedAt = DagVersion.Empty;   // The latest version of rights at which no link was left to close.
+    // The log version for which `_answered` was computed. That cache is cleared when entries about rights or keys change.
+    private DagVersion _answeredAt = DagVersion.Empty;
+    // The log version at which the last check found no invitation link to close. The check is skipped until entries about rights or keys change.
+    private DagVersion _allClosedAt = DagVersion.Empty;
 
     /// <summary>Yields the maintenance payloads to write, usually none. The caller must append each payload before it requests the next.</summary>
     /// <param name="baseVersion">Returns the version that the next entry is based on.</param>
@@ -28,7 +34,9 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
         foreach (var (epoch, to) in KeysToSend(baseVersion())) yield return writer.SendKey(epoch, to, baseVersion(), random());
     }
 
-    // Check after every change of rights, because a link opens again if an owner undoes its closing or the closing becomes void.
+    // Returns the changes that close invitation links which must no longer be used.
+    // The check runs again after every change of rights, because a closed link can reopen: an owner can undo the closing, or the closing
+    // can be ignored because its author lost the right to manage.
     private IReadOnlyList<Change> LinksToClose(DagVersion at)
     {
         var judge = obj.JudgeFrom(at);
@@ -38,20 +46,24 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
         return closings;
     }
 
-    // Returns the epochs to request, without those that have an unanswered request. If an answer does not help, the device asks again a few times.
+    // Returns the epochs (periods of one encryption key) whose keys this device lacks and should request now.
+    // An epoch is skipped while an earlier request for it awaits an answer.
+    // If an answer did not give a working key, the device asks again, up to `RequestsMax` requests in all.
     private IReadOnlyList<ContentHash> EpochsToRequest(DagVersion at)
     {
         var missing = contents.MissingEpochs;
         if (missing.Count == 0 || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return [];
-        // Request carried epochs last, because the key of a newer epoch also gives the epochs that it carries.
-        // They are still requested, since that claim can be false.
+        // A newer key can come with encrypted copies of older keys.
+        // Request those older keys last, because the newer key will probably supply them.
+        // They are still requested in the end, because the copies can be wrong.
         var carried = missing.SelectMany(epoch => obj.EntriesTagged(at, SealedTags.Epoch, epoch.ToString()))
             .SelectMany(entry => obj.EntryAt(entry).Keys!.Carries?.Keys ?? []).ToHashSet();
         var pending = missing.Where(epoch => !IsRequested(epoch, at)).ToLookup(carried.Contains);
         return [.. (pending[false].Any() ? pending[false] : pending[true]).Take(SealedEntry.NeedsMax)];
     }
 
-    // Returns the requested epochs that this device has, each with all readers that lack its key.
+    // Returns the keys to send in answer to open requests, as far as this device has them.
+    // Each key is named by its epoch (key period), and is listed with all readers that lack it.
     private IReadOnlyList<(ContentHash Epoch, IReadOnlyList<KeyRecipient> To)> KeysToSend(DagVersion at)
     {
         var rights = obj.JudgeFrom(at).From;
@@ -82,7 +94,8 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
             || requests.Any(entry => RespondersTo(entry, epoch, at).Length == 0 && WillBeAnswered(obj.AuthorOf(entry), at));
     }
 
-    // A member that gets no new keys is never answered, so other members do not wait for that answer.
+    // Returns true if members will answer this requester's key request. They answer only readers that are entitled to new keys.
+    // Any other request stays unanswered forever, so it must not keep this device from requesting the same key.
     private bool WillBeAnswered(string requester, DagVersion at)
     {
         var judge = obj.JudgeFrom(at);
@@ -90,7 +103,9 @@ internal sealed class EncryptionMaintenance(SealedObject obj, DecryptedContents 
         return requester == own.Id || !KeyRecipient.IsRemovalVoid(obj, judge.DeviceOf(requester, at)?.Person ?? requester, at);
     }
 
-    // An answer can be false, or meant for another reader. So a second request needs answers from two people, and a third from three.
+    // Returns true if this device need not answer the key request in `entry`: it has answered already, or enough people have.
+    // A repeated request shows that earlier answers were wrong or meant for another reader.
+    // So an author's second request for a key needs answers from two people, and the third from three.
     private bool IsAnswered(int entry, ContentHash epoch, DagVersion at)
     {
         int requestCount = obj.EntriesTagged(at, SealedTags.RequestedEpoch, epoch.ToString()).Count(each =>

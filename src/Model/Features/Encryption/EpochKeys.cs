@@ -2,16 +2,17 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>The key boxes with which an entry distributes an epoch's seed. Only its recipient can check whether a box is valid.</summary>
-/// <param name="Epoch">The epoch's name, against which a recipient verifies the seed.</param>
-/// <param name="Carries">For a new epoch, the seeds of older epochs by name, each masked with the new seed. Null if the entry creates no epoch.</param>
-/// <param name="After">The earlier epoch whose key is needed to open the short boxes. Null if there are no short boxes.</param>
-/// <param name="Short">The ephemeral public key that all short boxes share, followed by the short boxes.</param>
-/// <param name="Long">The long boxes, which need no earlier key.</param>
+/// <summary>The part of an entry that distributes an encryption key. It holds one box (an encrypted copy of the key's seed) for each recipient.</summary>
+/// <remarks>An epoch is the period in which one key is used. Only the recipient of a box can check whether the box is valid.</remarks>
+/// <param name="Epoch">The epoch's name, a hash against which a recipient verifies the seed.</param>
+/// <param name="Carries">For a new epoch, the seeds of older epochs by name, each encrypted with the new seed. Null if the entry creates no epoch.</param>
+/// <param name="After">The earlier epoch whose key is needed to decrypt the short boxes. Null if there are no short boxes.</param>
+/// <param name="Short">The compact boxes for readers that have that earlier key, preceded by an ephemeral public key that these boxes share.</param>
+/// <param name="Long">The larger boxes, which can be decrypted without an earlier key.</param>
 internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentHash, ContentHash>? Carries, ContentHash? After, byte[] Short, byte[] Long)
 {
     /// <summary>
-    /// Returns true if the literal has the right format. The contents of the boxes are not checked, because only their recipients can open them.
+    /// Returns true if the literal has the right format. The encrypted keys inside it are not checked, because only their recipients can decrypt them.
     /// </summary>
     public static bool IsWellFormed(Literal literal) => Format.Accepts(literal) && literal is Literal.Map map && map.Has("after") == map.Has("short");
 
@@ -32,7 +33,10 @@ internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentH
         return Long.Length > 0 ? map.With("long", Convert.ToBase64String(Long)) : map;
     }
 
-    /// <summary>For each box: the first bytes of the recipient's key id, whether the box is short, and its offset in bytes.</summary>
+    /// <summary>
+    /// Lists the key boxes (copies of the key, each encrypted for one reader).
+    /// Each item has the first bytes of the reader's key id, whether the box is in <c>Short</c> or in <c>Long</c>, and its byte offset in that array.
+    /// </summary>
     public IEnumerable<(uint Hint, bool IsShort, int From)> Boxes
     {
         get
@@ -55,7 +59,7 @@ internal sealed record EpochKeys(ContentHash Epoch, IReadOnlyDictionary<ContentH
     private static bool IsCarried(Literal literal) => PayloadFormat.MapOf(PayloadFormat.Hash, CarriedMax)(literal)
         && ((Literal.Map)literal).Entries.ToArray().All(pair => ContentHash.TryParse(pair.Key, out _));
 
-    /// <summary>The maximum number of older epochs whose seeds a new epoch carries.</summary>
+    /// <summary>The maximum number of older keys that a new encryption key can come with, as encrypted copies.</summary>
     public const int CarriedMax = 1_024;
 
     private const int UnitsMax = 800_000;

@@ -4,11 +4,14 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Creates and opens key boxes. A key box holds an epoch's seed, encrypted for one reader.</summary>
+/// <summary>Creates and decrypts key boxes. A key box holds the seed of an object's encryption key, encrypted for one reader.</summary>
 /// <remarks>Source: docs/protocol/private.md#boxes.</remarks>
 internal static class KeyBox
 {
-    /// <summary>Creates a long box, which uses X-Wing and opens without any earlier epoch's key.</summary>
+    /// <summary>
+    /// Encrypts the seed of an epoch (key period) for one reader with X-Wing key encapsulation.
+    /// The result is a long box: it is large, but the reader needs no earlier key to decrypt it.
+    /// </summary>
     /// <param name="author">The secret of the entry's author.</param>
     /// <param name="salt">The entry's salt.</param>
     /// <param name="recipient">The recipient.</param>
@@ -19,13 +22,15 @@ internal static class KeyBox
     {
         byte[] random = [.. author.Derive("long", salt.ToBytes(), recipient.Id.ToBytes(), [0]),
             .. author.Derive("long", salt.ToBytes(), recipient.Id.ToBytes(), [1])];
-        // A reader that has published an unusable key gets a box of zeros, so that it cannot block the other readers.
+        // If a reader's public key is unusable, write zeros in place of the encrypted seed.
+        // Failing here would let one reader keep all others from getting the key.
         return [.. HintOf(recipient.Id), .. XWing.TryEncapsulate(recipient.Boxes.Long, random, out byte[] c, out byte[] z)
             ? (byte[])[.. c, .. KeyDerivation.Xor(seed, DeriveMask(z, objectId, c, recipient.Boxes, epoch))] : new byte[LongBytes - HintBytes]];
     }
 
     /// <summary>
-    /// Creates short boxes for readers that have the key of an earlier epoch. The result begins with the ephemeral public key that the boxes share.
+    /// Encrypts a key's seed for each recipient in the compact form (short boxes), which only a holder of <paramref name="previousSeed"/>
+    /// can decrypt. The result is one ephemeral public key, followed by one box for each recipient.
     /// </summary>
     public static byte[] CreateShort(
         MemberSecret author, ContentHash salt, IReadOnlyList<KeyRecipient> recipients, byte[] seed,
@@ -46,7 +51,8 @@ internal static class KeyBox
     }
 
     /// <summary>
-    /// Decrypts a box, or returns null if the key agreement fails. A box for another reader gives a wrong seed, so the caller must verify the result.
+    /// Decrypts the key seed at <paramref name="offset"/>, or returns null if the key agreement fails.
+    /// A seed that was encrypted for another reader decrypts to wrong bytes without an error, so the caller must verify the result.
     /// </summary>
     public static byte[]? Open(MemberSecret own, EpochKeys keys, bool isShort, int offset, ContentHash objectId, byte[]? previousSeed)
     {
@@ -64,7 +70,10 @@ internal static class KeyBox
                 DeriveMask([.. agreed, .. DerivePreviousEpochSecret(previousSeed!)], objectId, shared, own.Boxes, keys.Epoch)) : null;
     }
 
-    /// <summary>Returns the first four bytes of a key id, by which a reader finds its own box.</summary>
+    /// <summary>
+    /// Returns the first four bytes of a key id as a number.
+    /// Each encrypted copy of a key starts with these bytes of its recipient's id, so that a reader can find its own copy.
+    /// </summary>
     public static uint HintIn(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt32BigEndian(bytes);
 
     private static byte[] HintOf(ContentHash id) => id.ToBytes()[..HintBytes];
@@ -77,12 +86,12 @@ internal static class KeyBox
 
     private const int HintBytes = 4;
 
-    /// <summary>The length in bytes of the public key that precedes the short boxes.</summary>
+    /// <summary>The length in bytes of the ephemeral public key that precedes the short boxes (compact encrypted copies of a key) in an entry.</summary>
     public const int SharedBytes = X25519.SizeBytes;
 
-    /// <summary>The length of a short box, in bytes.</summary>
+    /// <summary>The length in bytes of a short box: a key encrypted for one reader that already has an earlier key.</summary>
     public const int ShortBytes = HintBytes + KeyDerivation.KeyBytes;
 
-    /// <summary>The length of a long box, in bytes.</summary>
+    /// <summary>The length in bytes of a long box: a key encrypted for one reader that needs no earlier key to decrypt it.</summary>
     public const int LongBytes = HintBytes + XWing.CiphertextBytes + KeyDerivation.KeyBytes;
 }

@@ -29,7 +29,9 @@ internal static class KeyDerivation
         return [.. info];
     }
 
-    /// <summary>Masks or unmasks a key with another key. Each mask must be used for only one key.</summary>
+    /// <summary>
+    /// Returns the XOR of two keys, which encrypts or decrypts one key with the other as a one-time pad. Never use the same pad for two different keys.
+    /// </summary>
     public static byte[] Xor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> other)
     {
         var result = new byte[KeyBytes];

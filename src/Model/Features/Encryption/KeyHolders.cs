@@ -1,10 +1,10 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>The readers at one version, the epoch to encrypt with, and the holders of that epoch's key.</summary>
+/// <summary>Tracks who may read a private object at one version, which encryption key to use, and who already has that key.</summary>
 /// <remarks>
-/// Computing these from scratch visits every member. While members are only added, the result is updated entry by entry,
-/// so adding the thousandth member costs as much as adding the first. After any change that could exclude a reader or needs a full check,
-/// <see cref="KeyRotation"/> computes the result from scratch.
+/// Computing this from scratch examines every member.
+/// So an instance is updated entry by entry as long as members are only added, and adding the thousandth member costs as much as adding the
+/// first. After any other change, such as a removal, <see cref="KeyRotation"/> computes a new instance from scratch.
 /// </remarks>
 internal sealed class KeyHolders
 {
@@ -12,11 +12,12 @@ internal sealed class KeyHolders
     private readonly HashSet<ContentHash> _holders;
     private readonly HashSet<ContentHash> _readers;
 
+    /// <summary>Records the readers of a private object, and finds those that lack the current encryption key.</summary>
     /// <param name="obj">The private object.</param>
-    /// <param name="from">The latest entries about rights and keys that the result reflects.</param>
-    /// <param name="epoch">The epoch to encrypt with, or null if a new epoch is needed.</param>
-    /// <param name="readers">The readers.</param>
-    /// <param name="holders">The key ids of all possible holders of the epoch's key.</param>
+    /// <param name="from">The version that this instance describes, reduced to its latest entries about rights and keys.</param>
+    /// <param name="epoch">The name of the key to encrypt with, or null if a new key must be created.</param>
+    /// <param name="readers">All who may read at that version.</param>
+    /// <param name="holders">The key ids of all who may already have that key.</param>
     public KeyHolders(SealedObject obj, DagVersion from, ContentHash? epoch, IReadOnlyList<KeyRecipient> readers, HashSet<ContentHash> holders)
     {
         (_obj, From, Epoch, _holders) = (obj, from, epoch, holders);
@@ -66,14 +67,16 @@ internal sealed class KeyHolders
         _ => false,
     };
 
-    // A second card can name another person, and the device then belongs to nobody.
+    // Returns true if the device has exactly one card (a signed statement of which person it belongs to), and never joined by an invitation
+    // link. A second card could name another person. The device would then lose its access, so adding that card is not a simple addition of a reader.
     private bool IsFirstCard(string device, DagVersion at) =>
         _obj.EntriesTagged(at, SealedTags.Device, device).SelectMany(_obj.CardsIn).Count(card => card.Device.KeyId.ToString() == device) == 1
         && _obj.EntriesTagged(at, SealedTags.Guest, device).Count == 0;
 
     private bool TryAddDevicesOf(string person, List<KeyRecipient> newcomers, DagVersion at)
     {
-        // A person's device revocations take effect once the person has read access, so they need a full check.
+        // If this person has revoked any device, give up the incremental update, so that the caller recomputes from scratch.
+        // The revocations take effect once the person has read access, and may then require a new key.
         if (_obj.Scope.TagsWithKey(SealedTags.RevokedDevice).Any(tag => tag.Value.EndsWith(person, StringComparison.Ordinal))) return false;
         foreach (string device in _obj.DevicesNamedBy(person, at))
         {
@@ -92,7 +95,8 @@ internal sealed class KeyHolders
         if (!_holders.Contains(author)) return false;
         foreach (var id in keys.Boxes.SelectMany(box => _obj.KeyIdsWithHint(box.Hint)).Where(id => !_holders.Contains(id)))
         {
-            // A full check is also needed if the recipient has written entries: its earlier boxes begin to count once it has the key.
+            // Give up the incremental update if the key's recipient is not a reader, or has written entries.
+            // Those entries may send keys to others. They were ignored while their author lacked the key, and must be examined now.
             if (!_readers.Contains(id) || _obj.EntriesTagged(at, SealedTags.Author, id.ToString()).Count > 0) return false;
             _holders.Add(id);
         }

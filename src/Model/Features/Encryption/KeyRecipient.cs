@@ -1,11 +1,11 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>A recipient of epoch keys: a device, an owner's own key, or an open invitation link.</summary>
+/// <summary>A reader that receives the encryption keys of a private object: a device, an owner's personal key, or an open invitation link.</summary>
 /// <param name="Id">The reader's key id.</param>
-/// <param name="Boxes">The public keys with which epoch seeds are encrypted for the reader.</param>
+/// <param name="Boxes">The reader's public keys, with which others encrypt the object's keys for this reader.</param>
 internal sealed record KeyRecipient(ContentHash Id, BoxKeys Boxes)
 {
-    /// <summary>Returns the readers at a version, judged from that same version.</summary>
+    /// <summary>Returns all who are entitled to the encryption key at a version. Entries outside that version are not considered.</summary>
     public static IReadOnlyList<KeyRecipient> At(SealedObject obj, DagVersion at)
     {
         var judge = obj.JudgeFrom(at);
@@ -29,10 +29,12 @@ internal sealed record KeyRecipient(ContentHash Id, BoxKeys Boxes)
         return new(ContentHash.Parse(device), obj.CardOf(device, at)!.Boxes);
     }
 
-    /// <summary>Returns true if a removed person has read access again only because the remover has lost the right to remove people.</summary>
+    /// <summary>Returns true if a person was removed, but has read access again only because the remover has lost the right to remove people.</summary>
     /// <remarks>
-    /// Nobody has decided that such a person may read new contents, so the person gets no new keys. One later grant ends this state,
-    /// even if further removals are backdated. Otherwise a removed manager could exclude others again and again. An owner's undo of the removal also ends it.
+    /// Nobody has decided that such a person may read new contents, so the person gets no new keys.
+    /// This state ends when an owner undoes the removal, or when a manager grants access again.
+    /// One such grant also overrides removals that are concurrent with it.
+    /// Otherwise a removed manager could exclude the person again and again, by basing new removals on an old version.
     /// </remarks>
     public static bool IsRemovalVoid(SealedObject obj, string person, DagVersion at)
     {

@@ -1,30 +1,35 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Key rotation: chooses the epoch that a member encrypts with, so that exactly the current readers have its key.</summary>
+/// <summary>Key rotation: chooses or creates the key that a member encrypts with, so that exactly the current readers have that key.</summary>
 /// <remarks>
-/// An epoch is the period of one key. Honest writers follow these steps, but entry validation does not enforce them, because nobody can check
-/// a box for another reader. Such a rule would bind only honest writers, and would give attackers something to break.
+/// An epoch is the period of one key. Entry validation does not enforce these steps, because nobody can check a key that is encrypted for
+/// another reader. A dishonest writer could therefore pass any such validation rule, and the rule would only add attack surface.
 /// Source: docs/protocol/private.md#whose-key.
 /// </remarks>
 internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret own)
 {
     private KeyHolders? _last;
 
-    /// <summary>Returns the epoch to encrypt with at a version, and the readers that lack its key. The epoch is null if a new epoch is needed.</summary>
+    /// <summary>
+    /// Returns the epoch (key period) whose key to encrypt with at a version, and the readers that lack that key.
+    /// The epoch is null if a new key must be created.
+    /// </summary>
     public (ContentHash? Epoch, IReadOnlyList<KeyRecipient> Missing) At(DagVersion at)
     {
         keys.CatchUp();
-        var from = obj.JudgeFrom(at).From;   // Later entries change neither rights nor keys.
+        // `from` holds only the latest entries about rights and keys. It serves as the cache key, because other entries cannot change the result.
+        var from = obj.JudgeFrom(at).From;
         if (_last is { } known && known.From.Tips.SequenceEqual(from.Tips)) return (known.Epoch, known.Missing);
         var before = _last;
-        _last = null;   // Clear the cache first, because a damaged stored entry can interrupt either computation halfway.
+        _last = null;   // Clear the cache first. The code below can throw on a damaged stored entry, and must not leave a half-updated result cached.
         bool hasAdvanced = before is { Epoch: { } epoch } && keys.UncarriedEpochs.SequenceEqual([epoch]) && before.TryAdvance(from, at);
         _last = hasAdvanced ? before! : ComputeHolders(from, at);
         return (_last.Epoch, _last.Missing);
     }
 
     /// <summary>
-    /// Returns the epoch to encrypt with, followed by the other epochs that only readers know, each with its key. The list is empty if a new epoch is needed.
+    /// Returns the encryption keys that only current readers know, each with its name. The key to encrypt with is first.
+    /// The list is empty if a new key must be created.
     /// </summary>
     public IReadOnlyList<(ContentHash Name, byte[] Key)> SafeEpochsAt(DagVersion at)
     {
@@ -36,19 +41,25 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
             PossibleHoldersOf(creationEntry, at).IsSubsetOf(_last!.Readers.Append(ContentHash.Parse(own.Id))) && !HasRemovalSince(creationEntry, at);
     }
 
-    /// <summary>Creates key boxes for the readers that lack the key, and a new epoch if none is usable. Returns null if no reader lacks the key.</summary>
-    /// <remarks>If the boxes do not fit into one entry, the remaining readers get theirs in the next entry.</remarks>
+    /// <summary>
+    /// Encrypts the current key for each reader that lacks it, and first creates a new key if no existing key is safe.
+    /// Returns null if there is nothing to distribute.
+    /// </summary>
+    /// <remarks>
+    /// An epoch is the period of one key. If the encrypted copies do not fit into one entry, the remaining readers get theirs in the next entry.
+    /// </remarks>
     /// <param name="at">The version whose readers get the key.</param>
     /// <param name="salt">The entry's salt.</param>
     /// <param name="name">The name of the epoch to encrypt with.</param>
-    /// <param name="seed">The seed of that epoch.</param>
+    /// <param name="seed">The seed from which that epoch's key is derived.</param>
     public EpochKeys? DistributeKeys(DagVersion at, ContentHash salt, out ContentHash name, out byte[] seed)
     {
         var (epoch, missing) = At(at);
         byte[] currentSeed = seed = epoch is { } old ? keys.SeedOf(old)! : own.Derive("seed", salt.ToBytes());
         name = epoch ?? Keyring.NameOf(currentSeed, own.Id, salt);
         if (epoch is not null && missing.Count == 0) return null;
-        // Most readers have the previous epoch, so a short box is enough. Trust only current readers, because a removed author may have sent false boxes.
+        // A reader that has the previous key can get the new key in a compact form (a short box).
+        // To find these readers, trust only the keys that current readers sent, because a removed member may have sent wrong keys.
         var trusted = _last!.Readers;
         int? before = _last.AreMissingNew ? null : EpochCreationsIn(at)
             .Where(entry => EpochIn(entry) != epoch && keys.CreationEntryOf(EpochIn(entry)) == entry && trusted.Contains(AuthorOf(entry)))
@@ -71,7 +82,8 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
     }
 
     /// <summary>
-    /// Returns the readers that need the key of an epoch that this device has: first the requesters, then the readers that lack it according to the log.
+    /// Returns the readers to whom this device should send the key of an epoch (key period). The readers that requested the key are first.
+    /// The other readers that lack it according to the log follow.
     /// </summary>
     public IReadOnlyList<KeyRecipient> ReadersLacking(ContentHash epoch, IReadOnlySet<ContentHash> requesters,
         IReadOnlyList<KeyRecipient> readers, DagVersion at)
@@ -82,8 +94,8 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
     }
 
     /// <summary>
-    /// Creates boxes with a known epoch's seed for as many of the readers as fit into one entry.
-    /// All boxes are long, since the readers may lack earlier keys too.
+    /// Encrypts an existing key for as many of the readers as fit into one entry.
+    /// It always uses the long form, which needs no earlier key to decrypt, because these readers may lack earlier keys too.
     /// </summary>
     public EpochKeys CreateBoxes(ContentHash epoch, IReadOnlyList<KeyRecipient> to, ContentHash salt) => new(epoch, null, null, [],
         [.. to.Take(BoxesBytesMax / KeyBox.LongBytes).SelectMany(reader => KeyBox.CreateLong(own, salt, reader, keys.SeedOf(epoch)!, epoch, obj.Id))]);
@@ -91,9 +103,11 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
     private KeyHolders ComputeHolders(DagVersion from, DagVersion at)
     {
         var readers = KeyRecipient.At(obj, at);
-        // Include this device, because a writer can be a member that gets no new keys from others.
+        // Collect the ids of all who may know the key.
+        // Always include this device: it may be excluded from receiving new keys, but it still knows the keys that it creates itself.
         var ids = readers.Select(reader => reader.Id).Append(ContentHash.Parse(own.Id)).ToHashSet();
-        // A holder of a newer epoch also has the epochs that it carries. So only epochs that no other epoch carries can be usable.
+        // Consider only keys that no newer key includes as an encrypted copy.
+        // Whoever has the newer key also has the older one, so the older key is never the safer choice.
         var uncarried = keys.UncarriedEpochs.ToHashSet();
         var made = uncarried.Count > UncarriedEpochsMax
             ? []
@@ -101,13 +115,15 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
             .Select(entry => (Entry: entry, Epoch: EpochIn(entry), Knowers: PossibleHoldersOf(entry, at))).ToList();
         var found = made.Find(each => each.Knowers.IsSubsetOf(ids) && !HasRemovalSince(each.Entry, at));
         var (usable, holders) = found.Knowers is null ? (null, [ContentHash.Parse(own.Id)]) : ((ContentHash?)found.Epoch, found.Knowers);
-        // Several epochs were created concurrently, and a reader that joined since may lack some of them. A new epoch carries them all to that reader.
+        // Force a new key if several keys were created concurrently and some reader may lack one of the keys that were not chosen.
+        // The new key comes with encrypted copies of all of them, so that reader can then decrypt everything.
         if (made.Exists(each => each.Epoch != usable && !CertainHoldersOf(each.Entry, at, ids).IsSupersetOf(readers.Select(reader => reader.Id))))
             (usable, holders) = (null, [ContentHash.Parse(own.Id)]);
         return new(obj, from, usable, readers, holders);
     }
 
-    // Returns the readers that certainly have the key of the epoch that an entry created, unless a trusted author lies.
+    // Returns the readers that certainly have the key which `creationEntry` created.
+    // Only keys sent by the `trusted` authors are considered, and these authors are assumed to be honest.
     private HashSet<ContentHash> CertainHoldersOf(int creationEntry, DagVersion at, IReadOnlySet<ContentHash> trusted)
     {
         var epoch = EpochIn(creationEntry);
@@ -115,14 +131,15 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         return new BoxChains(obj, keys, trusted).ReadersWithIntactChain(carriers.Append(epoch), PossibleHoldersOf(creationEntry, at, trusted), at);
     }
 
-    // Returns all possible holders of the key of the epoch that an entry created, according to the log.
-    // These are the entry's author, and every recipient to which a holder sent that epoch or an epoch that carries it.
-    // If authors are given, only their entries count.
+    // Returns all who may have the key that `creationEntry` created, according to the log. The entry's author has it.
+    // So may everyone to whom a holder sent this key, or a newer key that includes a copy of it.
+    // If `authors` is given, only the keys sent by those authors are considered.
     private HashSet<ContentHash> PossibleHoldersOf(int creationEntry, DagVersion at, IReadOnlySet<ContentHash>? authors = null)
     {
         var epoch = EpochIn(creationEntry);
         var holders = new HashSet<ContentHash> { AuthorOf(creationEntry) };
-        // Boxes count only if their author holds the key.
+        // Collect the entries that send this key. The loop below adds an entry's recipients only once its author is known to hold the key,
+        // because nobody else can have sent the real key.
         int[] pending = [.. obj.EntriesTagged(at, SealedTags.Epoch, epoch.ToString()), .. CarriersOf(epoch, at)];
         if (authors is not null) pending = [.. pending.Where(entry => authors.Contains(AuthorOf(entry)))];
         while (pending.Where(entry => holders.Contains(AuthorOf(entry))).ToArray() is { Length: > 0 } byHolders)
@@ -133,8 +150,9 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         return holders;
     }
 
-    // Returns true if a member, device, link or right was removed after the entry created its epoch, so that the key must be rotated.
-    // A peer that has not yet seen the removal may still hand out the old key, and a former manager may still admit others.
+    // Returns true if a member, device, invitation link or right was removed since `creationEntry` created its key.
+    // The key must then be replaced, even if the log shows no outsider who has it.
+    // A peer that has not yet seen the removal may still hand out the old key, and so may a former manager.
     private bool HasRemovalSince(int creationEntry, DagVersion at)
     {
         var (log, judge, trustedByPerson) = (obj.Scope.Log, obj.JudgeFrom(at), new Dictionary<string, bool>(StringComparer.Ordinal));
@@ -144,14 +162,16 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         bool IsRemoval(Change change) => change is Change.Closes or Change.UndoEntry or Change.Takes || (change is Change.Strikes(var strike)
             && (obj.CardOf(strike.Device, at)?.Person.Equals(strike.Person) == true || AreRevocationsTrusted(strike.Person.KeyId.ToString())));
 
-        // A revoked device can have the key although its card is unknown, if the device that admitted it lost its disk.
-        // Anybody can invent such devices, so only a reader's revocations count, and only up to a limit.
+        // Decides whether a person can force a new key by revoking a device that this log does not know.
+        // Such a device can have the key, if the entry that added it was lost with its author's disk.
+        // But anybody could invent devices to force endless key changes.
+        // So the person must be a reader, and the number of their revocations is limited.
         bool AreRevocationsTrusted(string person) =>
             trustedByPerson.TryGetValue(person, out bool isTrusted) ? isTrusted : trustedByPerson[person] = judge.OfPerson(person, at) >= Right.Read
             && obj.Scope.TagsWithKey(SealedTags.RevokedDevice).Count(tag => tag.Value.EndsWith(person, StringComparison.Ordinal)) <= TrustedRevocationsMax;
     }
 
-    // Returns the entries that created epochs, the latest first.
+    // Returns the entries that created encryption keys, the latest first.
     private IEnumerable<int> EpochCreationsIn(DagVersion at) => obj.Scope.Log.EntriesBetween(DagVersion.Empty, at,
         TagFilter.OfKeys(obj.Scope.Tag(SealedTags.Epoch, "").Key))
         .Reverse().Where(entry => obj.EntryAt(entry).Keys!.Carries is not null);
@@ -170,5 +190,6 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
     ];
     private const int BoxesBytesMax = 400_000;
     private const int UncarriedEpochsMax = 16;
-    private const int TrustedRevocationsMax = 16;   // The limit applies to each person.
+    // A person who has revoked more devices than this can no longer force a new key by revoking an unknown device.
+    private const int TrustedRevocationsMax = 16;
 }

@@ -1,32 +1,36 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>The epoch keys of a private object that this device has. They are decrypted from the log, and are held only in memory.</summary>
+/// <summary>The encryption keys of a private object that this device has. They are decrypted from the log, and are held only in memory.</summary>
 /// <param name="obj">The private object.</param>
-/// <param name="secrets">The device's secret, and the secret of a person or link if that is a reader too.</param>
+/// <param name="secrets">The secrets with which to decrypt the keys: the device's own, and optionally that of a person or of an invitation link.</param>
 internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecret> secrets)
 {
     private readonly Dictionary<ContentHash, byte[]> _seeds = [];
     private readonly Dictionary<ContentHash, int> _creationEntries = [];
     private readonly HashSet<ContentHash> _carried = [];
-    private readonly List<int> _pendingEntries = [];   // The entries whose short boxes need an earlier key that has not arrived yet.
+    // The entries with a key for this device that cannot be decrypted yet, because that needs an earlier key which has not arrived.
+    private readonly List<int> _pendingEntries = [];
     private IReadOnlyList<MemberSecret> _secrets = secrets;
     private int _nextEntry;
 
-    /// <summary>Returns the seed of an epoch, or null if this device lacks it.</summary>
+    /// <summary>Returns the secret seed from which the key of an epoch (key period) is derived, or null if this device lacks the seed.</summary>
     public byte[]? SeedOf(ContentHash epoch) => _seeds.GetValueOrDefault(epoch);
 
     /// <summary>The number of epochs whose keys this device has.</summary>
     public int Count => _seeds.Count;
 
     /// <summary>
-    /// Returns the entry that created an epoch, or null without the epoch's key. Any entry can claim an epoch, and only the key proves the claim.
+    /// Returns the entry that created an epoch (key period), or null if this device lacks the epoch's key.
+    /// Any entry can pretend to have created the epoch, and the key is needed to verify which one did.
     /// </summary>
     public int? CreationEntryOf(ContentHash epoch) => _creationEntries.TryGetValue(epoch, out int entry) ? entry : null;
 
-    /// <summary>The known epochs that no other known epoch carries.</summary>
+    /// <summary>The epochs (key periods) whose keys this device has, except those whose key is included in a newer known key as an encrypted copy.</summary>
     public IEnumerable<ContentHash> UncarriedEpochs => _seeds.Keys.Where(epoch => !_carried.Contains(epoch));
 
-    /// <summary>Adds further secrets. If one of them is new, the next update scans the whole log again.</summary>
+    /// <summary>
+    /// Adds secrets with which to decrypt keys. If any secret is new, the next <c>CatchUp</c> scans the whole log again for keys that were sent to it.
+    /// </summary>
     public void Add(IEnumerable<MemberSecret> more)
     {
         MemberSecret[] added = [.. more.ExceptBy(_secrets.Select(secret => secret.Id), secret => secret.Id)];
@@ -36,7 +40,7 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         _nextEntry = 0;
     }
 
-    /// <summary>Opens the key boxes of the entries that arrived since the last call.</summary>
+    /// <summary>Decrypts the keys that were sent to this device in the entries that arrived since the last call.</summary>
     public void CatchUp()
     {
         for (; _nextEntry < obj.Scope.Log.Count; _nextEntry++)
@@ -48,17 +52,24 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         }
     }
 
-    /// <summary>Derives from an epoch's seed the key that encrypts its contents.</summary>
+    /// <summary>Derives the key that encrypts contents from the secret seed of an epoch (key period).</summary>
     public static byte[] KeyOf(byte[] seed) => KeyDerivation.Derive(seed, "key");
 
-    /// <summary>Derives an epoch's name. With the name, a recipient verifies that a seed is the right one, and which author created it.</summary>
+    /// <summary>
+    /// Derives the public name of an epoch (key period) from its seed, author and salt.
+    /// A recipient recomputes the name to verify both the seed and who created it.
+    /// </summary>
     public static ContentHash NameOf(byte[] seed, string author, ContentHash salt) =>
         ContentHash.FromDigest(KeyDerivation.Derive(KeyOf(seed), "name", ContentHash.Parse(author).ToBytes(), salt.ToBytes()));
 
-    /// <summary>Derives the mask that encrypts an older epoch's seed inside the epoch that carries it.</summary>
+    /// <summary>
+    /// Derives from a new key's seed the XOR mask that encrypts the seed of an older key.
+    /// A new key comes with such encrypted copies, so that its holders can also read older contents.
+    /// </summary>
     public static byte[] CarryMask(byte[] seed, ContentHash older) => KeyDerivation.Derive(seed, "back", older.ToBytes());
 
-    // Returns false if the entry must be tried again, because one of its short boxes needs a key that is still missing.
+    // Tries to decrypt the key that an entry sends to this device.
+    // Returns false if the entry must be tried again later, because decryption needs an earlier key that is still missing.
     private bool TryOpen(int entry)
     {
         var parsed = obj.EntryAt(entry);
@@ -78,7 +89,8 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         return SeedOf(keys.Epoch) is not null || !needsEarlierKey;
     }
 
-    // Stores a seed only if it matches the epoch's name, because the sender may have been wrong or may have lied.
+    // Stores a received key seed after verifying it, because the sender may have been wrong or may have lied.
+    // `epoch` is a hash derived from the true seed, so the check is to derive that hash again.
     private void AddVerifiedSeed(ContentHash epoch, byte[] seed)
     {
         if (_seeds.ContainsKey(epoch)) return;
@@ -92,7 +104,8 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
             {
                 byte[] found = KeyDerivation.Xor(masked.ToBytes(), CarryMask(seed, older));
                 AddVerifiedSeed(older, found);
-                // A false value does not count as carried, because recipients of the newer epoch would lack the older one.
+                // Record that the newer key includes the older key only if the included copy is correct.
+                // With a wrong copy, holders of the newer key still need the older key separately.
                 if (SeedOf(older) is { } known && known.AsSpan().SequenceEqual(found)) _carried.Add(older);
             }
             return;

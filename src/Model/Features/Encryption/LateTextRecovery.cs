@@ -1,11 +1,14 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>
-/// Plans the changes that restore late texts, and leave all rights as they are. A late text is a content written concurrently with a removal.
+/// Plans the changes that make late texts visible again, without changing anybody's rights.
+/// A late text is content that a member wrote concurrently with their own removal, and that is therefore ignored.
 /// </summary>
 /// <remarks>
-/// The removal is undone and repeated, now after those texts. Both steps are in one entry, so no version lets the removed member read,
-/// and nobody hands out a key. Everything else that the removal made void is cancelled in the same step. Source: docs/sharing.md#late-texts.
+/// The plan undoes the removal, and repeats it in a new entry that comes after the late texts.
+/// Both steps are in one entry, so the removed member has access at no version, and nobody sends them a key.
+/// The plan also cancels the other changes that were ignored because of the removal, which would otherwise take effect.
+/// Source: docs/sharing.md#late-texts.
 /// </remarks>
 /// <param name="obj">The private object.</param>
 /// <param name="at">The version that the changes are based on.</param>
@@ -14,7 +17,10 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
     private readonly RightsJudge _judge = obj.JudgeFrom(at);
     private readonly DagLog _log = obj.Scope.Log;
 
-    /// <summary>Returns the changes of each entry to write, or null if the texts cannot be restored.</summary>
+    /// <summary>
+    /// Plans the entries that restore the contents which were ignored because they were written concurrently with the given removals.
+    /// Returns one array of changes for each entry to write, or null if restoring is not possible.
+    /// </summary>
     /// <remarks>The last entry undoes the removals. Earlier entries hold the changes that do not fit into it.</remarks>
     /// <param name="removals">The entries that removed members or closed links.</param>
     /// <param name="why">The reason, if the result is null.</param>
@@ -55,35 +61,42 @@ internal sealed class LateTextRecovery(SealedObject obj, DagVersion at)
         return _judge.Counts(entry) ? null : $"entry {removal} is void, so it hides no text";
     }
 
-    // Returns the change that limits a person to their present right, whichever rights the undone removal had taken.
+    // Returns the change that takes away every right above the person's present right.
+    // It accompanies the undo of a removal, so that the undo gives no rights back.
     private IEnumerable<Change> KeepPresentRight(string person) =>
         _judge.OfPerson(person, at) is < Right.Manage and var right ? [new Change.Takes(person, right + 1)] : [];
 
     private IEnumerable<Card> VoidJoins(string link) =>
         obj.EntriesTagged(at, SealedTags.Joined, link).Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!.Card);
 
-    // Returns a person's void changes of rights. A removed manager may have admitted anybody concurrently with the removal.
+    // Returns the entries in which this person changed rights, but which are ignored because the person was removed concurrently.
+    // They must be cancelled before that removal is undone, because they could give access to anybody.
     private IEnumerable<int> VoidDecisions(string person) => obj.EntriesTagged(at, SealedTags.CardPerson, person).SelectMany(obj.CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct()
         .SelectMany(device => obj.EntriesTagged(at, SealedTags.Author, device)).Intersect(obj.EntriesTagged(at, SealedTags.Plain.Key, SealedTags.Plain.Value))
         .Where(entry => obj.EntryAt(entry).Content is null && obj.JoinIn(entry) is null && !_judge.Counts(entry) && !_judge.IsUndone(entry));
 
-    // Rights are taken from people, not from devices. So if a current reader's device joined too late, undoing the removal would admit that device.
+    // Checks a device whose join is ignored because its invitation link was closed concurrently.
+    // Returns an error if undoing that closing would give the device access.
+    // This happens if the device's person is a reader: rights are taken from people, so the plan cannot exclude just one device.
     private string? ValidateLateGuest(Card card)
     {
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
         if (_judge.OfPerson(person, at) < Right.Read || new MemberRoster(obj, at).IsDeviceRevoked(card)) return null;
-        if (obj.EntriesTagged(at, SealedTags.Device, device).Count > 0) return null;   // If the device has a card, its join has no effect.
+        // The device was also added directly, so its join by invitation link makes no difference to its access.
+        if (obj.EntriesTagged(at, SealedTags.Device, device).Count > 0) return null;
         return $"the device {device} of the member {person} came too late by an invitation, and would read from then on: add that device first";
     }
 
-    // Undoing a void removal would let the removed person receive keys again, so the plan is refused.
+    // Returns an error if the entry `decision` is a former manager's removal of a person who still gets no new keys because of it.
+    // The plan would undo that entry, and the person would then receive keys again without anybody having decided so.
     private string? ValidateUndo(int decision) => obj.EntryAt(decision).Changes.OfType<Change.Takes>()
         .Where(taking => _judge.OfPerson(taking.Person, at) >= Right.Read && KeyRecipient.IsRemovalVoid(obj, taking.Person, at))
         .Select(taking => $"{taking.Person} gets no new keys, because a former manager removed them: add or remove that person first").FirstOrDefault();
 
-    // A device revocation by its person voids the device's concurrent texts, unless it is concurrent with that person's removal.
-    // So a removed member could backdate a revocation, which would take effect once the removal is undone.
+    // Returns an error if undoing the removal would hide contents that are visible now.
+    // When a person revokes their device, the device's concurrent writes are ignored, but not if the person was removed concurrently.
+    // So a removed member could base a revocation on an old version, and it would hide those writes once the removal is undone.
     private string? ValidateNoTextLost(int removal)
     {
         var persons = obj.EntryAt(removal).Changes.OfType<Change.Takes>().Select(taking => taking.Person);

@@ -8,10 +8,10 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
 {
     private readonly RightsJudge _judge = obj.JudgeFrom(at);
 
-    /// <summary>All links that were ever opened, in the order of their key ids.</summary>
+    /// <summary>All invitation links that were ever opened, in the order of their key ids.</summary>
     public IEnumerable<Link> Links => TagValues(SealedTags.Link).Select(LinkOf).OfType<Link>();
 
-    /// <summary>Returns the link with the given key id, or null if there is no such link.</summary>
+    /// <summary>Returns the invitation link with the given key id, or null if there is no such link.</summary>
     public Link? LinkOf(string key)
     {
         if (obj.EntriesTagged(at, SealedTags.Link, key) is not [var first, ..]) return null;
@@ -20,40 +20,59 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
         return new(obj.OpeningIn(opening, key)!, obj.AuthorOf(opening), open is not null, obj.EntriesTagged(at, SealedTags.Joined, key));
     }
 
-    /// <summary>The open links that a manager's device closes automatically.</summary>
+    /// <summary>
+    /// The invitation links that are still open but must no longer be used, for example because they are used up.
+    /// A manager's device closes them automatically.
+    /// </summary>
     public IEnumerable<Link> SpentLinks => Links.Where(link => link.IsOpen && IsSpent(link));
 
-    /// <summary>Returns the people who joined by a link, without void joins.</summary>
+    /// <summary>
+    /// Returns the people who joined by the invitation link. Joins that are ignored, for example because the link was closed concurrently, are left out.
+    /// </summary>
     public IReadOnlyList<string> GuestsOf(Link link) => [.. link.Joins.Where(_judge.Counts).Select(PersonIn).Distinct()];
 
     /// <summary>
-    /// The members who joined by a link that admitted more people than it allows. Each is listed until a manager adds or removes that member.
+    /// The members who joined by an invitation link that more people used than it allows.
+    /// Each is listed until a manager explicitly adds or removes that member.
     /// </summary>
-    /// <remarks>The log cannot show which guest joined first, because anybody can base an entry on an earlier version.</remarks>
+    /// <remarks>All who used such a link are listed. The log cannot show who joined first, because anybody can base an entry on an earlier version.</remarks>
     public IReadOnlySet<string> ExcessGuests => Links.Where(link => link.Joins.Count > link.Terms.Uses).SelectMany(GuestsIfOverused)
         .Where(person => Reads(person) && !IsAdded(person)).ToHashSet();
 
-    /// <summary>The joins that are void because their link was closed concurrently. Each is listed until a manager adds or removes the guest.</summary>
+    /// <summary>
+    /// The attempts to join by an invitation link that are ignored because the link was closed concurrently.
+    /// Each is listed until a manager explicitly adds or removes the person.
+    /// </summary>
     public IEnumerable<Change.Joins> LateJoins => Links.Where(link => !link.IsOpen && WasOpen(link)).SelectMany(link => link.Joins)
         .Where(entry => !_judge.Counts(entry)).Select(entry => obj.JoinIn(entry)!).Where(join => IsUndecided(join.Card));
 
-    /// <summary>Returns true if a manager has given the person a right directly, not through a link.</summary>
+    /// <summary>Returns true if a manager has given the person a right directly, not through an invitation link.</summary>
     public bool IsAdded(string person) => GrantsTo(person).Any(entry => obj.JoinIn(entry) is null && _judge.Counts(entry));
 
-    /// <summary>Returns true if the person on the card has revoked the card's device.</summary>
+    /// <summary>
+    /// Returns true if the device was revoked by the person it belongs to. <paramref name="card"/> is the signed statement that names both.
+    /// </summary>
     public bool IsDeviceRevoked(Card card) =>
         HasTag(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(card.Device.KeyId.ToString(), card.Person.KeyId.ToString()));
 
-    /// <summary>Returns the joins of a person or of one device, without the joins of revoked devices.</summary>
+    /// <summary>
+    /// Returns the changes in which a person or device joined by an invitation link. <paramref name="key"/> is the key id of either.
+    /// Joins of revoked devices are left out.
+    /// </summary>
     public IEnumerable<Change.Joins> JoinsOf(string key) => obj.EntriesTagged(at, SealedTags.Person, key).Concat(obj.EntriesTagged(at, SealedTags.Guest, key))
         .Select(obj.JoinIn).OfType<Change.Joins>().Where(join => !IsDeviceRevoked(join.Card));
 
-    /// <summary>Returns the person for the key id of a member, former member or guest, or of one of their devices. Returns null for any other key.</summary>
+    /// <summary>
+    /// Returns the key id of the person that <paramref name="key"/> belongs to.
+    /// The key can be that of a present or former member, of somebody who used an invitation link, or of one of their devices.
+    /// Returns null for any other key.
+    /// </summary>
     public string? PersonOf(string key)
     {
         if (Reads(key)) return key;
         if (_judge.DeviceOf(key, at) is var (person, _)) return person;
-        // A change that takes a right does not prove that the key is a person, because it can name any key.
+        // The key is a person if a device names it as its person, or if it was granted a right.
+        // Having lost a right is no evidence, because a removal can name any key.
         if (HasTag(SealedTags.Person, key) || GrantsTo(key).Any()) return key;
         if (HasTag(SealedTags.Device, key)) return null;
         return JoinsOf(key).Select(join => join.Card.Person.KeyId.ToString()).Distinct().ToArray() is [var guest] ? guest : null;
@@ -70,15 +89,16 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
             : $"{key} is a device that two people claim, so it reads nothing";
     }
 
-    // An open link gives access to anybody who has seen it: a thief, a removed guest, or somebody who backdates a join.
-    // So a link is closed once it is used up, its creator no longer manages, or one of its guests has lost access.
+    // Returns true if an invitation link must be closed: it is used up, its creator is no longer a manager, or somebody who joined by it
+    // has lost access. While it is open, anybody who has seen the link can get in, such as a thief or a removed member.
     private bool IsSpent(Link link) => link.Joins.Count >= link.Terms.Uses
         || _judge.Of(link.Maker, at) < Right.Manage
         || link.Joins.Any(entry => _judge.Of(obj.AuthorOf(entry), at) < Right.Read);
 
     private IReadOnlyList<string> GuestsIfOverused(Link link) => GuestsOf(link) is var guests && guests.Count > link.Terms.Uses ? guests : [];
 
-    // A link that a removed manager opened, or that an owner has undone, was never meant to admit anybody.
+    // Returns true if the invitation link was ever validly opened.
+    // An opening is invalid if its author was removed as a manager concurrently, or if an owner has undone it.
     private bool WasOpen(Link link) => obj.EntriesTagged(at, SealedTags.Link, link.Id).Any(_judge.Counts);
 
     private bool IsUndecided(Card card)
@@ -98,11 +118,11 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
 
     private IEnumerable<string> TagValues(string key) => obj.Scope.TagsWithKey(key).Select(tag => tag.Value).Distinct().Order(StringComparer.Ordinal);
 
-    /// <summary>An invitation link that was opened at some time.</summary>
+    /// <summary>An invitation link that was opened at some time, and may be closed by now.</summary>
     /// <param name="Terms">The change that opened the link.</param>
     /// <param name="Maker">The key id of the device that opened the link.</param>
-    /// <param name="IsOpen">False if the link is closed, or its opening is void.</param>
-    /// <param name="Joins">The entries in which guests joined by the link, including void entries.</param>
+    /// <param name="IsOpen">False if the link is closed, or if the entry that opened it is ignored.</param>
+    /// <param name="Joins">The entries in which people joined by the link, including entries that are ignored.</param>
     public sealed record Link(Change.OpenLink Terms, string Maker, bool IsOpen, IReadOnlyList<int> Joins)
     {
         /// <summary>The link's key id.</summary>

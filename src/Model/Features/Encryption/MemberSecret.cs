@@ -3,7 +3,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>The secret of a person, a device or an invitation link: 32 bytes, from which its signing key and its keys for boxes are derived.</summary>
+/// <summary>
+/// The 32-byte secret of a person, a device or an invitation link.
+/// Its signing key, and its key pairs for receiving encryption keys, are derived from these bytes.
+/// </summary>
 internal sealed class MemberSecret
 {
     private readonly byte[] _secret = new byte[SecretKey.SeedBytes];
@@ -21,7 +24,7 @@ internal sealed class MemberSecret
     /// <summary>The key id of the signing key.</summary>
     public string Id => Signing.KeyId.ToString();
 
-    /// <summary>The public keys with which others encrypt epoch seeds for this holder.</summary>
+    /// <summary>The public keys with which others encrypt an object's keys for the holder of this secret.</summary>
     public BoxKeys Boxes { get; }
 
     /// <summary>Derives a key for one purpose from the secret.</summary>

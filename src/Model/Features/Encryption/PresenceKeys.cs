@@ -3,27 +3,30 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>The keys with which a member encrypts and decrypts the presence values of a private object, read from one version of its log.</summary>
+/// <summary>The keys with which a member encrypts and decrypts presence values (temporary state, such as a cursor position) in a private object.</summary>
 /// <remarks>
-/// An encrypted value has 8 bytes of the epoch's name, a random nonce of 12 bytes, and the ciphertext.
-/// The plaintext has a length of 2 bytes, the JSON, and zeros up to a multiple of 128 bytes. Source: docs/protocol/presence.md#private-objects.
+/// An encrypted value consists of the first 8 bytes of the key's name, a random nonce of 12 bytes, and the ciphertext.
+/// The plaintext consists of a 2-byte length field, the JSON, and zeros up to a multiple of 128 bytes.
+/// Source: docs/protocol/presence.md#private-objects.
 /// </remarks>
-/// <param name="Epochs">The epochs that only readers know. Values are encrypted with the first. If the list is empty, no value is sent or read.</param>
+/// <param name="Epochs">
+/// The keys that only current readers know, with their names. Values are encrypted with the first. If the list is empty, no value is sent or read.
+/// </param>
 internal sealed record PresenceKeys(IReadOnlyList<(ContentHash Name, byte[] Key)> Epochs)
 {
-    /// <summary>A sequence number, which is higher for keys that were read from the log later.</summary>
+    /// <summary>A sequence number that tells which of two instances is newer. An instance that was computed later has a higher number.</summary>
     public long Number { get; init; }
 
-    /// <summary>True if this member's next write would distribute keys, because a new epoch is needed or a reader lacks the current one.</summary>
+    /// <summary>True if this member's next write would distribute keys, because a new encryption key is needed or a reader lacks the current key.</summary>
     public bool AreOwed { get; init; }
 
     public bool HasEpochsOf(PresenceKeys? other) => other?.Epochs.Select(epoch => epoch.Name).SequenceEqual(Epochs.Select(epoch => epoch.Name)) == true;
 
-    /// <summary>Encrypts a presence value. Returns null if there is no epoch.</summary>
+    /// <summary>Encrypts a presence value. Returns null if there is no key to encrypt with.</summary>
     /// <param name="objectId">The object's id.</param>
-    /// <param name="state">The session and time of the presence state, encoded as in a frame.</param>
+    /// <param name="state">The sender's session and the time of the value, encoded as on the wire. The key for this value is derived from them.</param>
     /// <param name="json">The value, at most <see cref="JsonBytesMax"/> bytes.</param>
-    /// <param name="random">The source of the nonce. The time alone could repeat, because a session outlives its process.</param>
+    /// <param name="random">The source of the nonce. A random nonce is needed because a restarted process can repeat the same session and time.</param>
     public byte[]? Seal(ContentHash objectId, byte[] state, ReadOnlySpan<byte> json, IRandomSource random)
     {
         if (Epochs is not [var (name, key), ..]) return null;

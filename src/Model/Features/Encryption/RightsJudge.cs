@@ -1,20 +1,25 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Evaluates the rights in a private object, as judged from one version.</summary>
+/// <summary>
+/// Computes who may read, write and manage a private object.
+/// It considers all entries up to the version <c>from</c>, so a removal there also cancels concurrent changes.
+/// </summary>
 /// <remarks>
-/// Rights flow in one direction: only owners appoint managers, and managers appoint readers and writers. So two people can never void each other's changes,
-/// and an answer depends on at most two further levels. Source: docs/protocol/private.md#rights.
+/// Only owners appoint managers, and managers appoint only readers and writers. So two people can never cancel each other's changes.
+/// Checking a right needs at most two further checks: of the manager who granted it, and of the owner who appointed that manager.
+/// Source: docs/protocol/private.md#rights.
 /// </remarks>
 internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private readonly Dictionary<(int Entry, Right Right), bool> _counts = [];
 
-    /// <summary>The version from which rights are judged.</summary>
+    /// <summary>The version whose entries are taken into account when rights are computed, including its concurrent removals.</summary>
     public DagVersion From { get; } = from;
 
     /// <summary>
-    /// True if the version has any entry that takes a right, revokes a device, closes a link or undoes an entry. Otherwise every admitted entry counts.
+    /// True if the version has any entry that takes a right away, revokes a device, closes an invitation link or undoes an entry.
+    /// If it is false, no entry in the log is ignored.
     /// </summary>
     public bool HasRevocations { get; } = RevocationTags.Any(key =>
         obj.Scope.Log.EntriesBetween(DagVersion.Empty, from, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key))
@@ -30,7 +35,8 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     }
 
     /// <summary>
-    /// Returns true if the entry is not void: its author had the needed right at the entry's version. Cards, device revocations and keys always count.
+    /// Returns true if the entry takes effect, because its author had the needed right at the entry's version.
+    /// An entry that only adds devices, revokes devices or distributes keys always takes effect.
     /// </summary>
     public bool Counts(int entry) => entry == 0 || obj.EntryAt(entry) switch
     {
@@ -48,15 +54,18 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     }
 
     /// <summary>
-    /// Returns the person that a device belongs to at a version, and the upper limit of the device's right. Returns null if it belongs to nobody.
+    /// Returns the person that a device belongs to at a version, and the highest right that the device can have. Returns null if it belongs to nobody.
     /// </summary>
-    /// <remarks>A device with a card has all rights of its person. A device that only joined by a link has at most the link's right.</remarks>
+    /// <remarks>
+    /// A device that was added directly has all rights of its person.
+    /// A device that only joined by an invitation link has at most the right that the link gives.
+    /// </remarks>
     public (string Person, Right Limit)? DeviceOf(string device, DagVersion at)
     {
         string[] persons = [.. obj.EntriesTagged(at, SealedTags.Device, device).SelectMany(obj.CardsIn).Where(card => card.Device.KeyId.ToString() == device)
             .Select(card => card.Person.KeyId.ToString()).Distinct()];
         if (persons.Length > 0) return persons is [var person] && !IsDeviceRevoked(device, person, at) ? (person, Right.Own)
-            : null;   // A device that two people claim belongs to nobody.
+            : null;   // The device is revoked, or two different people say that it is theirs. In both cases it belongs to nobody.
         var joins = obj.EntriesTagged(at, SealedTags.Guest, device).Where(entry => IsOpen(obj.JoinIn(entry)!.Link, _log.VersionOf(entry)))
             .Select(entry => obj.JoinIn(entry)!).ToLookup(join => join.Card.Person.KeyId.ToString());
         if (joins.Count != 1) return null;
@@ -64,15 +73,17 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
         return IsDeviceRevoked(device, only.Key, at) ? null : (only.Key, only.Max(join => join.Right));
     }
 
-    // Anybody can replay an old revocation at an old version.
-    // So a revocation voids concurrent entries only if the person's own key wrote its entry, and no owner took a right from that person concurrently.
+    // Returns true if the person's revocation of the device is in the history of `at`, or is concurrent with `at`.
+    // Anybody can copy a signed revocation into an entry based on an old version, to cancel the device's earlier writes.
+    // So a concurrent revocation applies only if the person's own key wrote its entry, and no owner concurrently took a right from that person.
     private bool IsDeviceRevoked(string device, string person, DagVersion at)
     {
         string struck = SealedTags.RevokedDeviceValue(device, person);
         return obj.EntriesTagged(at, SealedTags.RevokedDevice, struck).Count > 0 || HasConcurrent(at, SealedTags.RevokedDevice, struck, IsByPerson);
 
-        // A recovery phrase typed into a device that is months behind would void those months.
-        // So an owner's own key can undo that effect, but only for the entries in the undo's history, because the finder of the lost device
+        // Returns true if this revocation cancels the concurrent writes of the revoked device.
+        // A revocation written on a device that is months out of date would cancel months of honest writes.
+        // So an owner's personal key can undo it. The undo restores only the writes in its own history, because whoever has the lost device
         // may keep writing.
         bool IsByPerson(int entry) => obj.AuthorOf(entry) == person
             && !UndoEntriesOf(entry).Any(undo => obj.Owners.ContainsKey(obj.AuthorOf(undo)) && _log.Includes(_log.VersionOf(undo), at))
@@ -83,20 +94,23 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     public bool IsOpen(string link, DagVersion at) => OpeningOf(link, at) is not null;
 
     /// <summary>
-    /// Returns the terms of a link at a version, or null if it is not open. Void openings are skipped, because a removed manager may have set other terms.
+    /// Returns the change that opened an invitation link, with the link's settings, or null if the link is not open at the version.
+    /// An opening by a manager who was removed concurrently is skipped, because it may have different settings.
     /// </summary>
     public Change.OpenLink? OpenLinkAt(string link, DagVersion at) => OpeningOf(link, at) is { } entry ? obj.OpeningIn(entry, link) : null;
 
-    /// <summary>Returns the entry that opened a link, or null if the link is not open at the version.</summary>
+    /// <summary>Returns the entry that opened an invitation link, or null if the link is not open at the version.</summary>
     public int? OpeningOf(string link, DagVersion at)
     {
-        // A link that was opened twice concurrently counts as closed, because its terms are ambiguous.
+        // An invitation link that two concurrent entries opened is treated as closed, because it is unclear which entry's settings apply.
         if (obj.EntriesTagged(at, SealedTags.Link, link).Where(IsByManager).Take(2).ToArray() is not [var opening]) return null;
         bool isClosed = obj.EntriesTagged(at, SealedTags.Closed, link).Any(IsByManager) || HasConcurrent(at, SealedTags.Closed, link, IsByManager);
         return isClosed ? null : opening;
     }
 
-    // Judge the entry at its own version, not at its predecessors, so that "concurrent" means the same for any number of predecessors.
+    // Returns true if a manager wrote the entry and no owner has undone it.
+    // The right is checked at the entry itself, not at its predecessors.
+    // That way a removal applies exactly if it is before or concurrent with the entry, however many predecessors the entry has.
     private bool IsByManager(int entry) => Manages(obj.AuthorOf(entry), _log.VersionOf(entry)) && !IsUndone(entry);
 
     private bool IsJoinValid(int entry, Change.Joins join) => IsOpen(join.Link, _log.VersionOf(entry)) && !IsUndone(entry);
@@ -106,7 +120,8 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 
     private IReadOnlyList<int> UndoEntriesOf(int entry) => obj.EntriesTagged(From, SealedTags.Undone, _log.HashOf(entry).ToString());
 
-    // Checks an author's right to manage. The answer depends only on statements that owners and persons have signed.
+    // Returns true if the key may manage at a version.
+    // The answer depends only on what owners have granted and on which devices people have added or revoked, never on another manager's decision.
     private bool Manages(string key, DagVersion at)
     {
         if (obj.Owners.ContainsKey(key)) return true;
@@ -116,7 +131,7 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 
     private string? PersonByCard(string key, DagVersion at) => obj.EntriesTagged(at, SealedTags.Device, key).Count > 0 ? DeviceOf(key, at)?.Person : null;
 
-    // Follows the steps in docs/protocol/private.md#rights.
+    // Returns true if the person has the right at a version. Follows the steps in docs/protocol/private.md#rights.
     private bool Has(string person, Right right, DagVersion at)
     {
         var changes = Filter(SealedTags.RightOf(right), person);
@@ -153,7 +168,7 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 
     private TagFilter Filter(string key, string value) => TagFilter.Of(obj.Scope.Tag(key, value));
 
-    /// <summary>The tag keys of the entries that can make other entries void.</summary>
+    /// <summary>The index tag keys that mark entries which take access away, and which can therefore cause other entries to be ignored.</summary>
     public static readonly string[] RevocationTags = [SealedTags.Closed, SealedTags.RevokedDevice, SealedTags.Undone, SealedTags.TakenOf(Right.Read),
         SealedTags.TakenOf(Right.Write), SealedTags.TakenOf(Right.Manage)];
 }

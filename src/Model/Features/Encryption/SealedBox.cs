@@ -12,7 +12,7 @@ namespace Hhs.Model.Identity;
 /// </remarks>
 internal abstract class SealedBox : IDisposable
 {
-    /// <summary>The number of bytes by which a box is longer than its message.</summary>
+    /// <summary>The number of bytes that encryption adds to a message, for the authentication tag.</summary>
     public const int Overhead = 16;
 
     /// <summary>Creates a cipher for the key, with the best implementation that this system has.</summary>

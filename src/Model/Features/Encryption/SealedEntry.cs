@@ -5,9 +5,9 @@ namespace Hhs.Model.Types.Sealed;
 /// <summary>A parsed entry of a private object: its unencrypted parts and its ciphertext.</summary>
 /// <param name="Author">The key id of the signer.</param>
 /// <param name="Salt">The salt, which makes the entry's derived keys unique.</param>
-/// <param name="Changes">The changes to members, devices, links and rights.</param>
-/// <param name="Keys">The key boxes that the entry distributes, or null.</param>
-/// <param name="Needs">The epochs whose keys the author requests.</param>
+/// <param name="Changes">The changes to members, devices, invitation links and rights.</param>
+/// <param name="Keys">The encryption key that the entry distributes, encrypted for each recipient, or null.</param>
+/// <param name="Needs">The names of the encryption keys that the author lacks and requests.</param>
 /// <param name="Content">The encrypted content, or null.</param>
 internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyList<Change> Changes, EpochKeys? Keys, IReadOnlyList<ContentHash> Needs,
     SealedContent? Content)
@@ -44,13 +44,13 @@ internal sealed record SealedEntry(string Author, ContentHash Salt, IReadOnlyLis
     /// <summary>The maximum number of changes in one entry.</summary>
     public const int ChangesMax = 64;
 
-    /// <summary>The maximum number of epochs whose keys one entry requests.</summary>
+    /// <summary>The maximum number of encryption keys that one entry can request.</summary>
     public const int NeedsMax = 16;
 
     /// <summary>The maximum number of owners of an object.</summary>
     public const int OwnersMax = 8;
 
-    private const int TextUnitsMax = 961_300;   // This is enough for the longest ciphertext in Base64.
+    private const int TextUnitsMax = 961_300;   // The maximum length of an entry's ciphertext, in Base64 characters.
 
     private static readonly PayloadFormat ContentFormat = new(("epoch", true, PayloadFormat.Hash), ("text", true, PayloadFormat.Text(TextUnitsMax)));
 

@@ -25,7 +25,8 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>The owners by key id.</summary>
     public IReadOnlyDictionary<string, Owner> Owners { get; }
 
-    internal override bool SupportsSnapshots => false;   // A state hash would leak the contents, because a small state can be guessed.
+    // Snapshots are not supported. A hash of the decrypted state would leak the contents, because anybody could guess a small state and compare hashes.
+    internal override bool SupportsSnapshots => false;
 
     /// <inheritdoc/>
     public override Verdict Check(Literal payload, DagVersion at)
@@ -61,10 +62,11 @@ internal sealed class SealedObject : ReplicatedObject
         ("object", ""), ("payload", create.Without(SignedPayload.Signature)), ("prevEntryHashes", Literal.Map.Empty), ("protocol", "hhs-actors/v1"),
             ("type", SealedType.Id)));
 
-    /// <summary>Returns the evaluator of rights, as judged from a version.</summary>
+    /// <summary>Returns the evaluator of rights that takes into account all entries of the version <paramref name="from"/>.</summary>
     public RightsJudge JudgeFrom(DagVersion from)
     {
-        // Encrypted contents never change rights, so consecutive content entries share one evaluator.
+        // Reduce the version to its latest entries about rights and keys.
+        // Other entries never change rights, so versions that differ only in content can share one cached evaluator.
         var cover = Scope.Log.VersionOf([.. Scope.Log.Cover(from, PlainEntries)]);
         int at = _judges.FindIndex(judge => judge.From.Tips.SequenceEqual(cover.Tips));
         var found = at < 0 ? new RightsJudge(this, cover) : _judges[at];
@@ -85,36 +87,46 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>Returns the key id of an entry's author.</summary>
     public string AuthorOf(int entry) => Scope.TagsOf(entry, SealedTags.Author).First().Value;
 
-    /// <summary>Returns true if the device was ever added or has ever joined. No other device can belong to a member.</summary>
+    /// <summary>
+    /// Returns true if any entry in the log adds the device, directly or by an invitation link. If not, the device cannot belong to a member.
+    /// </summary>
     public bool HasDevice(string device) =>
         ((string[])[SealedTags.Device, SealedTags.Guest]).Any(key => EntriesTagged(Scope.Log.FrontierVersion, key, device).Count > 0);
 
-    /// <summary>Returns the join in an entry, or null if the entry is not a join.</summary>
+    /// <summary>Returns the change by which an entry's author joins through an invitation link, or null if the entry has no such change.</summary>
     public Change.Joins? JoinIn(int entry) => Scope.TagsOf(entry, SealedTags.Guest).Any() ? (Change.Joins)EntryAt(entry).Changes[0] : null;
 
-    /// <summary>Returns the device cards in an entry, including the card of a join.</summary>
+    /// <summary>
+    /// Returns the cards in an entry. A card is a signed statement that a device belongs to a person.
+    /// It appears where a device is added, or joins by an invitation link.
+    /// </summary>
     public IEnumerable<Card> CardsIn(int entry) => EntryAt(entry).Changes.Select(CardIn).OfType<Card>();
 
-    /// <summary>Returns a device's card in the history of a version, or null if there is none.</summary>
+    /// <summary>
+    /// Returns a device's card (the signed statement of which person it belongs to) from the history of a version, or null if there is none.
+    /// </summary>
     public Card? CardOf(string device, DagVersion at) => EntriesTagged(at, SealedTags.Device, device).Concat(EntriesTagged(at, SealedTags.Guest, device))
         .SelectMany(CardsIn).FirstOrDefault(card => card.Device.KeyId.ToString() == device);
 
-    /// <summary>Returns the change in an entry that opens the given link, or null if there is none.</summary>
+    /// <summary>Returns the change in an entry that opens the invitation link with the given id, or null if there is none.</summary>
     public Change.OpenLink? OpeningIn(int entry, string id) => EntryAt(entry).Changes.OfType<Change.OpenLink>().FirstOrDefault(link => link.Id == id);
 
-    /// <summary>Returns the key ids in the log that begin with a box's four-byte hint. Usually there is one.</summary>
+    /// <summary>
+    /// Returns the key ids in the log that begin with the four bytes in <paramref name="hint"/>.
+    /// An encrypted key names its recipient only by these bytes. Usually one id matches.
+    /// </summary>
     public IEnumerable<ContentHash> KeyIdsWithHint(uint hint)
     {
         if (_hintsIndexedUpTo.Count != Scope.Log.Count) IndexNewKeyIds();
         return _keyIdsByHint.GetValueOrDefault(hint) ?? [];
     }
 
-    /// <summary>Returns the devices on a person's cards in the history of a version, including devices that no longer belong to the person.</summary>
+    /// <summary>Returns all devices that were ever declared to belong to a person in the history of a version, including devices that no longer do.</summary>
     public IEnumerable<string> DevicesNamedBy(string person, DagVersion at) => EntriesTagged(at, SealedTags.Person, person).SelectMany(CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct();
 
-    /// <summary>Reduces a version that has more heads than an entry may name as predecessors.</summary>
-    /// <remarks>Entries that take rights away come first, then the author's last entry, then heads that are not void.</remarks>
+    /// <summary>Chooses the predecessors for a new entry when a version has more heads than an entry may name.</summary>
+    /// <remarks>It prefers entries that take rights away, then the author's last entry, then heads that take effect over heads that are ignored.</remarks>
     /// <param name="at">The version.</param>
     /// <param name="maxHeads">The maximum number of heads in the result.</param>
     /// <param name="ownEntry">The number of the author's last entry.</param>
@@ -183,7 +195,8 @@ internal sealed class SealedObject : ReplicatedObject
     private static IEnumerable<Tag> RightsUpTo(Right right, string person) =>
         Enumerable.Range(1, (int)right).Select(each => new Tag(SealedTags.RightOf((Right)each), person));
 
-    // Returns the author's public key. The author can be an owner, or the device or person on a card in the history or in this entry.
+    // Returns the author's public key, or null if it is unknown.
+    // It is looked up among the owners, and then in the cards (signed statements that a device belongs to a person) in the history and in this entry.
     private PublicKey? KeyOf(SealedEntry entry, DagVersion at) => Owners.GetValueOrDefault(entry.Author)?.Person ?? CardOf(entry.Author, at)?.Device
         ?? EntriesTagged(at, SealedTags.Person, entry.Author).Take(1).SelectMany(CardsIn).Concat(entry.Changes.Select(CardIn).OfType<Card>())
             .SelectMany(card => new[] { card.Device, card.Person }).FirstOrDefault(key => key.KeyId.ToString() == entry.Author);

@@ -6,16 +6,16 @@ internal static class SealedTags
     /// <summary>The key of the tag that names the entry's author.</summary>
     public const string Author = "by";
 
-    /// <summary>The key of the tag that names a device added by a card.</summary>
+    /// <summary>The key of the index tag that names a device which the entry adds directly, without an invitation link.</summary>
     public const string Device = "device";
 
-    /// <summary>The key of the tag that names a device that joined by a link.</summary>
+    /// <summary>The key of the index tag that names a device which joins by an invitation link.</summary>
     public const string Guest = "guest";
 
-    /// <summary>The key of the tag that names the person on a card, also in a join.</summary>
+    /// <summary>The key of the index tag that names the person whose device the entry adds, directly or by an invitation link.</summary>
     public const string Person = "person";
 
-    /// <summary>The key of the tag that names the person on a card that is not part of a join.</summary>
+    /// <summary>The key of the index tag that names the person whose device the entry adds directly, without an invitation link.</summary>
     public const string CardPerson = "brought";
 
     /// <summary>The key of the tag that names a revoked device. <see cref="RevokedDeviceValue"/> gives its value.</summary>
@@ -24,26 +24,28 @@ internal static class SealedTags
     /// <summary>The key of the tag that names an entry whose changes are undone.</summary>
     public const string Undone = "undone";
 
-    /// <summary>The key of the tag that names a link that the entry opens.</summary>
+    /// <summary>The key of the index tag that names an invitation link which the entry opens.</summary>
     public const string Link = "link";
 
-    /// <summary>The key of the tag that names a link that the entry closes.</summary>
+    /// <summary>The key of the index tag that names an invitation link which the entry closes.</summary>
     public const string Closed = "closed";
 
-    /// <summary>The key of the tag that names the link by which a guest joins.</summary>
+    /// <summary>The key of the index tag that names the invitation link by which the entry's author joins.</summary>
     public const string Joined = "joined";
 
-    /// <summary>The key of the tag that names the epoch whose key the entry distributes.</summary>
+    /// <summary>The key of the index tag that names the epoch (period of one encryption key) whose key the entry distributes.</summary>
     public const string Epoch = "epoch";
 
-    /// <summary>The key of the tag that names an epoch whose key the author requests.</summary>
+    /// <summary>The key of the index tag that names an epoch (period of one encryption key) whose key the author requests.</summary>
     public const string RequestedEpoch = "needed";
 
-    /// <summary>The tag of every entry that has changes of rights, key boxes or key requests.</summary>
+    /// <summary>The index tag of every entry that changes rights, distributes keys or requests keys.</summary>
     public static readonly Tag Plain = new("plain", "t");
 
     /// <summary>
-    /// Returns the tag value for a revoked device. It includes the revoking person, because anybody can revoke a device that is not theirs.
+    /// Returns the index tag value for a device revocation.
+    /// The value includes the revoking person, because anybody can sign a revocation of any device, but only that of the device's own
+    /// person has an effect.
     /// </summary>
     public static string RevokedDeviceValue(string device, string person) => $"{device} {person}";
 

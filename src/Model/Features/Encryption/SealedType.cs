@@ -10,7 +10,7 @@ internal sealed class SealedType : IReplicatedType
     /// <inheritdoc/>
     public string TypeId => Id;
 
-    /// <summary>Always false, because a private object records its members in a log of its own.</summary>
+    /// <summary>Always false. A private object cannot be nested in another object, because it needs its own log to record its members.</summary>
     public bool CanBeNested => false;
 
     /// <inheritdoc/>

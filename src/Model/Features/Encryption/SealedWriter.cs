@@ -3,7 +3,10 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Builds the payloads of a private object: encrypts a member's operations, and adds key boxes for readers that lack the key.</summary>
+/// <summary>
+/// Builds the payloads of a private object. It encrypts a member's operations, and attaches the encryption key for the readers that lack
+/// it, encrypted for each of them.
+/// </summary>
 /// <param name="obj">The private object.</param>
 /// <param name="contents">The object's decrypted contents on this device.</param>
 /// <param name="keys">Chooses the epoch to encrypt with.</param>
@@ -11,10 +14,10 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents, KeyRotation keys, MemberSecret own)
 {
     /// <summary>Builds the signed create payload of a private object.</summary>
-    /// <param name="inner">The create payload of the inner object, which only members see.</param>
+    /// <param name="inner">The create payload of the object to encrypt, which only members see.</param>
     /// <param name="own">The secret of the author, which is an owner or an owner's device.</param>
     /// <param name="owners">The owners, each as returned by <see cref="Owner.Create"/>.</param>
-    /// <param name="card">The device's card, or null if the author is an owner's own key.</param>
+    /// <param name="card">The signed statement that the author is an owner's device, or null if the author is an owner's personal key.</param>
     /// <param name="random">32 cryptographically random bytes.</param>
     public static Literal.Map Create(Literal.Map inner, MemberSecret own, IReadOnlyList<Literal.Map> owners, Card? card, ReadOnlySpan<byte> random)
     {
@@ -43,7 +46,9 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
 
     /// <summary>Builds the signed payload for an operation, or for changes of rights.</summary>
     /// <remarks>
-    /// If the key boxes do not fit into one entry, the payload has only boxes and <c>IsSaid</c> is false. The caller then appends it and calls again.
+    /// Readers that lack the encryption key get it in the same payload.
+    /// If there are too many for one entry, the payload holds only keys and not the operation, and <c>IsSaid</c> is false.
+    /// The caller must then append that payload and call again.
     /// </remarks>
     /// <param name="operation">The operation to encrypt, or null for none.</param>
     /// <param name="changes">The changes of rights. If there are any, the entry has no content.</param>
@@ -53,27 +58,32 @@ internal sealed class SealedWriter(SealedObject obj, DecryptedContents contents,
     {
         if (operation is null) return Seal(null, changes, at, random);
         var text = Literal.Map.Of(("do", operation));
-        // If some entries could not be decrypted, name the inner entries that the operation is based on.
+        // If this device could not decrypt some entries, the operation is based on fewer entries than its predecessors suggest.
+        // So state explicitly which decrypted entries it is based on.
         if (!contents.IsFullyDecrypted(at)) text = text.With("on", contents.Log.PositionOf(contents.At(at)).ToLiteral());
         return Seal(text, changes, at, random);
     }
 
-    /// <summary>Builds the payload of the encrypted note that this object has moved to another object. The result is as for <see cref="Write"/>.</summary>
+    /// <summary>
+    /// Builds the payload that tells members, in encrypted form, that the object <paramref name="to"/> replaces this object.
+    /// As with <see cref="Write"/>, append the payload and call again if <c>IsSaid</c> is false.
+    /// </summary>
     public (Literal.Map Payload, bool IsSaid) WriteMoved(ContentHash to, DagVersion at, ReadOnlySpan<byte> random) =>
         Seal(Literal.Map.Of(("moved", to.ToString())), [], at, random);
 
-    /// <summary>Builds the payload that requests the keys of the given epochs.</summary>
+    /// <summary>Builds the payload that asks other members for the encryption keys of the given epochs (key periods).</summary>
     public Literal.Map RequestKeys(IReadOnlyList<ContentHash> epochs, DagVersion at, ReadOnlySpan<byte> random)
     {
         var need = new Literal.Array([.. epochs.Select(epoch => (Literal)epoch.ToString())]);
         return Sign(StartPayload(CanonicalJson.Write(need), at, random, out _).With("need", need), at);
     }
 
-    /// <summary>Builds the payload that sends an epoch's key to readers that lack it.</summary>
+    /// <summary>Builds the payload that sends the encryption key of an epoch (key period) to readers that lack it.</summary>
     public Literal.Map SendKey(ContentHash epoch, IReadOnlyList<KeyRecipient> to, DagVersion at, ReadOnlySpan<byte> random) =>
         Sign(StartPayload(epoch.ToBytes(), at, random, out var salt).With("keys", keys.CreateBoxes(epoch, to, salt).ToLiteral()), at);
 
-    // Keys are always chosen at the latest version. So a write on an earlier version stays hidden from members who were removed since.
+    // The version at which the encryption key is chosen.
+    // It is the latest version even for a write that is based on an earlier one, so that members who were removed since cannot decrypt the write.
     private DagVersion LatestVersion => obj.Scope.Log.FrontierVersion;
 
     private (Literal.Map Payload, bool IsSaid) Seal(Literal.Map? text, IReadOnlyList<Change> changes, DagVersion at, ReadOnlySpan<byte> random)

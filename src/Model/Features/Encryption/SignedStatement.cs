@@ -3,7 +3,10 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Signs and verifies statements that are independent of any entry, such as cards. Also parses public keys in their canonical encoding.</summary>
+/// <summary>
+/// Signs and verifies JSON maps that are valid outside any log entry, such as the declaration that a device belongs to a person.
+/// Also parses public keys in their canonical encoding.
+/// </summary>
 internal static class SignedStatement
 {
     /// <summary>Signs a map together with a protocol name, and returns the signature in Base64.</summary>

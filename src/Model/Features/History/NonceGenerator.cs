@@ -1,9 +1,10 @@
 namespace Hhs.Model.Types;
 
-/// <summary>Generates the nonces for a replica's operations. All scopes of the replica share one instance.</summary>
+/// <summary>Generates the nonces for a replica's operations. An object and its nested objects share one instance.</summary>
 /// <remarks>
-/// Consecutive writes have different predecessors and can never be equal, so they share one random mark, which compresses well.
-/// Writes without a time each get a new mark, because a shared mark would reveal that they have the same author.
+/// A nonce has a random part, the mark, which keeps equal concurrent operations from getting the same hash.
+/// Consecutive writes already differ in their predecessors, so they reuse one mark, which compresses well.
+/// Writes that record no time each get a new mark, because a reused mark would reveal that they have the same author.
 /// </remarks>
 /// <param name="random">The source of the random marks.</param>
 internal sealed class NonceGenerator(IRandomSource random)
@@ -14,9 +15,11 @@ internal sealed class NonceGenerator(IRandomSource random)
     /// <summary>The random source, for other random values that a write needs.</summary>
     public IRandomSource Random => random;
 
-    /// <summary>Sets the stamp for the next operation.</summary>
-    /// <param name="stamp">The time and name, and optionally a mark that the writer has chosen.</param>
-    /// <param name="followsOwn">True if the operation will be based on the last locally written entry.</param>
+    /// <summary>Sets the time and author name that the next operation's nonce will contain.</summary>
+    /// <param name="stamp">The time and name, and optionally the nonce's random part if the writer has chosen it.</param>
+    /// <param name="followsOwn">
+    /// True if the operation will be based on the last locally written entry, so that the previous random part can be reused.
+    /// </param>
     public void Prepare(Stamp stamp, bool followsOwn) => (_stamp, _markOfRun) = (stamp, followsOwn ? _markOfRun : null);
 
     /// <summary>Returns the nonce for one operation.</summary>

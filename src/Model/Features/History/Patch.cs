@@ -47,12 +47,14 @@ internal sealed class Patch
     /// <summary>The version on top of which the operations will be written.</summary>
     public DagVersion Now { get; }
 
-    /// <summary>True for a restore. Then <c>from</c> equals <c>now</c>, so other users' later changes are reverted too.</summary>
+    /// <summary>
+    /// True if the patch restores an earlier version. Unlike an undo, a restore reverts all changes since that version, including those of other users.
+    /// </summary>
     public bool IsRestore => _undone is null;
 
     /// <summary>
-    /// True for a user's own undo and for a comparison, which skip changes that do not support undo.
-    /// False for a revert or restore, which must be complete and which other users may write too.
+    /// True if changes that do not support undo are skipped, as in a user's own undo and in a comparison of versions.
+    /// False if they cause an exception, as in a revert or restore. Only patches of the second kind may also be written by several users at once.
     /// </summary>
     public bool IsLenient { get; private init; }
 
@@ -74,11 +76,11 @@ internal sealed class Patch
     public IEnumerable<Literal.Map> OperationsForNested(ReplicatedObject child, IEnumerable<int> changed) =>
         changed.Any(entry => _log.HashOf(entry) != child.Id) ? OperationsFor(child) : [];
 
-    /// <summary>Returns true if the winning write at <c>from</c> is not being undone, so that its value must stay.</summary>
-    /// <remarks>Without this check, undoing a concurrent write could revive an older write, which might then win.</remarks>
+    /// <summary>Returns true if the write that determines a value is not among the undone entries. The patch must then leave that value alone.</summary>
+    /// <remarks>Without this check, undoing a write that had lost a conflict could bring back an older value, which might then replace the winner.</remarks>
     public bool Preserves(ConflictCandidate? winner) => winner is not null && _log.TryIndex(winner.Entry, out int entry) && _undone?.Contains(entry) == false;
 
-    /// <summary>Reports a change that cannot be undone. A lenient patch skips the change.</summary>
+    /// <summary>Reports a change that cannot be undone. If <c>IsLenient</c> is true, the change is skipped. Otherwise the method throws.</summary>
     /// <exception cref="ArgumentException">The patch is a revert or restore, which must be complete.</exception>
     public void ReportUnsupported(string title)
     {
@@ -86,10 +88,13 @@ internal sealed class Patch
         _hasSkipped = true;
     }
 
-    /// <summary>Returns the patch's three versions for one object. The target version always includes the object's creation.</summary>
+    /// <summary>
+    /// Returns the three versions of the merge for one object: the patch applies the difference between <c>From</c> and <c>To</c> on top of
+    /// <c>Now</c>. <c>To</c> always includes the object's creation.
+    /// </summary>
     /// <remarks>
-    /// An entry that is now ignored, for example after a revoked permission, needs no undo.
-    /// A restore writes its data again if the restored version showed it.
+    /// An entry that is ignored by now, for example after a revoked permission, needs no undo.
+    /// But if a restore goes back to a version in which that entry took effect, the restore writes the entry's data again.
     /// </remarks>
     public (PatchVersion From, PatchVersion To, PatchVersion Now) VersionsFor(ObjectScope scope, ObjectAuthority? authority)
     {
@@ -103,7 +108,10 @@ internal sealed class Patch
         bool IsRemaining(int entry) => entry == createEntry || (!_undone.Contains(entry) && counts?.Invoke(entry) != false);
     }
 
-    /// <summary>Returns the object's entries with the tag key that take effect in only one of <c>from</c> and <c>to</c>, in ascending order.</summary>
+    /// <summary>
+    /// Returns the entries whose effect the patch changes: those that take effect in only one of its source and target versions.
+    /// Only the object's entries with the given index tag key are returned, in ascending order.
+    /// </summary>
     public IEnumerable<int> ChangedEntries(ObjectScope scope, ObjectAuthority? authority, string key)
     {
         var (from, to, _) = VersionsFor(scope, authority);
@@ -111,7 +119,10 @@ internal sealed class Patch
         return entries.Where(entry => from.Has(entry) != to.Has(entry));
     }
 
-    /// <summary>Returns the object's entries with the tag key that are in <c>now</c> but not in <c>from</c>, in ascending order.</summary>
+    /// <summary>
+    /// Returns the entries that the current version has in addition to the patch's source version.
+    /// Only the object's entries with the given index tag key are returned, in ascending order.
+    /// </summary>
     public IReadOnlyList<int> LaterEntries(ObjectScope scope, string key) => _log.EntriesBetween(_from, Now, TagFilter.OfKeys(scope.Tag(key, "").Key));
 
     /// <summary>
@@ -130,6 +141,6 @@ internal sealed record PatchVersion(DagLog Log, DagVersion At, DagVersion Judged
     /// <summary>Returns true if the entry is in the version's history and takes effect.</summary>
     public bool Has(int entry) => Log.Includes(At, entry) && Counts?.Invoke(entry) != false;
 
-    /// <summary>Returns the latest effective entries with the tag, sorted by hash.</summary>
+    /// <summary>Returns the latest entries of this version that have the index tag and are not ignored, sorted by hash.</summary>
     public IReadOnlyList<int> Latest(Tag tag) => Log.Cover(At, TagFilter.Of(tag), Counts);
 }

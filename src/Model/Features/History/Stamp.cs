@@ -16,14 +16,18 @@ namespace Hhs.Model.Types;
 /// <param name="Name">The author's name as returned by <see cref="NormalizeName"/>, or null for no name.</param>
 internal readonly record struct Stamp(long Time, string? Mark, string? Name)
 {
-    /// <summary>An optional text, without <c>~</c>, by which the writer can find the entry again. The name is shortened so that the prefix fits.</summary>
+    /// <summary>
+    /// An optional text at the start of the nonce, by which the writer can find the entry again. It must not contain <c>~</c>.
+    /// The author name is shortened if the nonce would otherwise be too long.
+    /// </summary>
     public string? Prefix { get; init; }
 
     /// <summary>True if a revert or restore wrote the operation.</summary>
     public bool IsUndo => Mark?.StartsWith(UndoMark, StringComparison.Ordinal) == true;
 
     /// <summary>
-    /// The stamp of an insert that restores deleted data. It is the same for all writers, so two users who restore from the same version produce one entry.
+    /// The fixed stamp (nonce contents) for an insert that restores deleted data.
+    /// If two users restore the same data on the same version, their entries are then identical, and the data is inserted only once.
     /// </summary>
     public static Stamp Shared => new(0, UndoMark + "once", null);
 
@@ -42,10 +46,14 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         };
     }
 
-    /// <summary>Returns the stamp of the outermost operation in the payload that has a nonce, or null if there is no stamp.</summary>
+    /// <summary>
+    /// Returns the time and author name from a payload's nonce, or null if it has none.
+    /// If the payload has no nonce but wraps an operation on a nested object, that operation's nonce is used.
+    /// </summary>
     public static Stamp? In(Literal.Map payload)
     {
-        // Operations of TypeScript-compatible sets cannot have a nonce, but those of a native object nested in such a set can.
+        // A set in the format of the TypeScript implementation has no nonces.
+        // But its operation can wrap an operation on a nested object that has one, so look inside.
         while (!payload.Has(GuardedObject.Nonce) && payload["updatePayload"] is Literal.Map inner) payload = inner;
         return Read(payload.Text(GuardedObject.Nonce));
     }
@@ -61,7 +69,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         return Convert.ToBase64String(mark);
     }
 
-    /// <summary>Generates a random <see cref="Mark"/> that identifies a revert or restore.</summary>
+    /// <summary>Generates a random <see cref="Mark"/> with a fixed prefix, which shows that a revert or restore wrote the operation.</summary>
     public static string NewUndoMark(IRandomSource random) => UndoMark + NewMark(random)[UndoMark.Length..];
 
     /// <summary>
@@ -112,7 +120,8 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
 
     private const string UndoMark = "undo";
     private const char Separator = '~';   // Nonces of earlier releases never contain '~', because they are Base64, or hexadecimal with dots.
-    private const int PartBytes = 6, PartUnits = 8;   // The time and the mark each have this size.
+    // The size of a nonce's time, and also of its random part: 6 bytes, which are 8 Base64 characters.
+    private const int PartBytes = 6, PartUnits = 8;
     private const int HeadUnits = 2 * PartUnits;
     private const long TimeMax = (1L << (8 * PartBytes)) - 1;
 

@@ -2,7 +2,10 @@ using Hhs.Model.Parts;
 
 namespace Hhs.Model.Types;
 
-/// <summary>The extent of a partial copy. It is checked before a view reports that something is absent, and before an entry is indexed.</summary>
+/// <summary>
+/// Tells which parts of an object a partial copy holds.
+/// Code checks it before reporting data as absent and before indexing an entry, because the data may only be outside the copy.
+/// </summary>
 internal interface IPartialCopyExtent
 {
     /// <summary>For an append-only log, the number of records before the first record of the partial copy.</summary>

@@ -68,7 +68,8 @@ internal sealed class PartialCopyDiff : IPayloadSource
     private void CompareItems(ReplicatedObject before, DagVersion at, ReplicatedObject after, SnapshotRange[] newRanges)
     {
         Dictionary<string, StateItem> old = ItemsOf(before, at), now = ItemsOf(after, after.Scope.Log.FrontierVersion);
-        // A counter's sums cannot be split into common and changed items, because the total includes all of them.
+        // For a counter, treat no item as common to both copies.
+        // One of its items is the total, which depends on all the per-author sums, so the items cannot be compared one by one.
         var common = after is ReplicatedCounter ? [] : old.Where(item => !IsInNewRange(item.Value) || IsUnchanged(item.Key, item.Value)).ToDictionary();
         var shared = AppendItems(common.Values, _log.Frontier, newRanges[0]);
         Before = VersionOf(AppendItems(old.Where(item => !common.ContainsKey(item.Key)).Select(item => item.Value), shared, newRanges[0]));
@@ -85,7 +86,8 @@ internal sealed class PartialCopyDiff : IPayloadSource
         }
     }
 
-    // Appends synthetic entries for the items on top of a position, and returns the new heads. Writes of the same field become concurrent.
+    // Appends made-up entries that reproduce the snapshot items on top of a position, and returns the new heads.
+    // Entries that write the same field are appended as concurrent entries.
     private Position AppendItems(IEnumerable<StateItem> items, Position on, SnapshotRange template)
     {
         var lanes = PartialCopyLog.AppendInLanes(SyntheticEntry.Of(Object, template with { Items = [.. items] }), on, (entry, prev) =>
@@ -108,13 +110,14 @@ internal sealed class PartialCopyDiff : IPayloadSource
         LogRecord[] old = RecordsOf(before, at), now = RecordsOf(after, after.Scope.Log.FrontierVersion);
         var oldHashes = old.Select(record => record.Entry).ToHashSet();
         var newHashes = now.Select(record => record.Entry).ToHashSet();
-        // Old records before the first common record have left the range. They and the common prefix are not reported.
+        // Skip the old records before the first record that both copies have: they were not deleted, but only fell out of the copied range.
+        // Then skip the records that are equal in both copies. Neither kind is reported as a change.
         int next = Array.FindIndex(old, record => newHashes.Contains(record.Entry)), same = 0;
         if (next < 0) next = old.Length;
         while (next < old.Length && same < now.Length && old[next].Entry == now[same].Entry) (next, same) = (next + 1, same + 1);
         var change = new PartialCopyDiff(after, [newRanges[0] with { Items = [], Before = after.Scope.PartialData!.RecordsBefore + same }]);
-        // A record's order depends on its depth in the log.
-        // So both versions share one chain (the spine), which puts each record deeper than all records before it.
+        // Records are sorted by their depth in the log, so the temporary log must give each record a greater depth than the one before.
+        // To do so, both versions share one chain of entries (`spine`), which grows by one entry for each record.
         ContentHash spine = after.Id, lastOld = spine, lastNew = spine;
         foreach (var record in now[same..])
         {
@@ -144,7 +147,8 @@ internal sealed class PartialCopyDiff : IPayloadSource
         return record.Author is { } author ? payload.With(SignedPayload.Author, author) : payload;
     }
 
-    // Appends a record that only one version has on a side branch, and extends the shared chain with an empty placeholder entry.
+    // Appends a record that only one of the two compared versions has, on that version's own branch.
+    // Also adds an empty entry to the chain that both versions share (`spine`), so that later records are deeper in the log and sort after this one.
     private ContentHash AppendOnBranch(LogRecord record, ContentHash last, ref ContentHash spine)
     {
         var entry = Append(record.Entry, PayloadOf(record), Position.Of(last, spine));
@@ -156,7 +160,8 @@ internal sealed class PartialCopyDiff : IPayloadSource
 
     private ContentHash Append(ContentHash name, Literal.Map payload, Position on)
     {
-        // One real entry can have written both changed and unchanged fields, so its hash may already be in use. Derive a new hash then.
+        // Derive a new hash if this one is already in the temporary log.
+        // That happens when one real entry wrote both changed and unchanged fields, because it is then split into several entries here.
         while (_log.Contains(name)) name = CanonicalJson.Hash(new Literal.Array(name.ToString(), on.ToLiteral()));
         var fullPayload = _isAuthored && !payload.Has(SignedPayload.Author) ? payload.With(SignedPayload.Author, "") : payload;
         _payloads.Add(name, fullPayload);

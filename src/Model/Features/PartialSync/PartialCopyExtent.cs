@@ -36,8 +36,8 @@ internal sealed class PartialCopyExtent(IReadOnlyList<SnapshotRange> ranges, str
 
     /// <summary>Returns true if the partial copy can validate and apply a new entry with this payload.</summary>
     /// <remarks>
-    /// It cannot apply new permissions (a ref-advance).
-    /// They may cause existing data to be ignored, and a snapshot does not record which permissions each write relied on.
+    /// A partial copy cannot apply an entry that switches to newer permissions (a ref-advance).
+    /// New permissions may cause existing data to be ignored, and a snapshot does not record which permissions each write relied on.
     /// </remarks>
     public bool CanApply(Literal payload) => !UpdatesBySnapshotOnly && (payload as Literal.Map)?.Text("action") != ObjectAuthority.RefAdvance;
 

@@ -5,14 +5,14 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Parts;
 
-/// <summary>Builds the start of a partial copy's log from its snapshot.</summary>
+/// <summary>Builds the start of a partial copy's log: made-up (synthetic) entries that reproduce the contents of a snapshot.</summary>
 /// <remarks>
-/// <para>The synthetic entries form chains, called lanes.
-/// Entries that wrote the same field are in different lanes, so that none replaces another.
-/// All of them precede the entry that represents the snapshot (<see cref="DagLog.FinishSnapshotBase"/>), so later writes replace them just as they
-/// replace the real entries.</para>
+/// <para>The synthetic entries form parallel chains.
+/// Entries that wrote the same field are in different chains, so that none overwrites another.
+/// All of them precede the entry that represents the snapshot (<see cref="DagLog.FinishSnapshotBase"/>).
+/// So later writes overwrite them, just as they overwrite the real entries in a full copy.</para>
 /// <para>A partial copy is thus an ordinary object, which each data type validates and reads with its normal code.
-/// Views directly over snapshots would need a second implementation of every type.
+/// Reading snapshots directly would need a second implementation of every type.
 /// Storing the items as real entries would give them hashes that no other replica has.</para>
 /// </remarks>
 internal static class PartialCopyLog
@@ -27,7 +27,8 @@ internal static class PartialCopyLog
     {
         var log = obj.Scope.Log;
         var synthetic = extent.Ranges.GroupBy(range => range.Collection).SelectMany(ranges => SyntheticEntry.Of(obj, MergeRanges([.. ranges]))).ToList();
-        // Tag the create entry only for the fields that still have their initial values. Synthetic entries supply all other data.
+        // Index the create entry only under the fields that still have their initial values in the snapshot.
+        // Reads of all other fields must find the entries that are generated from the snapshot below.
         var initialTags = synthetic.Where(entry => entry.Name == obj.Id).SelectMany(entry => obj.Describe(entry.Payload, obj.Id)).ToHashSet();
         log.Append(new(obj.Id, Position.Empty, obj.Id),
             [.. obj.TagsOfCreate().Where(tag => tag.Key == ReplicatedObject.ObservesKey || initialTags.Contains(tag))]);
@@ -72,7 +73,8 @@ internal static class PartialCopyLog
     /// <summary>Returns the permissions that control writes to an object, or null if it has none.</summary>
     public static ObjectAuthority? AuthorityOf(ReplicatedObject obj) => (obj as GuardedObject)?.Authority ?? (obj as Types.Set.ReplicatedSet)?.Authority;
 
-    // Merges the ranges of one collection, because ranges can overlap and one entry can have written into several of them.
+    // Merges several ranges of one collection into one, without duplicate items.
+    // Ranges can overlap, and one entry can have written items in several ranges, but each entry must be reconstructed only once.
     private static SnapshotRange MergeRanges(SnapshotRange[] ranges)
     {
         if (ranges.Length == 1 || ranges[0].Items.All(item => item.Key.IsEmpty)) return ranges[0];

@@ -72,8 +72,8 @@ internal sealed record SyntheticEntry(ContentHash Name, Literal.Map Payload, IRe
         return Plain(entry, WithAuthor(ComponentOf(item, 0), LogPayloads.Append(ComponentOf(item, 1))));
     }
 
-    // Creates additions for each author's sum and then for the remainder.
-    // The total consists of the authors' sums, the additions without an author, and the initial value.
+    // Creates the add operations that reproduce a counter: first each author's sum, then the remainder that has no author.
+    // The remainder is the total minus the authors' sums and minus the counter's initial value.
     private static IEnumerable<SyntheticEntry> Sums(ReplicatedCounter counter, IReadOnlyList<StateItem> items)
     {
         var remainder = -(BigInteger)counter.Initial;
@@ -135,7 +135,8 @@ internal sealed record SyntheticEntry(ContentHash Name, Literal.Map Payload, IRe
         {
             string[] fields = [.. written.Select(one => one.Field)];
             bool isRemoval = written[0].Value is null;
-            // A partial copy lacks the nested object itself, but still records which object the field holds.
+            // If the field holds a nested object, write a payload that records only that object's id.
+            // A partial copy does not contain the nested object itself.
             Literal.Map payload;
             if (written is [{ Child: { } child }] && !isRegister) payload = RecordPayloads.Keep(fields[0], child);
             else if (written.Exists(one => one.Child is not null || (one.Value is null) != isRemoval)) throw InvalidItemError();
@@ -146,7 +147,8 @@ internal sealed record SyntheticEntry(ContentHash Name, Literal.Map Payload, IRe
         }
     }
 
-    // Chains the visible runs as consecutive inserts. The inserts get new hashes, so element ids differ from those of a full copy.
+    // Turns the pieces of a list or text into insert operations, each placed after the previous one.
+    // These inserts get new hashes, so the element ids differ from those in a full copy.
     private static IEnumerable<SyntheticEntry> Runs(IEnumerable<(string Field, Literal Run, int Length)> runs)
     {
         (ContentHash Name, int Length)? last = null;
@@ -170,11 +172,13 @@ internal sealed record SyntheticEntry(ContentHash Name, Literal.Map Payload, IRe
 
     private static ContentHash HashIn(ReadOnlySpan<byte> key) => key.Length == ContentHash.SizeBytes ? ContentHash.FromDigest(key) : throw InvalidItemError();
 
-    // The limit is in bytes of canonical JSON. The stored form can need up to six bytes for each of them.
+    // The maximum size of the items in one insert, in bytes of canonical JSON.
+    // It is an eighth of the payload limit, because each such byte can take up to six bytes when the payload is stored.
     private const int InsertBytesMax = Limits.PayloadBytesMax / 8;
     private const int SumDigitsMax = 32;
 
-    // One operation adds at most a 64-bit amount. Real sums need few operations, but a malicious snapshot could demand enough to stall the reader.
+    // Limits the extra operations that are generated to reproduce a counter's sums.
+    // One operation adds at most a 64-bit amount, so a huge sum in a malicious snapshot would need enough operations to stall the reader.
     private const int SumOperationsMax = 65_536;
 
     private static InvalidDataException InvalidItemError() => new("the snapshot has an item that is invalid for its data type");

@@ -1,24 +1,28 @@
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>Decides which ref-advances count, as judged from one version. Only rule sets that can void a ref-advance use this class.</summary>
+/// <summary>
+/// Decides which ref-advances take effect. A ref-advance is an entry that makes an object use (import) a newer version of its permissions object.
+/// </summary>
 /// <remarks>
-/// A ref-advance is an entry that imports a version of the capability object. It is live if its author has the right to advance at the imported version,
-/// combined with the later versions that concurrent live ref-advances import. A void ref-advance is skipped.
-/// Each verdict depends on the ref-advances that import more, so the greatest version is judged first.
+/// Only rule sets under which a ref-advance can be ignored use this class.
+/// A ref-advance takes effect (is live) if its author has the right to write it.
+/// That right is checked at the imported version, merged with any newer versions that concurrent live ref-advances import.
+/// So each decision depends on the ref-advances that import newer versions, and those are decided first.
 /// Source: docs/protocol/capabilities.md#authority-of-other-objects.
 /// </remarks>
 /// <param name="authority">The permission checks of the protected object.</param>
-/// <param name="caps">The capability object.</param>
-/// <param name="from">The version of the protected object from which entries are judged.</param>
-/// <param name="refFrom">The version of the capability object that applies at that version.</param>
+/// <param name="caps">The permissions object.</param>
+/// <param name="from">The version of the protected object whose entries are taken into account.</param>
+/// <param name="refFrom">The version of the permissions object that applies at <c>from</c>.</param>
 internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps, DagVersion from, DagVersion refFrom)
 {
     private readonly ObjectScope _scope = authority.Scope;
     private readonly Dictionary<int, bool> _live = [];
     private readonly Dictionary<int, DagVersion> _imported = [];
-    private Stack<int>? _undecided;   // The ref-advances that need a verdict. The one that imports the most is on top.
+    // The ref-advances (entries that apply a newer permissions version) that are not yet checked. The one with the newest version is on top.
+    private Stack<int>? _undecided;
 
-    /// <summary>Returns the version of the capability object by which an entry is judged.</summary>
+    /// <summary>Returns the version of the permissions object against which the entry's author is checked.</summary>
     public DagVersion VersionFor(int entry)
     {
         var at = _scope.Log.VersionOf(entry);
@@ -32,7 +36,7 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
         if (_scope.IsLive?.Invoke(advance) == false) return false;
         if (_live.TryGetValue(advance, out bool known)) return known;
         if (IsAlwaysLive(advance)) return true;
-        // Fast path: usually no concurrent ref-advance needs a verdict first.
+        // Fast path: decide this entry at once if no concurrent entry that applies newer permissions must be decided before it. That is the usual case.
         if (ConcurrentLaterAdvances(advance, _scope.IsLive).All(IsAlwaysLive)) return _live[advance] = Judge(advance);
         _undecided ??= new(_scope.Log.EntriesBetween(DagVersion.Empty, from, authority.AdvanceFilter).Where(each => !IsAlwaysLive(each))
             .OrderBy(each => Log.HistorySizeOf(ImportedBy(each))));
@@ -50,8 +54,9 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
         return authority.Rules.RefAdvance.Any(capability => caps.HasCapability(author, capability, version, refFrom));
     }
 
-    // Returns the latest concurrent ref-advances that import a later version and pass the filter.
-    // Imported versions only grow along a log, so the search stops at a ref-advance that imports no later version.
+    // Returns the latest ref-advances (entries that apply a permissions version) that are concurrent with `advance`, apply a newer version
+    // than it does, and satisfy `passes`. The backward search stops at a ref-advance whose version is not newer, because its ancestors can
+    // only apply older versions.
     private IEnumerable<int> ConcurrentLaterAdvances(int advance, Func<int, bool>? passes)
     {
         var imported = ImportedBy(advance);

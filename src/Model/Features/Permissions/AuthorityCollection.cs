@@ -2,7 +2,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>The part of an object's state that names the applied version of its capability object.</summary>
+/// <summary>Builds the part of an object's snapshot that records which version of its permissions object is in effect.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class AuthorityCollection
 {
@@ -14,7 +14,8 @@ internal static class AuthorityCollection
             Find = key => key.IsEmpty ? Read() : null,
         };
 
-        // There is no item if the create payload has no valid id of a capability object. Nobody can ever write to such an object.
+        // Returns the collection's only item: the hashes of the permissions version in effect.
+        // Returns null if the create payload names no valid id of a permissions object, in which case nobody can ever write.
         StateItem? Read() => authority.NamedAt(at) is { Count: > 0 } named
             ? new StateItem(default, CanonicalJson.Write(new Literal.Array([.. named.Select(entry => (Literal)entry.ToString())]))) : null;
     }

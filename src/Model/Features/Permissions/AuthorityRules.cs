@@ -13,10 +13,12 @@ namespace Hhs.Model.Types.Authority;
 public sealed record AuthorityRules(
     string CapabilityRef, IReadOnlyDictionary<string, string> Requirements, IReadOnlyList<string> RefAdvance, bool RefAdvanceCreators)
 {
-    /// <summary>The four optional create fields that give a native object permissions. A type lists them in its create format.</summary>
+    /// <summary>
+    /// The four optional fields of a create payload that give an object permissions. A data type includes them in the format of its create payload.
+    /// </summary>
     /// <remarks>
     /// <c>capabilityRef</c> and <c>capRequirements</c> must appear together.
-    /// <c>refAdvance</c> (default empty) and <c>refAdvanceCreators</c> (default true) need both.
+    /// <c>refAdvance</c> (default empty) and <c>refAdvanceCreators</c> (default true) are allowed only if those two are present.
     /// </remarks>
     internal static readonly ImmutableArray<(string Name, bool Required, Func<Literal, bool> Check)> CreateFields =
     [
@@ -48,9 +50,10 @@ public sealed record AuthorityRules(
     }
 
     /// <summary>
-    /// Replaces <see cref="All"/> with the type's operations. Only the expanded list is stored, so that every release judges the object alike.
+    /// Replaces the wildcard <see cref="All"/> with one requirement for each of the type's operations.
+    /// Only the expanded list is stored, so that its meaning stays the same if a later release adds operations.
     /// </summary>
-    /// <remarks>If the operations are unknown (null), <see cref="All"/> stays, and the object is later refused.</remarks>
+    /// <remarks>If <paramref name="operations"/> is null, the wildcard stays, and validation of the create payload later fails.</remarks>
     internal static IReadOnlyDictionary<string, string> ExpandAll(IReadOnlyDictionary<string, string> requirements, IReadOnlyList<string>? operations) =>
         operations is null || operations.Contains(All) || !requirements.TryGetValue(All, out string? others) ? requirements
             : requirements.Keys.Union(operations).Except([All]).ToDictionary(name => name, name => requirements.GetValueOrDefault(name, others));
@@ -65,7 +68,7 @@ public sealed record AuthorityRules(
         return new(reference, requirements, PayloadFormat.Texts(create[RefAdvanceField]), create[RefAdvanceCreatorsField] != Literal.Boolean.False);
     }
 
-    /// <summary>Returns the create payload of a built-in native type with these rules added.</summary>
+    /// <summary>Returns a copy of a built-in type's create payload with these permission rules added.</summary>
     public Literal.Map WriteTo(Literal.Map create) =>
         WriteTo(create, TypeRegistry.BuiltIn.TryGet(create.Text("type") ?? "", out var type) ? type as NativeType : null);
 
@@ -88,7 +91,9 @@ public sealed record AuthorityRules(
     /// <summary>The maximum number of operations that can have a requirement.</summary>
     public const int RequirementsMax = 64;
 
-    /// <summary>The maximum number of capabilities that allow a ref-advance.</summary>
+    /// <summary>
+    /// The maximum number of capabilities that can be listed as allowing a ref-advance (switching an object to a newer version of its permissions).
+    /// </summary>
     public const int RefAdvanceMax = 64;
 
     private const string CapabilityRefField = "capabilityRef";

@@ -22,13 +22,15 @@ public sealed record CapabilityDelta(
     public override bool IsEmpty =>
         IdentitiesAdded.Count + IdentitiesGone.Count + Created.Count + Deleted.Count + Granted.Count + Revoked.Count == 0;
 
-    /// <summary>Compares two versions, and reads only the entries above their revision bound.</summary>
+    /// <summary>
+    /// Computes the difference between two versions. It reads only the entries after the revision bound, a version up to which nothing can differ.
+    /// </summary>
     /// <remarks>
-    /// A holder can differ only in two cases. In the first, a grant or revoke for that holder is above the bound, because it is new or
-    /// concurrent with a new operation.
-    /// In the second, the capability was created or deleted above the bound, and then all its past grantees are compared.
-    /// The TypeScript version omits the second case, and the holders that lose a deleted capability.
-    /// If capabilities are slots, a new revoke can also void old concurrent operations: see <see cref="SlotRevisions"/>.
+    /// Whether an identity holds a capability can differ in two cases.
+    /// In the first, a grant or revoke for that identity is after the bound, because it is new or concurrent with a new operation.
+    /// In the second, the capability was created or deleted after the bound, and then all its past grantees are compared.
+    /// The TypeScript implementation omits the second case, so it does not report the holders that lose a deleted capability.
+    /// Under its newer rules, a new revoke can also cancel old concurrent operations: see <see cref="SlotRevisions"/>.
     /// </remarks>
     public static CapabilityDelta Between(ReplicatedCapabilities caps, DagVersion start, DagVersion end)
     {
@@ -73,7 +75,8 @@ public sealed record CapabilityDelta(
             AddByKey(pair);
         }
 
-        // The TypeScript version accepts a revoke of "a" from "b:key". It has the same tag as a revoke of "a:b" from "key", and counts as one.
+        // Splits the text "capability:grantee" before the fixed-length key id at its end, and adds that pair.
+        // The text is ambiguous: the TypeScript implementation accepts a revoke of "a" from "b:key", which then acts as a revoke of "a:b" from "key".
         void AddByKey(string pair)
         {
             int colon = pair.Length - ContentHash.TextLength - 1;

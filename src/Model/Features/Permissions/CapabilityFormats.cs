@@ -16,7 +16,10 @@ internal static class CapabilityFormats
     /// <summary>The maximum number of capabilities that manage one capability.</summary>
     public const int ManagersMax = 64;
 
-    /// <summary>The maximum number of origins that an operation names. If there are more, it names the first in ordinal order.</summary>
+    /// <summary>
+    /// The maximum number of origins (entries that created the capability) that an operation lists.
+    /// If there are more, it lists the first ones in ordinal order.
+    /// </summary>
     public const int OriginsMax = 16;
 
     /// <summary>The maximum length of a capability name, in UTF-16 code units.</summary>

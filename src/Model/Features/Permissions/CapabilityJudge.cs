@@ -1,17 +1,19 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Decides which identity holds which capability, by the rules of the native type and of the TypeScript version at commit d3c0937.</summary>
+/// <summary>
+/// Decides which identity holds which capability, by the rules of this library's own capability type and of the TypeScript implementation at commit d3c0937.
+/// </summary>
 /// <remarks>
-/// <para>A grant counts if its author held a managing capability when writing it, which in turn depends on other grants and revokes.
-/// The specification walks these dependencies as a tree, and tracks the pairs of identity and capability on the current path.
-/// A query about a pair that is already on the path is answered with no ("cycle denial").</para>
-/// <para>A literal walk takes exponential time, so each answer is cached with its dependencies: the pairs on the path that cut it
-/// (<see cref="CachedAnswer.CutBy"/>),
-/// and the pairs that it visited (<see cref="CachedAnswer.Within"/>). If the current path has all of the former and none of the latter, the literal walk would
-/// give the same answer, so the cached answer is reused. Without cycles, every entry is judged once.</para>
-/// <para>With cycles, there can be one answer for each way to enter them.
-/// So a query is answered with no if it cuts cycles at more than <see cref="CutPairsMax"/> pairs,
-/// or follows a delegation deeper than <see cref="DepthMax"/>. Both limits refer to the literal tree, with candidates in ordinal hash order.
+/// <para>A grant takes effect if its author held a managing capability when writing it, which in turn depends on other grants and revokes.
+/// The specification walks these dependencies as a tree of queries, each about one pair of identity and capability.
+/// A query about a pair that is already on the current path is answered with no, which cuts the cycle.</para>
+/// <para>That walk takes exponential time, so answers are cached.
+/// Each answer records the pairs on the path at which it cut a cycle (<see cref="CachedAnswer.CutBy"/>), and the pairs that it visited
+/// (<see cref="CachedAnswer.Within"/>). It is reused if the current path has all of the former and none of the latter, because the walk
+/// would then give the same answer. Without cycles, every entry is evaluated once.</para>
+/// <para>With cycles, each way into a cycle can give a different answer.
+/// To bound the work, a query is answered with no if it cuts cycles at more than <see cref="CutPairsMax"/> pairs, or follows a delegation
+/// deeper than <see cref="DepthMax"/>. Both limits are measured on the uncached tree, with entries visited in ordinal hash order.
 /// They depend neither on the cache nor on the order of arrival, so replicas agree. Source: docs/protocol/capabilities.md#rules.</para>
 /// </remarks>
 internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion from) : ICapabilityJudge
@@ -23,7 +25,7 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
     private readonly HashSet<int> _visiting = [];
     private bool _isExceeded;
 
-    /// <summary>The version from which capabilities are judged.</summary>
+    /// <summary>The version whose entries are taken into account. Its revokes also cancel concurrent operations when an earlier version is queried.</summary>
     public DagVersion From { get; } = from;
 
     /// <summary>Returns true if the identity holds the capability at a version.</summary>
@@ -33,7 +35,9 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         return Judge(keyId, cap, at, new Frame()) && !_isExceeded;
     }
 
-    /// <summary>Returns the surviving origins and the managers of a capability at a version.</summary>
+    /// <summary>
+    /// Returns a capability's definition at a version: the entries that created it and are not cancelled by a deletion, and the capabilities that manage it.
+    /// </summary>
     public CapabilityRule RuleOf(string cap, DagVersion at)
     {
         if (at.Tips.Length != 1) return CapabilityRule.Of(caps, cap, at, From);
@@ -43,7 +47,10 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
     }
 
     /// <inheritdoc/>
-    /// <remarks>Returns all pairs above the revision bound, because finding the pairs that really differ would cost as much as comparing them all.</remarks>
+    /// <remarks>
+    /// Returns every pair of identity and capability with a grant or revoke after the version that <c>BoundOf</c> returns.
+    /// Some of these may be unchanged, but filtering them out would cost as much as the caller's own comparison.
+    /// </remarks>
     public IReadOnlyCollection<string> RevisedSince(DagVersion before) =>
         [.. _log.EntriesBetween(BoundOf(before), before, TagFilter.OfKeys(caps.Scope.Tag(CapabilityTags.Grants, "").Key))
             .SelectMany(entry => caps.Scope.TagsOf(entry, CapabilityTags.Grants)).Select(tag => tag.Value).Distinct()];
@@ -86,7 +93,7 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         return holds;
     }
 
-    // Follows steps 3 to 7 of docs/protocol/capabilities.md#rules.
+    // Returns true if the identity holds the capability at a version. Follows steps 3 to 7 of docs/protocol/capabilities.md#rules.
     private bool Decide(string keyId, string cap, DagVersion at, Frame frame)
     {
         var rule = RuleOf(cap, at);
@@ -94,17 +101,17 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         string pair = ReplicatedCapabilities.PairOf(keyId, cap);
         var revokes = caps.Index.RevokesOf(pair);
 
-        // Rule B2: a valid revoke that is concurrent with the whole version removes the capability.
+        // The identity lacks the capability if a valid revoke is concurrent with every head of the queried version (rule B2 of the specification).
         foreach (int revoke in revokes)
         {
             if (_log.Includes(From, revoke) && IsConcurrent(at, revoke) && IsValid(revoke, rule, frame)) return false;
         }
 
-        int lastRevoke = -1;   // Remember the last revoke that voided a grant, because it probably voids the next grants too.
+        int lastRevoke = -1;   // The last revoke that cancelled a grant. It is tried first for the next grant, which it probably cancels too.
         foreach (int grant in _log.Cover(at, TagFilter.Of(caps.Scope.Tag(CapabilityTags.Grants, pair)), entry => IsValid(entry, rule, frame)))
         {
             if (caps.Index.OperationOf(grant).IsRevoke) continue;
-            // Rule B1: a valid revoke that is concurrent with the grant voids the grant.
+            // A grant is cancelled by a valid revoke that is concurrent with it (rule B1 of the specification).
             if (lastRevoke >= 0 && IsConcurrent(grant, lastRevoke)) continue;
             lastRevoke = FirstValidConcurrent(grant);
             if (lastRevoke < 0) return true;
@@ -121,7 +128,8 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
         }
     }
 
-    // Step 4 of docs/protocol/capabilities.md#rules. The capability is read at the queried version, and the author's rights at the operation's version.
+    // Returns true if a grant or revoke is valid: step 4 of docs/protocol/capabilities.md#rules.
+    // `rule` is the capability's definition at the queried version, but the author's rights are checked at the version of the grant or revoke itself.
     private bool IsValid(int entry, CapabilityRule rule, Frame frame)
     {
         if (_isExceeded || (caps.Scope.IsLive is { } isLive && !isLive(entry))) return false;
@@ -173,10 +181,16 @@ internal sealed class CapabilityJudge(ReplicatedCapabilities caps, DagVersion fr
     /// <summary>The maximum length of a chain of delegations that a query follows.</summary>
     public const int DepthMax = 128;
 
-    /// <summary>The maximum number of pairs at which one query cuts cycles.</summary>
+    /// <summary>
+    /// The maximum number of pairs of identity and capability at which one query may run into a cycle of delegations.
+    /// Beyond this limit, the query is answered with no.
+    /// </summary>
     public const int CutPairsMax = 8;
 
-    /// <summary>A cached answer at one entry, with the pairs that it depends on.</summary>
+    /// <summary>
+    /// A cached answer to whether an identity holds a capability at one entry.
+    /// The arrays list the pairs of identity and capability that the evaluation met, which decide when the answer can be reused.
+    /// </summary>
     private sealed record CachedAnswer(bool Holds, int[] CutBy, int[] Within, int[] Cut, int Height);
 
     /// <summary>Collects the dependencies of an answer while the answer is computed.</summary>

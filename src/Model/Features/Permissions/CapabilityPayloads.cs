@@ -7,10 +7,12 @@ namespace Hhs.Model.Types.Capabilities;
 public static class CapabilityPayloads
 {
     /// <summary>Builds the create payload of a capability object.</summary>
-    /// <param name="type">The native type, or the TypeScript version's type.</param>
+    /// <param name="type">This library's own capability type, or the type that is compatible with the TypeScript implementation.</param>
     /// <param name="seed">A text of at most 1024 UTF-16 code units. It distinguishes objects that have the same creators and capabilities.</param>
     /// <param name="creators">The public keys of 1 to 64 creators.</param>
-    /// <param name="initialCaps">Maps each capability name to its managers, which are names of initial capabilities or <c>creator</c>.</param>
+    /// <param name="initialCaps">
+    /// Maps each capability name to the capabilities whose holders may grant and revoke it. Each of those is an initial capability or <c>creator</c>.
+    /// </param>
     /// <param name="enrollCapability">The capability whose holders may add identities. Null means <c>enroll</c>, which need not exist.</param>
     /// <exception cref="ArgumentException">A capability is named <c>creator</c>, see <see cref="CapabilityType.CreatorManager"/>.</exception>
     public static Literal.Map Create(CapabilityType type, string seed, IReadOnlyList<PublicKey> creators,
@@ -43,7 +45,9 @@ public static class CapabilityPayloads
 
     /// <summary>Builds the operation that deletes a capability, so that all its holders lose it.</summary>
     /// <param name="capName">The capability's name.</param>
-    /// <param name="capOrigins">The capability's surviving origins for the native type, or null for the TypeScript version's type.</param>
+    /// <param name="capOrigins">
+    /// The entries that created the capability, from <c>CapabilityView.SurvivingOrigins</c>. Pass null if the object has the TypeScript-compatible type.
+    /// </param>
     public static Literal.Map DeleteCap(string capName, IReadOnlyList<ContentHash>? capOrigins) =>
         WithOrigins(Literal.Map.Of(("action", "delete-cap"), ("capName", capName)), capOrigins);
 
@@ -57,14 +61,17 @@ public static class CapabilityPayloads
     /// <summary>Builds the operation that revokes a capability from an identity.</summary>
     /// <param name="grantee">The identity's key id.</param>
     /// <param name="capName">The capability's name.</param>
-    /// <param name="capOrigins">The capability's surviving origins for the native type, or null for the TypeScript version's type.</param>
+    /// <param name="capOrigins">
+    /// The entries that created the capability, from <c>CapabilityView.SurvivingOrigins</c>. Pass null if the object has the TypeScript-compatible type.
+    /// </param>
     public static Literal.Map Revoke(string grantee, string capName, IReadOnlyList<ContentHash>? capOrigins) =>
         WithOrigins(Literal.Map.Of(("action", "revoke"), ("grantee", grantee), ("capName", capName)), capOrigins);
 
-    /// <summary>Builds a ref-advance: the operation that applies a version of a capability object to an object that it protects.</summary>
+    /// <summary>Builds a ref-advance: the operation that makes a protected object use the given version of its capability (permissions) object.</summary>
     public static Literal.Map RefAdvance(ContentHash capabilityRef, Dag.Position version) => Authority.ObjectAuthority.AdvanceTo(capabilityRef, version);
 
-    // Peers may still define this name, because the TypeScript version allows it. The name would mislead, since its holders manage nothing.
+    // Throws if the name is "creator". In a list of managers that name means the object's creators, so holders of a capability with that
+    // name would manage nothing. Only local writes are checked: a peer may still use the name, because the TypeScript implementation allows it.
     private static void ThrowIfReserved(string capName)
     {
         if (capName != CapabilityType.CreatorManager) return;

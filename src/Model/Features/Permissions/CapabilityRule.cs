@@ -1,7 +1,8 @@
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>
-/// A capability's definition at a version: its managers, and its surviving origins (the entries that created it and are not deleted) in ordinal order.
+/// A capability's definition at a version. <c>Origins</c> are the entries that created it and are not cancelled by a deletion, in ordinal
+/// order. <c>Managers</c> are the capabilities whose holders may grant and revoke it.
 /// </summary>
 internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadOnlyList<string> Managers)
 {
@@ -11,7 +12,8 @@ internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadO
         return caps.Type.IsOurs ? OfOurs(caps, cap, created, at, from) : OfOriginal(caps, cap, created, at, from);
     }
 
-    // Follows docs/protocol/capabilities.md#origins. If there are several creations, the first in hash order sets the managers.
+    // Computes a capability's definition as the TypeScript implementation does: docs/protocol/capabilities.md#origins.
+    // If several entries created the capability, the first in hash order determines its managers.
     private static CapabilityRule OfOriginal(ReplicatedCapabilities caps, string cap, Tag created, DagVersion at, DagVersion from)
     {
         var log = caps.Scope.Log;
@@ -28,9 +30,9 @@ internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadO
         return new(origins, managers ?? []);
     }
 
-    // An origin survives until a delete-cap names it.
-    // The deletion counts if it is in `at`, or is in `from` and concurrent with the whole of `at`.
-    // A creation after a surviving origin is refused, so all surviving origins are among the latest creations.
+    // Computes a capability's definition for this library's own type, from the creating entries that no deletion names.
+    // A deletion applies if it is in `at`, or if it is in `from` and concurrent with every head of `at`.
+    // Only the latest creating entries need checking, because a capability cannot be created again while it exists.
     private static CapabilityRule OfOurs(ReplicatedCapabilities caps, string cap, Tag created, DagVersion at, DagVersion from)
     {
         var log = caps.Scope.Log;
@@ -46,8 +48,9 @@ internal sealed record CapabilityRule(IReadOnlyList<ContentHash> Origins, IReadO
         return new(origins, [.. managers]);
     }
 
-    // The TypeScript version mistakes the built-in property names of JavaScript objects for initial capabilities.
-    // It finds no managers for them, and throws unless the author is a creator. So such a capability is treated as having no managers.
+    // The built-in property names of JavaScript objects.
+    // The TypeScript implementation mistakes a capability with such a name for an initial capability without managers, so only creators can
+    // grant it there. To agree with it, this code also gives such a capability no managers.
     private static readonly HashSet<string> JavaScriptNames = new(StringComparer.Ordinal)
     {
         "__defineGetter__", "__defineSetter__", "__lookupGetter__", "__lookupSetter__", "__proto__", "constructor", "hasOwnProperty",

@@ -1,9 +1,9 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>The tag keys by which a capability object's entries are indexed.</summary>
+/// <summary>The keys of the tags by which a capability object's entries are indexed.</summary>
 /// <remarks>
-/// The first four are those of the TypeScript version. The others are added so that views need not read payloads.
-/// Each replica derives the tags itself. Source: docs/protocol/entries.md#covers.
+/// The first four keys also exist in the TypeScript implementation. The others let queries work without reading payloads.
+/// Extra tags do not affect compatibility, because each replica computes the tags itself. Source: docs/protocol/entries.md#covers.
 /// </remarks>
 internal static class CapabilityTags
 {
@@ -26,19 +26,28 @@ internal static class CapabilityTags
     public const string Author = "by";
 
     /// <summary>
-    /// The key of the tag that names the capability of a grant or revoke. <see cref="Grants"/> is ambiguous, because a name may contain a colon.
+    /// The key of the index tag that names the capability of a grant or revoke.
+    /// The name cannot be parsed reliably from the <see cref="Grants"/> tag (<c>capability:grantee</c>), because it may itself contain a colon.
     /// </summary>
     public const string GrantedCap = "granted-cap";
 
-    /// <summary>The key of the tag that holds an origin named by a grant or revoke.</summary>
+    /// <summary>
+    /// The key of the index tag that holds an origin listed in a grant or revoke. An origin is the hash of an entry that created the capability.
+    /// </summary>
     public const string Origin = "origin";
 
     /// <summary>The key of the tag that names a created capability.</summary>
     public const string Creates = "creates";
 
-    /// <summary>The key of the tag that names a manager of the created capability.</summary>
+    /// <summary>
+    /// The key of the index tag on an entry that creates a capability. Its value is a capability whose holders may grant and revoke the new one.
+    /// </summary>
     public const string Manager = "manager";
 
-    /// <summary>The key of the tag that holds <c>origin:capability</c> of a delete-cap. Only the native type has it.</summary>
+    /// <summary>
+    /// The key of the index tag on a capability's deletion.
+    /// Its value is <c>origin:capability</c>, where the origin is the hash of an entry that created the capability.
+    /// The TypeScript-compatible type has no such tag.
+    /// </summary>
     public const string Deletes = "deletes";
 }

@@ -4,12 +4,14 @@ using Hhs.Model.Types.Authority;
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>
-/// The two types of capability (permissions) objects: the TypeScript version's <c>hhs/cap_v1</c>, and the native, replay-safe <c>hhs-actors/cap_v1</c>.
+/// The two types of capability (permissions) objects: <c>hhs/cap_v1</c> of the TypeScript implementation, and this library's own <c>hhs-actors/cap_v1</c>.
 /// </summary>
 /// <remarks>
-/// Both share their payload fields, rules and views, but the native type is stricter. Its signatures cover the object and the position.
-/// Its revoke and delete-cap name the origins of the capability. A capability's managers come from all its surviving origins.
-/// Keys and signatures must be canonically encoded. Source: docs/protocol/capabilities.md#the-two-types.
+/// Both have the same payload fields, rules and views, but this library's type is stricter.
+/// Its signatures cover the object's id and the entry's predecessors, which prevents replays.
+/// Its revokes and deletions list the entries that created the capability.
+/// If several such entries are in effect, the managers of all of them apply. Keys and signatures must be canonically encoded.
+/// Source: docs/protocol/capabilities.md#the-two-types.
 /// </remarks>
 public sealed class CapabilityType : IReplicatedType
 {
@@ -24,17 +26,18 @@ public sealed class CapabilityType : IReplicatedType
     /// </summary>
     public static readonly CapabilityType Original = new("hhs/cap_v1", isOurs: false);
 
-    /// <summary>The native type, which is the default.</summary>
+    /// <summary>This library's own capability type, which is the default. The TypeScript implementation cannot read it.</summary>
     public static readonly CapabilityType Ours = new("hhs-actors/cap_v1", isOurs: true);
 
     /// <inheritdoc/>
     public string TypeId { get; }
 
-    /// <summary>True for the native type, false for the TypeScript version's type.</summary>
+    /// <summary>True for this library's own capability type, false for the type that is compatible with the TypeScript implementation.</summary>
     public bool IsOurs { get; }
 
     /// <summary>
-    /// Always false, because other objects must find a capability object by its own id, and the TypeScript version's loader ignores a parent.
+    /// Always false. A capability object cannot be nested, because other objects look it up by its own id.
+    /// The TypeScript implementation does not load it as a nested object either.
     /// </summary>
     public bool CanBeNested => false;
 
@@ -62,7 +65,9 @@ public sealed class CapabilityType : IReplicatedType
         return new ReplicatedCapabilities(scope, this, read);
     }
 
-    /// <summary>Returns true if a Base64 text is a public key with the given key id. The native type also requires Ed25519 and canonical Base64.</summary>
+    /// <summary>
+    /// Returns true if a Base64 text is a public key with the given key id. If <c>IsOurs</c> is true, the key must also be Ed25519, in canonical Base64.
+    /// </summary>
     internal bool TryReadKey(string text, string keyId)
     {
         if (!PublicKey.TryDecodeBase64(text, out var key, out _) || key.KeyId.ToString() != keyId) return false;

@@ -1,6 +1,9 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>A read-only view of a capability object at one version, as judged from a later version.</summary>
+/// <summary>
+/// A read-only view of a capability object at one version.
+/// It also takes into account the concurrent revokes and deletions that a given later version contains.
+/// </summary>
 /// <remarks>Source: docs/protocol/capabilities.md#rules.</remarks>
 public sealed class CapabilityView
 {

@@ -4,14 +4,14 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>
-/// The base class of native objects, which can have permissions. Their logs have one root, and each entry has a minimal set of predecessors.
-/// </summary>
+/// <summary>The base class of this library's own data types, whose objects can have permissions.</summary>
 /// <remarks>
-/// With permissions, the author signs every operation for this object and position (<see cref="BoundSignature"/>).
-/// The operation must be allowed when it is written, and counts in a view only if it is still allowed as judged from that view.
-/// An operation on a nested object is also an operation of the container, and is signed and judged as such.
-/// A derived type implements the abstract members, and calls <see cref="Counts"/> to learn which entries count.
+/// The log has one root entry, and no predecessor of an entry may be an ancestor of another of its predecessors.
+/// With permissions, the author signs every operation together with the object's id and the predecessors (<see cref="BoundSignature"/>).
+/// The operation must be allowed when it is written.
+/// A view still ignores it if the view includes a concurrent revoke of the author's right.
+/// An operation on a nested object is signed and checked as an operation of the container.
+/// A derived type implements the abstract members, and calls <see cref="Counts"/> to learn which entries take effect.
 /// Source: docs/protocol/views.md#operations, docs/protocol/capabilities.md#authority-of-other-objects.
 /// </remarks>
 public abstract class GuardedObject : ReplicatedObject
@@ -32,7 +32,8 @@ public abstract class GuardedObject : ReplicatedObject
     public sealed override Verdict Check(Literal payload, DagVersion at)
     {
         if (payload is not Literal.Map map || map.Text("action") is not { } action) return Invalid("an operation is a map with an action");
-        // Require one root and minimal predecessors (docs/protocol/views.md#operations). Otherwise one operation could be encoded as many different entries.
+        // An operation needs at least one predecessor, and no predecessor may be an ancestor of another
+        // (docs/protocol/views.md#operations). With redundant predecessors, one operation on one version could be encoded as many different entries.
         if (at.Tips.Length == 0) return Invalid("an operation must have predecessors");
         if (Scope.Log.MinimalCover(at).Tips.Length != at.Tips.Length) return Invalid("the predecessors reach one another");
         if (map.TryGet(Nonce, out var nonce) && nonce is not Literal.String { Value.Length: <= NonceUnitsMax })
@@ -47,7 +48,7 @@ public abstract class GuardedObject : ReplicatedObject
         if (!map.Has(SignedPayload.Author) || !map.Has(SignedPayload.Signature)) return Invalid("the operation needs an author and a signature");
         var verdict = CheckOperation(WithoutEnvelope(map), at);
         if (verdict is Verdict.Refused) return verdict;
-        // A refusal is permanent, so it takes precedence over a verdict to wait.
+        // Check permissions even if the operation's own check says to wait for more data. A refusal is permanent, so waiting would then be pointless.
         var authority = Authority.Check(map, at);
         return authority == Verdict.Valid ? verdict : authority;
     }
@@ -77,27 +78,34 @@ public abstract class GuardedObject : ReplicatedObject
     /// <summary>Returns the payload to append on top of a version: the operation with a nonce, and with a signature if the object has permissions.</summary>
     public Literal.Map Sign(Literal.Map operation, DagVersion at, SecretKey author)
     {
-        // The format of a ref-advance has no nonce. It needs none, because it names its author and repeating it changes nothing.
+        // Add a nonce, except to a ref-advance (the operation that applies newer permissions), whose format has none.
+        // A nonce only keeps equal operations distinct, and repeating a ref-advance has no effect anyway.
         var own = operation.Text("action") == ObjectAuthority.RefAdvance ? operation : Scope.WithNonce(operation);
         return Authority is null ? own : BoundSignature.Sign(own, author, Scope, TypeId, Scope.Log.PositionOf(at));
     }
 
-    /// <summary>Returns a predicate that tells which entries count in views from a version, or null if all entries count.</summary>
+    /// <summary>
+    /// Returns a predicate that is true for the entries that take effect, given the permissions known at <paramref name="from"/>.
+    /// Returns null if all entries take effect.
+    /// </summary>
     /// <remarks>
-    /// The create entry always counts. An entry of a nested object counts only while it also counts for the container.
-    /// Entries that <see cref="ObjectScope.IsLive"/> excludes never count. Create one predicate for each view, because it caches its answers.
+    /// The create entry always takes effect. An entry of a nested object must also take effect in the container.
+    /// Entries that <see cref="ObjectScope.IsLive"/> excludes never do. Create one predicate for each view, because it caches its answers.
     /// Throws <see cref="MissingDependencyException"/> if a capability object is not available locally.
     /// </remarks>
     public Func<int, bool>? Counts(DagVersion from) => Scope.EffectiveEntries(Authority, from);
 
     /// <summary>Returns the key id of an entry's author, as recorded by this object or by its container.</summary>
-    /// <remarks>Returns null if neither has permissions, and the object is in no space or private object.</remarks>
+    /// <remarks>
+    /// Returns null if no author is recorded. Authors are recorded only in objects with permissions, in spaces (groups of objects with
+    /// transactions), and in encrypted objects.
+    /// </remarks>
     public string? AuthorOf(int entry) => Authority?.AuthorOf(entry) ?? Scope.Container?.AuthorOf(entry) ?? Scope.Authors?.Invoke(entry);
 
     /// <inheritdoc/>
     /// <remarks>
-    /// An object with permissions has the condition <c>holds</c>: an identity has a capability, in the capability object's version that
-    /// applies to this object.
+    /// An object with permissions supports the condition kind <c>holds</c>.
+    /// That condition is true if a given identity has a given capability, according to the permissions that this object has applied.
     /// </remarks>
     protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) => kind == "holds" ? Authority?.HoldsCondition(argument) : null;
 
@@ -107,14 +115,16 @@ public abstract class GuardedObject : ReplicatedObject
         Authority is null ? collections : collections.Prepend(AuthorityCollection.Of(Authority, at));
 
     /// <summary>
-    /// Returns the state collections of the type and of its nested objects. <see cref="ReplicatedObject.StateAt"/> adds the collection for permissions.
+    /// Returns the collections of items that make up a snapshot of this object and its nested objects.
+    /// <see cref="ReplicatedObject.StateAt"/> adds one more collection, which records the permissions version.
     /// </summary>
     internal virtual IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [StateCollection.Undescribed];
 
     internal sealed override Verdict? CheckReadable(DagVersion at) => Authority?.CheckReadable(at) ?? Scope.Container?.CheckReadable(at);
 
     /// <summary>
-    /// Returns the revision bound of a delta between two versions: <see cref="ObjectDelta.BoundOf"/>, lowered to cover changes of permissions.
+    /// Returns a version up to which every entry has the same effect in <paramref name="start"/> and <paramref name="end"/>.
+    /// This is <see cref="ObjectDelta.BoundOf"/>, or an earlier version if changed permissions affect older entries.
     /// </summary>
     protected DagVersion RevisionBoundOf(DagVersion start, DagVersion end) => Scope.RevisionBoundOf(Authority, start, end);
 
@@ -122,7 +132,8 @@ public abstract class GuardedObject : ReplicatedObject
     protected abstract Verdict CheckOperation(Literal.Map operation, DagVersion at);
 
     /// <summary>
-    /// Returns the tags by which a valid operation is indexed at this object's own nesting level. The nonce, author and signature are already removed.
+    /// Returns the index tags of a valid operation, without the prefix that a container adds for a nested object.
+    /// The nonce, author and signature are already removed from the operation.
     /// </summary>
     protected abstract IEnumerable<Tag> DescribeOperation(Literal.Map operation, ContentHash entry);
 

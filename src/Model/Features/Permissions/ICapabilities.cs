@@ -14,9 +14,15 @@ internal interface ICapabilities
     /// <summary>Finds the public key of a creator, or of an identity that any entry of the log adds. Returns false if the key is unknown.</summary>
     bool TryGetKey(string keyId, [NotNullWhen(true)] out PublicKey? key);
 
-    /// <summary>Returns true if the identity holds the capability at a version, as judged from a later version.</summary>
+    /// <summary>
+    /// Returns true if the identity holds the capability at the version <paramref name="at"/>.
+    /// Concurrent revokes in the later version <paramref name="from"/> are taken into account.
+    /// </summary>
     bool HasCapability(string keyId, string capability, DagVersion at, DagVersion from);
 
-    /// <summary>Returns a version at and below which all holders are the same, as judged from either of two versions.</summary>
+    /// <summary>
+    /// Returns a version up to which <paramref name="start"/> and <paramref name="end"/> agree on who holds each capability.
+    /// After that version, a revoke that only one of the two contains may change the answers.
+    /// </summary>
     DagVersion BoundOf(DagVersion start, DagVersion end);
 }

@@ -3,14 +3,16 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Authority;
 
-/// <summary>The permission checks of one object: decides which of its entries count, by the capabilities that their authors held.</summary>
+/// <summary>The permission checks of one object. They decide which of its entries take effect, by the capabilities that their authors held.</summary>
 /// <remarks>
-/// <para>If an author loses a right concurrently with a write, the write stays in the log. It no longer counts in views that know of the loss.</para>
-/// <para>The object's own log records which version of the capability object applies. A <c>ref-advance</c> entry names that version.
-/// It can only move the version forward, and it is a barrier, so it also applies to concurrent entries.</para>
-/// <para>A view from version V judges an entry E by the capabilities at the version that E knew, combined with the versions named by V's ref-advances
-/// that are concurrent with E. Those capabilities are judged from the version that V knows. Before the first ref-advance, the capability object's
-/// create entry applies, so only its creators hold capabilities. Source: docs/protocol/capabilities.md#authority-of-other-objects.</para>
+/// <para>If an author loses a right concurrently with a write, the write stays in the log. Views that include the loss ignore the write.</para>
+/// <para>Capabilities are kept in a separate capability object.
+/// A <c>ref-advance</c> entry in the protected object's log names the version of the capability object to use.
+/// It can only move that version forward, and it also applies to entries that are concurrent with it.</para>
+/// <para>A view of version V checks an entry E against the permissions named by the ref-advances in E's history, merged with those named by
+/// V's ref-advances that are concurrent with E. Concurrent revokes among all permissions that V has applied are taken into account.
+/// Before the first ref-advance, only the capability object's creators hold capabilities.
+/// Source: docs/protocol/capabilities.md#authority-of-other-objects.</para>
 /// </remarks>
 public sealed class ObjectAuthority
 {
@@ -22,7 +24,8 @@ public sealed class ObjectAuthority
     /// <param name="owner">The protected object.</param>
     /// <param name="rules">The rules from the object's create payload.</param>
     /// <param name="isBound">
-    /// True if signatures cover the object and position, as in native types. False for the signatures of the TypeScript version.
+    /// True for this library's own signature format, which covers the object's id and the entry's predecessors.
+    /// False for the format of the TypeScript implementation.
     /// </param>
     internal ObjectAuthority(ReplicatedObject owner, AuthorityRules rules, bool isBound)
     {
@@ -37,7 +40,10 @@ public sealed class ObjectAuthority
     /// <summary>The id of the capability object. The list is empty if the create payload has no valid id, and then no operation is ever allowed.</summary>
     public IReadOnlyList<ContentHash> References => _reference is { } id ? [id] : [];
 
-    /// <summary>Returns the version of the capability object that applies at a version of this object, as judged from a later version.</summary>
+    /// <summary>
+    /// Returns the version of the capability object that applies at this object's version <paramref name="at"/>.
+    /// It includes the permission updates in <paramref name="from"/> that are concurrent with <paramref name="at"/>.
+    /// </summary>
     /// <exception cref="MissingDependencyException">The capability object, or one of its entries, is not available locally.</exception>
     public Position RefVersion(DagVersion at, DagVersion from)
     {
@@ -45,14 +51,16 @@ public sealed class ObjectAuthority
         return caps.Scope.Log.PositionOf(Resolve(caps, at, from));
     }
 
-    /// <summary>Returns a predicate that tells which entries count in views from a version.</summary>
+    /// <summary>
+    /// Returns a predicate that is true for the entries whose authors had the needed capability, given the permissions known at <paramref name="from"/>.
+    /// </summary>
     /// <exception cref="MissingDependencyException">The capability object, or one of its entries, is not available locally.</exception>
     public Func<int, bool> Counts(DagVersion from)
     {
         if (Log.TrustsAllEntries) return _ => true;
         if (_owner.Scope.Parent is null && CheckReadable(from) is Verdict.Waiting(var on)) throw new MissingDependencyException(on);
-        // A nested object looks up its capability object only when an entry needs it.
-        // So a nested object without writes that names a missing capability object cannot make its container unreadable.
+        // Look up the capability object lazily, when the first entry must be checked.
+        // Otherwise anybody could make a container unreadable by adding an empty nested object that names a missing capability object.
         ICapabilities? caps = null;
         DagVersion? refFrom = null;
         AdvanceJudge? advances = null;
@@ -65,7 +73,8 @@ public sealed class ObjectAuthority
 
         bool Judge(int entry)
         {
-            // The create entry always counts, and the entries of a snapshot were judged before it was made.
+            // Two kinds of entries need no permission check: the create entry, which has no author, and entries generated from a snapshot,
+            // whose data was checked before the snapshot was made.
             if (Log.IsOfBase(entry) || AuthorTag(entry) is not { } by) return true;
             if (!Rules.Requirements.TryGetValue(by.Action, out string? capability)) return true;
             caps ??= Capabilities();
@@ -76,7 +85,9 @@ public sealed class ObjectAuthority
     }
 
     /// <summary>
-    /// Returns the entries of the capability object that the latest ref-advances at a version name. Without a ref-advance, returns its create entry.
+    /// Returns the hashes that identify the permissions version in effect at <paramref name="at"/>.
+    /// They come from the latest entries that applied permissions (ref-advances).
+    /// If there are none, the result is the capability object's create entry.
     /// </summary>
     /// <remarks>Reads only this object's log, so the capability object need not be available.</remarks>
     internal Position NamedAt(DagVersion at)
@@ -85,15 +96,15 @@ public sealed class ObjectAuthority
         return Position.Of(named.Length > 0 ? named : [.. References]);
     }
 
-    /// <summary>Returns the latest ref-advances at a version.</summary>
+    /// <summary>Returns the latest ref-advances (entries that apply a newer permissions version) in the history of a version.</summary>
     internal IReadOnlyList<int> Advances(DagVersion at) => Log.Cover(at, AdvanceFilter, _owner.Scope.IsLive);
 
-    /// <summary>The filter that matches this object's ref-advances.</summary>
+    /// <summary>The filter that matches this object's ref-advances, the entries that apply a newer permissions version.</summary>
     internal TagFilter AdvanceFilter => TagFilter.Of(ScopedTag(RefTag));
 
     internal ObjectScope Scope => _owner.Scope;
 
-    /// <summary>Builds a ref-advance to the version that already applies. The operation changes nothing.</summary>
+    /// <summary>Builds an operation without effect, which applies the permissions version that is already in use.</summary>
     internal Literal.Map NoOpAdvance(DagVersion at)
     {
         var caps = Capabilities();
@@ -103,10 +114,11 @@ public sealed class ObjectAuthority
     /// <summary>Returns the key id of an entry's author, or null for the create entry.</summary>
     public string? AuthorOf(int entry) => AuthorTag(entry)?.Author;
 
-    /// <summary>Returns the reason why views at a version cannot be read yet, or ever. Returns null if they can. Call this before the other checks.</summary>
-    /// <remarks>
-    /// Earlier views are then readable too, because their versions of the capability object are in the history of the version that applies.
-    /// </remarks>
+    /// <summary>
+    /// Returns null if the permissions needed to read a version are available.
+    /// Otherwise returns the data to wait for, or a refusal if the permissions can never be available. Call this before the other checks.
+    /// </summary>
+    /// <remarks>If a version is readable, so are all earlier versions, because they use the same or older permissions.</remarks>
     internal Verdict? CheckReadable(DagVersion at)
     {
         if (Find(out var caps) is { } missing) return missing;
@@ -114,9 +126,13 @@ public sealed class ObjectAuthority
     }
 
     /// <summary>
-    /// Creates the condition that an identity has a capability in the applied version of the capability object. Returns null for an invalid argument.
+    /// Creates the condition that an identity has a capability, according to the permissions that this object has applied.
+    /// Returns null for an invalid argument.
     /// </summary>
-    /// <remarks>The condition names no operation that falsifies it. Only a ref-advance can change it, and a ref-advance can change every condition.</remarks>
+    /// <remarks>
+    /// Its <c>CanFalsify</c> always returns false. Only an entry that applies newer permissions can change the result, and such entries are
+    /// handled separately for all conditions.
+    /// </remarks>
     internal Condition? HoldsCondition(Literal argument) => TryReadHolds(argument, out string keyId, out string capability)
         ? new((at, from) =>
         {
@@ -153,7 +169,10 @@ public sealed class ObjectAuthority
         return caps.HasCapability(author, capability, version, version) ? null : Invalid($"author '{author}' does not have capability '{capability}'");
     }
 
-    /// <summary>Returns the tag that names an operation's author, and the further tags of a ref-advance.</summary>
+    /// <summary>
+    /// Returns the index tags for an operation: one that names its author, and, if the operation applies a permissions version, tags that
+    /// identify that version.
+    /// </summary>
     internal IEnumerable<Tag> Describe(Literal.Map payload)
     {
         string action = payload.Text("action")!;
@@ -165,13 +184,19 @@ public sealed class ObjectAuthority
         foreach (var hash in hashes!) yield return new Tag(RefVersionKey, hash);
     }
 
-    /// <summary>The rule set of the capability object, whether detected or assumed. Null if that object is not available, or has the native type.</summary>
+    /// <summary>
+    /// The revision of the TypeScript implementation's rules that the capability object follows, whether detected or only assumed.
+    /// Null if the capability object is not available, or has this library's own type.
+    /// </summary>
     internal RuleSet? ObservedRules => Find(out var caps) is null && caps.Scope.Rules != RuleSet.Native ? caps.Scope.Rules : null;
 
-    /// <summary>
-    /// Returns the capability object's rule set if it is already detected. Otherwise detects the rule set from the signature of one of its creators.
-    /// </summary>
-    /// <remarks>Until then only creators can write. A nested object follows its root's rule set, so for a nested object only the signature is used.</remarks>
+    /// <summary>Returns the revision of the TypeScript implementation's rules that this object follows, or null if it cannot be determined yet.</summary>
+    /// <remarks>
+    /// The capability object's revision is used if it is known.
+    /// Otherwise the revision is detected from the payload's signature format, provided that a creator signed it.
+    /// That suffices, because only creators can write until the revision is known.
+    /// For a nested object only the signature is used, because it follows the rules of its top-level object.
+    /// </remarks>
     internal RuleSet? DetectRules(Literal.Map payload, Position prevEntryHashes)
     {
         if (Find(out var caps) is not null) return null;
@@ -189,17 +214,23 @@ public sealed class ObjectAuthority
         return TypeScriptSignature.ClaimOf(payload, key, _owner.Scope, prevEntryHashes);
     }
 
-    /// <summary>Checks that a ref-advance on top of a version is well-formed, moves forward, is signed, and is allowed for its author.</summary>
+    /// <summary>
+    /// Validates a ref-advance, the operation that applies a newer permissions version.
+    /// It must be well-formed and signed, must not go back to older permissions, and its author must be allowed to write it.
+    /// </summary>
     internal Verdict CheckRefAdvance(Literal.Map payload, DagVersion at)
     {
         if (!RefAdvanceFormat.Accepts(_isBound ? payload : WithKnownFields(payload)))
             return Invalid(RefAdvanceFormat.ErrorMessage(payload, "a ref-advance has a field missing or out of bounds"));
         if (payload.Text("refId") != Rules.CapabilityRef) return Invalid("the ref-advance is not about the object's capability object");
-        // The TypeScript version throws on a value other than "". It reports an empty map, or a key that is not a hash, as "not monotonic".
+        // `refVersion` must map entry hashes to empty strings.
+        // The TypeScript implementation refuses other input too, but with different errors: it throws on a non-empty value, and reports an
+        // empty map or an invalid hash as "not monotonic".
         if (!Position.TryRead(payload["refVersion"], Limits.PrevEntryHashesMax, out var hashes, out var why)) return why;
         if (hashes.Count == 0) return Invalid("the ref-advance names no version");
         if (_owner.Scope.Rules.JudgesRefAdvances) return CheckImport(payload, hashes, at);
-        // Check the author's right before waiting for the named version, because a stranger could name versions that will never exist.
+        // Check the author's right first, and only then wait for the permissions version that the entry names.
+        // Otherwise a stranger could fill the queue of waiting entries by naming versions that will never exist.
         var caps = Capabilities();
         if (CheckSignature(caps, payload, at, canWait: false, out string author) is { } verdict) return verdict;
         var version = Resolve(caps, at, at);
@@ -211,14 +242,17 @@ public sealed class ObjectAuthority
         return CheckMonotone(caps, advanced!, at) is { } backwards ? backwards : Verdict.Valid;
     }
 
-    /// <summary>Builds the ref-advance that applies a version of the capability object.</summary>
+    /// <summary>Builds the operation (a ref-advance) that makes an object use the given version of its capability object.</summary>
     internal static Literal.Map AdvanceTo(ContentHash capabilityRef, Position version) =>
         Literal.Map.Of(("action", RefAdvance), ("refId", capabilityRef.ToString()), ("refVersion", version.ToLiteral()));
 
-    /// <summary>Lowers the revision bound of this object's log between two versions, so that it also covers changes of permissions.</summary>
+    /// <summary>
+    /// Moves <paramref name="bound"/> back until every entry up to it passes or fails the permission checks alike in
+    /// <paramref name="start"/> and <paramref name="end"/>.
+    /// </summary>
     /// <remarks>
-    /// Entries below the result count the same in both versions. Every ref-advance that affects them is also below the result,
-    /// and imports only a part of the capability object whose answers are unchanged.
+    /// Every entry that applies permissions to those entries is then also within the result.
+    /// It applies only a part of the capability object on which both versions agree.
     /// </remarks>
     internal DagVersion BoundOf(DagVersion bound, DagVersion start, DagVersion end)
     {
@@ -238,7 +272,8 @@ public sealed class ObjectAuthority
         return DagVersion.Empty;
     }
 
-    // The author's right is judged at the imported version, so that version must be available first.
+    // Validates an entry that applies a newer permissions version, under the rules that check the author's right at that newer version.
+    // The entry must therefore wait until that version has arrived.
     private Verdict CheckImport(Literal.Map payload, Position hashes, DagVersion at)
     {
         var caps = Capabilities();
@@ -255,7 +290,8 @@ public sealed class ObjectAuthority
     private bool MayAdvance(ICapabilities caps, string author, DagVersion at) =>
         (Rules.RefAdvanceCreators && caps.IsCreator(author)) || Rules.RefAdvance.Any(capability => caps.HasCapability(author, capability, at, at));
 
-    // The new version must include the version that applies at each predecessor. Each predecessor is checked separately.
+    // Refuses an entry that would go back to older permissions.
+    // The permissions version `advanced` must include the permissions version in effect at each of the entry's predecessors.
     private Reject? CheckMonotone(ICapabilities caps, DagVersion advanced, DagVersion at)
     {
         var points = new List<DagVersion>();
@@ -268,8 +304,8 @@ public sealed class ObjectAuthority
         return null;
     }
 
-    // Returns the earliest ref-advances at a version that import entries outside the stable version.
-    // Ref-advances only move forward, so all earlier ones stay within it.
+    // Returns the earliest entries in `at` that apply permissions which are not included in the permissions version `stable`.
+    // Applied permissions only move forward, so every entry before these uses only permissions within `stable`.
     private List<int> EarliestAdvancesBeyond(ICapabilities caps, DagVersion stable, DagVersion at)
     {
         var lowest = new List<int>();
@@ -287,7 +323,8 @@ public sealed class ObjectAuthority
         bool IsAbove(int advance) => !RefTips(caps, advance).All(tip => caps.Scope.Log.Includes(stable, tip));
     }
 
-    // Removes unknown fields. The TypeScript version accepts them in a ref-advance, but native types do not.
+    // Removes the unknown fields from an operation that applies permissions, so that the format check tolerates them.
+    // The TypeScript implementation accepts such fields. This library's own types do not, and skip this step.
     private static Literal.Map WithKnownFields(Literal.Map payload) =>
         Literal.Map.FromPairs([.. payload.Entries.ToArray().Where(e => RefAdvanceFields.Contains(e.Key))]);
 
@@ -295,9 +332,9 @@ public sealed class ObjectAuthority
     {
         author = payload.Text(SignedPayload.Author) ?? "";
         if (!KeyId.TryParse(author, out _)) return Invalid("the author is not a key id");
-        // Identities are never removed, so an unknown key may become known later, and the entry can wait.
-        // Waiting is useless if the operation needs a capability: only enrolled keys are granted one, and the version that applies is
-        // already available.
+        // If the author's key is unknown, it may still be enrolled later, so the entry can wait for it.
+        // But an operation that needs a capability is refused at once.
+        // The permissions that apply to it have already arrived, and they cannot grant anything to a key that they do not contain.
         if (!caps.TryGetKey(author, out var key))
             return canWait ? new Verdict.Waiting(Dependency.OnObject(caps.Scope.Id)) : Invalid($"author '{author}' is not an identity");
         Reject why = default;
@@ -321,15 +358,17 @@ public sealed class ObjectAuthority
     {
         null => caps,
         Verdict.Waiting(var on) => throw new MissingDependencyException(on),
-        // No operation is ever admitted with an invalid capabilityRef, but a caller can still read the create entry.
+        // `capabilityRef` does not name a capability object.
+        // Such an object accepts no operations, but this line can still be reached by reading the object in its initial state.
         _ => throw new InvalidOperationException("the object's capabilityRef is not a capability object"),
     };
 
     private DagVersion Resolve(ICapabilities caps, DagVersion at, DagVersion from) =>
         Resolve(caps, at, from, out var version) is { } missing ? throw new MissingDependencyException(missing) : version;
 
-    // Computes the version that applies: the union of the versions that the ref-advances name.
-    // If the rule set judges ref-advances, the union is reduced to its heads.
+    // Computes the permissions version that applies at `at`, and returns the missing dependency if that version has not arrived.
+    // It is the union of the versions applied in the history of `at`, and by entries of `from` that are concurrent with `at`.
+    // Some rule sets also require removing the entries that are ancestors of others from that union.
     private Dependency? Resolve(ICapabilities caps, DagVersion at, DagVersion from, out DagVersion version)
     {
         var tips = new HashSet<int>();
@@ -385,7 +424,7 @@ public sealed class ObjectAuthority
     /// <summary>The prefix of the tag key for an entry's author. The operation's name follows the prefix.</summary>
     internal const string AuthorKey = "by-";
 
-    /// <summary>Tag key of the hashes that a ref-advance names.</summary>
+    /// <summary>The key of the index tag on an entry that applies a permissions version. Each such tag holds one entry hash of that version.</summary>
     internal const string RefVersionKey = "ref-version";
 
     private static readonly PayloadFormat HoldsFormat = new(

@@ -16,7 +16,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     /// <inheritdoc/>
     public override string TypeId => Type.TypeId;
 
-    /// <summary>The object's type: the native type, or the TypeScript version's type.</summary>
+    /// <summary>The object's type: this library's own capability type, or the type that is compatible with the TypeScript implementation.</summary>
     public CapabilityType Type { get; } = type;
 
     /// <summary>The parsed create payload.</summary>
@@ -24,25 +24,31 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     internal CapabilityIndex Index { get; } = new(scope);
 
-    // A revoke applies to a version only if it is concurrent with all entries that the version names.
-    // A writer could escape the revoke by also naming an old entry from its history.
-    // The native type drops such entries, but the TypeScript version's type does not.
-    /// <summary>Returns a view of the capabilities at a version, as judged from a later version.</summary>
+    // A concurrent revoke applies to a version only if it is concurrent with every entry that the version lists.
+    // So a writer could escape a revoke by also listing an old ancestor, which precedes the revoke.
+    // This library's own type prevents that by dropping listed ancestors. The TypeScript-compatible type does not.
+    /// <summary>
+    /// Returns a view of the capabilities at the version <paramref name="at"/>.
+    /// Concurrent revokes and deletions in the later version <paramref name="from"/> are taken into account.
+    /// </summary>
     public CapabilityView View(DagVersion at, DagVersion from)
     {
-        // Verdicts on slots are computed for the version that is judged from, so that version must include the queried version.
+        // Under the newer TypeScript rules, only the grants and revokes in `from` are evaluated. So extend `from` to include `at` if it does not already.
         if (Scope.Rules.HasCapabilitySlots && !Scope.Log.Includes(from, at)) from = Scope.Log.VersionOf([.. from.Tips, .. at.Tips]);
         return new(this, JudgeFrom(from), Type.IsOurs ? Scope.Log.MinimalCover(at) : at);
     }
 
-    /// <summary>Returns a view of the capabilities at a version, as judged from that same version.</summary>
+    /// <summary>Returns a view of the capabilities at a version. Entries outside that version are not considered.</summary>
     public CapabilityView View(DagVersion at) => View(at, at);
 
     bool ICapabilities.HasCapability(string keyId, string capability, DagVersion at, DagVersion from) => View(at, from).HasCapability(keyId, capability);
 
     DagVersion ICapabilities.BoundOf(DagVersion start, DagVersion end) => BoundOf(start, end);
 
-    /// <summary>Returns a version at and below which all holders are the same, as judged from either of two versions.</summary>
+    /// <summary>
+    /// Returns a version up to which <paramref name="start"/> and <paramref name="end"/> agree on who holds each capability.
+    /// After that version, a revoke that only one of the two contains may change the answers.
+    /// </summary>
     internal DagVersion BoundOf(DagVersion start, DagVersion end) => JudgeFrom(end).BoundOf(start);
 
     /// <summary>Returns true if the key id belongs to a creator.</summary>
@@ -55,7 +61,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         if (Create.Creators.TryGetValue(keyId, out key) || _keys.TryGetValue(keyId, out key)) return true;
         if (!Index.TryGetIdentity(keyId, out int entry)) return false;
         string text = Scope.TagsOf(entry, CapabilityTags.PublicKey).First().Value;
-        // This cannot fail, because the key was validated when its entry was admitted.
+        // Decoding cannot fail here, because the key was validated before its entry was added to the log.
         if (!PublicKey.TryDecodeBase64(text, out key, out _)) return false;
         if (_keys.Count >= CachedKeysMax) _keys.Clear();
         _keys.Add(keyId, key);
@@ -67,7 +73,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         ? BoundSignature.Sign(operation, author, Scope, TypeId, Scope.Log.PositionOf(at))
         : TypeScriptSignature.Sign(operation, author, Scope, Scope.Log.PositionOf(at));
 
-    // Checks in the order of docs/protocol/capabilities.md#payloads: format, key binding, signature, then existence and rights. Every verdict is permanent.
+    // Validates an operation in the order of docs/protocol/capabilities.md#payloads: its format, that an added key matches its id, the
+    // signature, that the named capability exists, and the author's rights. The result is always valid or refused, never a request to wait.
     /// <inheritdoc/>
     public override Verdict Check(Literal payload, DagVersion at)
     {
@@ -79,7 +86,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
             return Invalid("the key is none, or does not have the key id");
         string author = map.Text(SignedPayload.Author)!;
         if (!KeyId.TryParse(author, out _)) return Invalid("the author is not a key id");
-        // Only enrolled identities get grants, and the entry's whole history is available. So an unknown author holds no capability, whatever arrives later.
+        // Refuse an unknown author at once instead of waiting.
+        // An author needs a capability, which requires enrollment in the entry's history, and that whole history has already arrived.
         if (!TryGetKey(author, out var key)) return Invalid($"author '{author}' is not an identity");
         Reject why = default;
         bool good = Type.IsOurs
@@ -101,7 +109,9 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     }
 
     /// <summary>
-    /// Returns the entries that determine an identity's rights at a version: the latest entries about each capability that it was ever granted or lost.
+    /// Returns the entries that determine an identity's rights at a version.
+    /// For each capability ever granted to or revoked from the identity, these are the latest grants and revokes, and the latest creations
+    /// and deletions.
     /// </summary>
     internal IEnumerable<int> RightsOf(string keyId, DagVersion at) => IsCreator(keyId) ? []
         : Scope.TagsWithKey(CapabilityTags.Creates).Select(tag => tag.Value).Distinct().Where(cap => Index.GranteesOf(cap).Contains(keyId))
@@ -110,7 +120,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     private IReadOnlyList<int> Latest(DagVersion at, string key, string value) => Scope.Log.Cover(at, TagFilter.Of(Scope.Tag(key, value)));
 
     /// <summary>
-    /// Builds an operation without effect, which enrolls an identity that is already known. Returns null if the author may not enroll identities.
+    /// Builds a filler operation that changes nothing: it enrolls an identity that is already known. Returns null if the author may not enroll identities.
     /// </summary>
     internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author)
     {
@@ -123,8 +133,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     internal override Literal.Map SignAgainAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
 
     /// <summary>
-    /// Detects the rule set from a creator's signature on an operation.
-    /// Only creators count, because they control the object and nobody else can sign for them.
+    /// Detects from an operation's signature format which revision of the TypeScript implementation's rules this object follows.
+    /// Returns null unless a creator signed it, so that outsiders cannot influence the choice.
     /// </summary>
     internal override RuleSet? RulesRevealedBy(Literal.Map payload, Position prevEntryHashes)
     {
@@ -153,7 +163,10 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         return CheckAllowed(map, at) is Verdict.Refused(var why) ? why : null;
     }
 
-    /// <summary>Checks existence, rights and origins for an operation whose format and signature are valid.</summary>
+    /// <summary>
+    /// Checks that the author may perform an operation, and that the capabilities, identities and creating entries that it refers to exist.
+    /// Its format and signature must already be validated.
+    /// </summary>
     internal Verdict CheckAllowed(Literal.Map map, DagVersion at)
     {
         var view = View(at);
@@ -180,7 +193,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
                 return Manages(view, author, cap) ? CheckOrigins(map, cap, view) : Invalid($"author '{author}' may not manage '{cap}'");
             default:
                 if (!view.Exists(cap)) return Invalid($"capability '{cap}' does not exist");
-                // Require a key id, because otherwise the pair's tag is ambiguous: "a" + ":" + "b:key" equals "a:b" + ":" + "key".
+                // The grantee must be a key id. Revokes are indexed by the text "capability:grantee", which would otherwise be ambiguous:
+                // revoking "a" from "b:key" would look like revoking "a:b" from "key".
                 if (Type.IsOurs && !KeyId.TryParse(map.Text("grantee")!, out _)) return Invalid("the grantee is not a key id");
                 return Manages(view, author, cap) ? CheckOrigins(map, cap, view) : Invalid($"author '{author}' may not manage '{cap}'");
         }
@@ -204,7 +218,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         {
             bool holds = View(at, from).HasCapability(keyId, capability);
             return (holds, holds);
-        // Even a grant can falsify the condition, because it can push the query over its limits.
+        // Any operation except an enrollment may make the condition false, unless it is about a creator.
+        // Even a grant may, because a capability query answers no once the delegations become too deep or have too many cycles.
         }, operation => !IsCreator(keyId) && operation.Text("action") != "add-identity");
     }
 
@@ -257,7 +272,8 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
 
     internal static string PairOf(string grantee, string capName) => $"{capName}:{grantee}";
 
-    // Caches the evaluators of the last few versions, because a protected object checks many entries from the same version.
+    // Returns the evaluator that takes into account the entries of `from`.
+    // The last few evaluators are cached, because a protected object checks many of its entries against the same version.
     internal ICapabilityJudge JudgeFrom(DagVersion from)
     {
         for (int i = 0; i < _judges.Count; i++)

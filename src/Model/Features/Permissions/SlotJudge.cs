@@ -1,7 +1,8 @@
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>
-/// Decides which identity holds which capability if capabilities are slots that are on or off, as in the TypeScript version since autumn 2026.
+/// Decides which identity holds which capability, by the rules of the TypeScript implementation since autumn 2026.
+/// Under those rules each capability and each grant is a slot: a switch that its latest operations turn on or off.
 /// </summary>
 /// <remarks>Source: docs/protocol/capabilities.md#capabilities-as-slots.</remarks>
 internal sealed class SlotJudge : ICapabilityJudge
@@ -32,7 +33,8 @@ internal sealed class SlotJudge : ICapabilityJudge
         bool Find() => RuleOf(cap, at).Origins.Count > 0 && HasGrant(ReplicatedCapabilities.PairOf(keyId, cap), at);
     }
 
-    // Returns true if the latest live operations on the pair are all grants, and no live revoke is concurrent with the version.
+    // Returns true if the identity and capability named by `pair` are granted at a version.
+    // Among the operations that take effect, the latest must all be grants, and no revoke may be concurrent with the version.
     private bool HasGrant(string pair, DagVersion at)
     {
         var operations = TagFilter.Of(_caps.Scope.Tag(CapabilityTags.Grants, pair));
@@ -56,13 +58,14 @@ internal sealed class SlotJudge : ICapabilityJudge
     /// <inheritdoc/>
     public DagVersion BoundOf(DagVersion before) => SlotRevisions.BoundOf(_caps, (SlotJudge)_caps.JudgeFrom(before), this);
 
-    /// <summary>Returns true if the grant or revoke with the given entry number counts.</summary>
+    /// <summary>Returns true if the grant or revoke with the given entry number takes effect, because its author had the right to write it.</summary>
     public bool IsLive(int entry) => _verdicts.IsLive(entry);
 
     /// <summary>
-    /// Returns a capability's definition at a version. It is off if a deletion is among its latest operations, or is concurrent with the version.
+    /// Returns a capability's definition at a version.
+    /// The definition is empty if one of the capability's latest operations is a deletion, or if a deletion is concurrent with the version.
     /// </summary>
-    /// <remarks>Only creators create and delete capabilities, so these operations need no verdict.</remarks>
+    /// <remarks>The authors' rights need no check here, because only creators create and delete capabilities, and creators never lose their rights.</remarks>
     public static CapabilityRule RuleOf(ReplicatedCapabilities caps, string cap, DagVersion at, DagVersion from)
     {
         var log = caps.Scope.Log;
@@ -71,7 +74,8 @@ internal sealed class SlotJudge : ICapabilityJudge
         var created = caps.Scope.Tag(CapabilityTags.Creates, cap);
         if (latest.Count == 0 || latest.Any(entry => !log.TagsOf(entry).Contains(created))) return Off;
         if (caps.Scope.ConcurrentCover(from, at, named.With(caps.Scope.Tag(CapabilityTags.Barrier, "t")), caps.Scope.IsLive).Count > 0) return Off;
-        // The creations are in ordinal hash order, and the one with the greatest hash sets the managers.
+        // If several concurrent entries created the capability, the one with the greatest hash determines its managers.
+        // `latest` is sorted by hash, so that entry is last.
         return new([.. latest.Select(log.HashOf)], CapabilityRule.ManagersOf(caps, cap, latest[^1]));
     }
 

@@ -14,16 +14,19 @@ internal sealed class SlotOperation(SlotPair pair, DagVersion at, bool isRevoke)
 
     public bool IsRevoke { get; } = isRevoke;
 
-    /// <summary>One query for each managing capability, asking whether the author holds it. The operation is live if any answer is yes.</summary>
+    /// <summary>
+    /// One query for each capability that would allow this grant or revoke, asking whether the author holds that capability.
+    /// The operation takes effect if any answer is yes.
+    /// </summary>
     public List<SlotQuery> Queries { get; } = [];
 
-    /// <summary>The verdict, or null while the operation is undecided.</summary>
+    /// <summary>True if the operation takes effect, false if it is ignored, and null while that is undecided.</summary>
     public bool? IsLive { get; set; }
 
     /// <summary>True while the operation is in the queue for evaluation.</summary>
     public bool IsQueued { get; set; }
 
-    /// <summary>The operation's index in the group that is being split into components, or -1 outside that group.</summary>
+    /// <summary>The operation's index in the list that is being searched for dependency cycles, or -1 if it is not in that list.</summary>
     public int GroupIndex { get; set; } = -1;
 }
 
@@ -37,15 +40,15 @@ internal sealed class SlotPair(string name)
 
     public List<SlotOperation> Revokes { get; } = [];
 
-    /// <summary>The operations of this kind that are live, in the order in which they were decided.</summary>
+    /// <summary>The grants (or, in <c>LiveRevokes</c>, the revokes) that were found to take effect, in the order in which they were decided.</summary>
     public List<SlotOperation> LiveGrants { get; } = [];
 
     /// <inheritdoc cref="LiveGrants"/>
     public List<SlotOperation> LiveRevokes { get; } = [];
 
-    /// <summary>The number of void grants.</summary>
+    /// <summary>The number of this pair's grants that were found to have no effect.</summary>
     public int VoidGrants { get; set; }
 
-    /// <summary>The undecided operations whose verdicts depend on this pair.</summary>
+    /// <summary>The undecided grants and revokes that take effect if their author, this pair's identity, holds this pair's capability.</summary>
     public List<SlotOperation> Dependents { get; } = [];
 }

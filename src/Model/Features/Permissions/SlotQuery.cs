@@ -1,24 +1,30 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>An incremental query of whether an identity holds a capability at a version, while some grants and revokes are still undecided.</summary>
+/// <summary>Asks whether an identity holds a capability at a version, while it is still undecided which grants and revokes take effect.</summary>
 /// <remarks>
-/// Verdicts never change, so each evaluation resumes where the previous one stopped. Otherwise managers could write a few hundred operations
-/// that are decided one by one, where each verdict makes hundreds of operations scan hundreds of others again.
+/// The query is evaluated again after each decision. Decisions never change, so each evaluation resumes where the previous one stopped.
+/// Starting over would take cubic time: each of N decisions could make N queries scan N operations again.
 /// </remarks>
 /// <param name="scope">The scope of the capability object.</param>
 /// <param name="pair">The identity and the capability.</param>
 /// <param name="at">The version.</param>
-/// <param name="judged">The operation whose verdict depends on the answer, or null. The query ignores that operation.</param>
+/// <param name="judged">The operation whose validity depends on the answer, or null. The query ignores that operation.</param>
 internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at, SlotOperation? judged)
 {
     private readonly DagLog _log = scope.Log;
     private bool? _answer, _isGranted;
-    // Cursors into the live revokes and all revokes. Earlier revokes are not concurrent with the version, or are already decided.
+    // The positions in `Pair.LiveRevokes` and `Pair.Revokes` at which the search for a concurrent revoke resumes.
+    // The revokes before them are not concurrent with the queried version, or are already decided.
     private int _liveRevokeCursor, _concurrentRevokeCursor;
-    private int _liveGrantCursor, _possibleGrantCursor;     // Cursors into the live grants and all grants. Earlier grants are outside the version, or void.
-    // Cursors: earlier live grants are merged into the clock, and earlier revokes precede such a grant, are void, or are outside the version.
+    // The positions in `Pair.LiveGrants` and `Pair.Grants` at which the search for a grant resumes.
+    // The grants before them are outside the queried version, or have no effect.
+    private int _liveGrantCursor, _possibleGrantCursor;
+    // `_mergedGrantCursor` is the number of `Pair.LiveGrants` already processed into `_grantHistory`.
+    // `_coveredRevokeCursor` is the number of leading `Pair.Revokes` known not to matter: each is overridden by a later grant, has no
+    // effect, or is outside the queried version.
     private int _mergedGrantCursor, _coveredRevokeCursor;
-    private HistoryClock _grantHistory = HistoryClock.Empty;   // The live grants in the version that are merged so far, with their histories.
+    // The combined history of the effective grants that were processed so far. A revoke within this history is overridden by a later grant.
+    private HistoryClock _grantHistory = HistoryClock.Empty;
     private (int VoidGrants, int LiveRevokes) _lastCheckedCounts = (-1, -1);
 
     public SlotPair Pair { get; } = pair;
@@ -35,7 +41,8 @@ internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at,
             if (IsUndecidedAndConcurrent(Pair.Revokes[i])) yield return Pair.Revokes[i];
         }
         if (IsGranted() is not null) yield break;
-        // An operation in the history of a live operation is superseded, so it does not matter.
+        // Collect the history of the grants and revokes that are known to take effect.
+        // An undecided operation in that history is overridden by a later one, so the answer does not depend on it.
         var superseded = HistoryClock.Empty;
         foreach (var live in Pair.LiveGrants.Concat(Pair.LiveRevokes).Where(IsInVersion)) superseded = _log.UnionClock(superseded, live.Entry);
         foreach (var undecided in Pair.Grants.Concat(Pair.Revokes))
@@ -63,7 +70,8 @@ internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at,
         return _concurrentRevokeCursor < Pair.Revokes.Count ? null : false;
     }
 
-    // Returns true if there is a live grant and a live grant follows each revoke. Returns null while that is undecided.
+    // Returns true if the version has a grant that takes effect, and every revoke that may take effect is followed by such a grant.
+    // Returns null while the answer depends on undecided operations.
     private bool? IsGranted()
     {
         if (_isGranted is not null) return _isGranted;
@@ -77,7 +85,8 @@ internal sealed class SlotQuery(ObjectScope scope, SlotPair pair, DagVersion at,
         return null;
     }
 
-    // Returns true if a live revoke has no later grant that may still be live. The answer changes only when one of the two counts below changes.
+    // Returns true if a revoke takes effect and no later grant can still override it.
+    // The search is skipped unless another grant was found ineffective or another revoke effective, because nothing else can make the answer true.
     private bool IsRevokedPermanently()
     {
         if (_lastCheckedCounts == (Pair.VoidGrants, Pair.LiveRevokes.Count)) return false;

@@ -1,14 +1,15 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Finds the old grants and revokes that count when judged from one version, but not from another.</summary>
+/// <summary>Finds the grants and revokes that two versions both contain, but that take effect in only one of them.</summary>
 /// <remarks>
-/// A revoke or deletion that only one version has can void concurrent operations, even far below the point where the versions fork.
-/// That also voids the operations that depended on them.
+/// A revoke or deletion that only one version has can cancel operations that are concurrent with it, however old they are.
+/// Cancelling a grant also cancels the operations that its grantee wrote with that right.
 /// </remarks>
 internal static class SlotRevisions
 {
     /// <summary>
-    /// Returns the pairs whose operations may be judged differently from the two versions. These can be all pairs that an author ever changed.
+    /// Returns the pairs of identity and capability whose grants and revokes may take effect in only one of the two versions.
+    /// If an author's right is in doubt, every pair that the author changed with that right is included.
     /// </summary>
     public static IReadOnlyCollection<string> PairsBetween(ReplicatedCapabilities caps, DagVersion start, DagVersion end)
     {
@@ -18,7 +19,8 @@ internal static class SlotRevisions
         var pending = new Stack<string>();
         foreach (int entry in log.EntriesBetween(common, all, TagFilter.Of(caps.Scope.Tag(CapabilityTags.Barrier, "t"))))
         {
-            // Most revokes and deletions come after all common entries, so they cannot void any of them.
+            // Skip a revoke or deletion that comes after all entries which both versions share, as most do.
+            // It can cancel only concurrent entries, so it affects none of the shared ones.
             if (log.Includes(log.VersionOf(entry), common)) continue;
             foreach (var tag in caps.Scope.TagsOf(entry, CapabilityTags.Grants)) Add(tag.Value);
             foreach (var tag in caps.Scope.TagsOf(entry, CapabilityTags.Caps))
@@ -28,7 +30,9 @@ internal static class SlotRevisions
         }
         while (pending.TryPop(out string? pair))
         {
-            if (pair.Length <= ContentHash.TextLength) continue;   // A grantee that is not a key id cannot have written any entry.
+            // The next lines look for entries that this pair's grantee wrote.
+            // Skip a pair that is too short to contain a key id, because such a grantee cannot be an author.
+            if (pair.Length <= ContentHash.TextLength) continue;
             string author = pair[^ContentHash.TextLength..], held = pair[..^(ContentHash.TextLength + 1)];
             foreach (int entry in log.EntriesBetween(DagVersion.Empty, common, TagFilter.Of(caps.Scope.Tag(CapabilityTags.Author, author))))
             {
@@ -47,7 +51,8 @@ internal static class SlotRevisions
     }
 
     /// <summary>
-    /// Returns a version at and below which both evaluators agree. It is below the fork, and below each operation that only one of them considers live.
+    /// Returns a version up to which both evaluators give the same answers.
+    /// It lies before the point where their versions diverge, and before every grant or revoke that takes effect for only one of them.
     /// </summary>
     public static DagVersion BoundOf(ReplicatedCapabilities caps, SlotJudge start, SlotJudge end)
     {

@@ -1,18 +1,20 @@
 namespace Hhs.Model.Types.Capabilities;
 
-/// <summary>Decides which grants and revokes are live, as judged from one version. A live operation counts, and a void operation is skipped.</summary>
+/// <summary>Decides which grants and revokes take effect (are live) and which are ignored (are void), given all entries of one version.</summary>
 /// <remarks>
-/// <para>An operation is live if its author holds a managing capability at the operation's version, which other operations decide.
-/// So the rules are a logic program with negation, and the verdicts are its well-founded model (Van Gelder, Ross and Schlipf, 1991).
-/// The grants that support an operation are in its history, so no operation supports itself. Therefore the least fixed point of the rules
-/// in Kleene's three-valued logic is the same model.</para>
-/// <para>Operations that remain undecided contest each other, as when two managers revoke each other.
-/// Each strongly connected group of them that depends on no other group is void, which may decide further operations.</para>
-/// <para>Only the dependencies of a queried operation are evaluated, and each verdict is computed once. Only managers can make that slow,
-/// at worst quadratic in the number of their concurrent operations. Source: docs/protocol/capabilities.md#live-and-void.</para>
+/// <para>An operation is live if its author holds a managing capability at the operation's version, and that depends on which other
+/// operations are live. The class starts with all operations undecided, and repeatedly decides those whose answer no undecided operation
+/// can change. Formally, this is the least fixed point in Kleene's three-valued logic.
+/// It equals the well-founded model of the rules (Van Gelder, Ross and Schlipf, 1991), because an operation relies only on grants in its
+/// history and so never supports itself.</para>
+/// <para>Operations that remain undecided depend on each other in a cycle, as when two managers revoke each other.
+/// Each strongly connected group of them that depends on no other group is made void, which may decide further operations.</para>
+/// <para>Only the dependencies of a queried operation are evaluated, each once.
+/// Only managers can make that slow, at worst quadratic in the number of their concurrent operations.
+/// Source: docs/protocol/capabilities.md#live-and-void.</para>
 /// </remarks>
 /// <param name="caps">The capability object.</param>
-/// <param name="from">The version from which operations are judged.</param>
+/// <param name="from">The version whose entries are taken into account.</param>
 /// <param name="exists">Returns true if a capability exists at a version.</param>
 internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from, Func<string, DagVersion, bool> exists)
 {
@@ -21,7 +23,7 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
     private readonly Queue<SlotOperation> _queue = [];
     private readonly Dictionary<int, bool> _verdicts = [];
 
-    /// <summary>Returns true if the grant or revoke with the given entry number is live.</summary>
+    /// <summary>Returns true if the grant or revoke with the given entry number takes effect, because its author had the right to write it.</summary>
     public bool IsLive(int entry)
     {
         if (_verdicts.TryGetValue(entry, out bool isLive)) return isLive;
@@ -29,12 +31,13 @@ internal sealed class SlotVerdicts(ReplicatedCapabilities caps, DagVersion from,
         var (_, author, cap, _) = caps.Index.OperationOf(entry);
         isLive = caps.Scope.IsLive?.Invoke(entry) != false
             && (caps.IsCreator(author) || RequiredPairs(author, cap, at).Any(pair => new SlotQuery(caps.Scope, DecidePair(pair), at, null).Answer() == true));
-        // If the operation is part of a dependency cycle, the call above has already stored its verdict.
+        // If the operation is part of a dependency cycle, `DecidePair` has already stored a result for it. That result takes precedence over `isLive`.
         return _verdicts.TryGetValue(entry, out bool known) ? known : _verdicts[entry] = isLive;
     }
 
-    // Returns the pairs of which one must hold for an operation to be live.
-    // The managing capabilities are read as the operation's version knew them. Whether the author holds one is judged from the later version.
+    // Returns the author paired with each capability that manages `cap`.
+    // The author must hold one of these for a grant or revoke of `cap` to take effect.
+    // The list of managing capabilities is read at `at` alone, whereas the check of who holds them also considers concurrent revokes.
     private IEnumerable<string> RequiredPairs(string author, string cap, DagVersion at) => SlotJudge.RuleOf(caps, cap, at, at).Managers
         .Where(manager => manager != CapabilityType.CreatorManager && exists(manager, at)).Select(manager => ReplicatedCapabilities.PairOf(author, manager));
 

@@ -11,8 +11,10 @@ internal static class StrongComponents
     public static List<List<int>> Of(int count, Func<int, IEnumerable<int>> edges)
     {
         var components = new List<List<int>>();
-        int[] visited = new int[count], lowest = new int[count];   // Both arrays hold visit numbers, which start at 1.
-        bool[] isOnStack = new bool[count];                           // True while the node's component is incomplete.
+        // For each node, `visited` holds its number in the order of discovery (from 1, or 0 if not yet found).
+        // `lowest` holds the lowest such number that it can reach on the stack.
+        int[] visited = new int[count], lowest = new int[count];
+        bool[] isOnStack = new bool[count];                           // True for each visited node that is not yet assigned to a finished component.
         var path = new Stack<(int Node, IEnumerator<int> Links)>();
         var stack = new Stack<int>();
         int visits = 0;

@@ -2,9 +2,12 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Explains why an entry of a space is not live: which entries won against it, and which rolled-back entries it relied on.</summary>
+/// <summary>
+/// Explains why an entry, such as a transaction, was rolled back: which conflicting entries won against it, and which rolled-back entries it relied on.
+/// </summary>
 /// <remarks>
-/// <see cref="Explanation.Winners"/> and <see cref="Explanation.Lost"/> define which entries are listed. No verdict depends on these lists.
+/// <see cref="Explanation.Winners"/> and <see cref="Explanation.Lost"/> define which entries are listed.
+/// The lists are only informative, and never affect what is rolled back.
 /// </remarks>
 internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, SpaceEntryReader reader, SpaceAuthority? authority)
 {
@@ -44,7 +47,8 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
         return explanation with { Winners = InOrder(winners.Concat(barriers)), Lost = InOrder(LostAncestors(node, Touching(members))) };
     }
 
-    // Returns the entries on the members that are concurrent with the given entry, or that are in its history but were not live there.
+    // Returns the entries that change the given objects (`members`) and whose effect the author of `node` did not see.
+    // Such an entry is either concurrent with `node`, or is in its history but was rolled back at that time.
     private IEnumerable<int> Rivals(Settled<SpaceState> node, MemberDefinition[] members)
     {
         var own = _log.VersionOf(node.Entry);

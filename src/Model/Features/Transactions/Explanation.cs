@@ -12,24 +12,30 @@ namespace Hhs.Model.Types.Space;
 /// <param name="IsFinal">True if the verdict can no longer change.</param>
 public sealed record Explanation(ContentHash Entry, string Action, string Author, SettledVerdict Verdict, bool IsFinal)
 {
-    /// <summary>The entry's conditions, exactly as written. For a resolve, these are the conditions of its transaction.</summary>
+    /// <summary>
+    /// The entry's conditions, exactly as written. If the entry retries or dismisses a transaction, these are that transaction's conditions.
+    /// </summary>
     public IReadOnlyList<Literal> Require { get; init; } = [];
 
     /// <summary>The operations that the entry applies, or would have applied.</summary>
     [JsonConverter(typeof(MemberOperationsConverter))]
     public IReadOnlyList<(MemberDefinition Member, Literal.Map Payload)> Operations { get; init; } = [];
 
-    /// <summary>The transaction that the entry resolves, or null if the entry is not a resolve.</summary>
+    /// <summary>The transaction that this entry retries or dismisses, or null for any other kind of entry.</summary>
     public ContentHash? Transaction { get; init; }
 
-    /// <summary>The entries that won against this entry.</summary>
+    /// <summary>The conflicting entries that may have caused this entry to be rolled back.</summary>
     /// <remarks>
-    /// These are earlier live entries that can falsify its condition, and that are concurrent with it or were not live in its own history.
+    /// An entry is listed if it is applied earlier in the order, can make the failed condition false, and its effect was not visible to
+    /// this entry's author. That is, it is concurrent with this entry, or was rolled back when this entry was written.
     /// Concurrent entries that take away a needed capability are listed too.
     /// </remarks>
     public Named Winners { get; init; } = Named.None;
 
-    /// <summary>The entries in this entry's history that are not live, and that create or change a member on which this entry failed.</summary>
+    /// <summary>
+    /// The rolled-back entries that this entry may have relied on.
+    /// They are in its history, and they create or change an object on which its condition or operation failed.
+    /// </summary>
     public Named Lost { get; init; } = Named.None;
 }
 

@@ -17,7 +17,7 @@ namespace Hhs.Model.Json.Converters;
         (MemberDefinitionConverter.Read(names.Get<Literal.Map>(map, "Member"), names), names.Get<Literal.Map>(map, "Payload"));
 }
 
-/// <summary>The JSON converter for a member's definition. The member's type is written as its type id.</summary>
+/// <summary>The JSON converter for the definition of a member, which is an object inside a space. The member's type is written as its type id.</summary>
 [EditorBrowsable(Never)] public sealed class MemberDefinitionConverter : FormConverter<MemberDefinition>
 {
     /// <inheritdoc/>

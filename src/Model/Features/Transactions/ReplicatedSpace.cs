@@ -35,7 +35,10 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// <summary>The capability object, whose entries are in the space's own log. Null if the space has no permissions.</summary>
     public ReplicatedCapabilities? Capabilities => _authority?.Capabilities;
 
-    /// <summary>Puts the entries of a version into their settled order, and returns their verdicts and the members' states.</summary>
+    /// <summary>
+    /// Puts the entries of a version into the total order that all replicas agree on, and applies them.
+    /// The result tells which entries were rolled back, and holds the state of each object in the space.
+    /// </summary>
     public Settlement Settle(DagVersion at)
     {
         _rules.CatchUp();
@@ -43,13 +46,14 @@ public sealed class ReplicatedSpace : ReplicatedObject
         return new(this, _reader, _authority, at, last, last is null ? SpaceState.Empty : _settler.StateOf(last));
     }
 
-    /// <summary>Returns the latest seals if they are concurrent with each other. A seal is an entry that makes its history final.</summary>
+    /// <summary>Returns the latest seals if they are concurrent with each other. A seal is an entry that makes all entries in its history final.</summary>
     /// <remarks>
-    /// Concurrent seals mean that the seal authority contradicts itself, and entries that only they cover are not final.
+    /// Only one identity may write seals, and concurrent seals mean that it has contradicted itself.
+    /// Entries that precede only such seals are not final.
     /// The list is in ascending order, and has at most <see cref="Limits.WinnersMax"/> items.
-    /// It is normally empty, and becomes empty again once a seal follows them all.
-    /// One key on one machine never writes concurrent seals, because each seal is based on all its earlier entries.
-    /// So either the identity is also in use elsewhere, or its store has lost earlier seals. Source: docs/protocol/spaces.md.
+    /// It is normally empty, and becomes empty again once a new seal follows them all.
+    /// One machine never writes concurrent seals, because it bases each seal on all entries that it has.
+    /// So either the identity is also in use on another machine, or its store has lost earlier seals. Source: docs/protocol/spaces.md.
     /// </remarks>
     public IReadOnlyList<ContentHash> ContradictingSeals(DagVersion at)
     {
@@ -87,7 +91,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
     }
 
     /// <summary>
-    /// Builds an operation without effect: it enrolls a known identity again, or adds 1 to a counter and subtracts it. Returns null if neither is possible.
+    /// Builds a filler operation that changes nothing. It enrolls a known identity again, or adds 1 to a counter and subtracts 1 again.
+    /// Returns null if neither is possible.
     /// </summary>
     internal override Literal.Map? PreparatoryOperation(Literal.Map payload, DagVersion at, SecretKey author)
     {
@@ -101,7 +106,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
     internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) =>
         SpaceEntryReader.KeyOf(payload, out _) is { } key ? new(payload, key, new(Scope, TypeId, prevEntryHashes)) : null;
 
-    // An entry must be live when judged with only its own history. That proves that its conditions held where it was written.
+    // Refuses an entry that could not be applied directly after its own history.
+    // So an accepted transaction's conditions held when it was written, and only concurrent entries can cause its rollback.
     private Reject? CheckInHistory(SpaceEntry entry, DagVersion at)
     {
         if (entry is SpaceEntry.Seal && entry.Author != Create.SealAuthority) return Invalid("only the seal authority may seal");
@@ -126,7 +132,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
     }
 
     /// <summary>
-    /// Returns the reason why a new entry would not be live on top of a version. Returns null if it would be live, or is not a valid entry there.
+    /// Predicts whether a new entry could be applied on top of a version. Returns the reason why it could not.
+    /// Returns null if it could, and also if the payload is not a valid entry at that version.
     /// </summary>
     /// <param name="payload">The entry's signed payload.</param>
     /// <param name="at">The version that the entry would be based on.</param>
@@ -181,9 +188,9 @@ public sealed class ReplicatedSpace : ReplicatedObject
 
     private static readonly TagFilter Seals = TagFilter.Of(SealTag);
 
-    /// <summary>Tag key of the members that an entry operates on.</summary>
+    /// <summary>The key of the index tag that names each object in the space that an entry operates on.</summary>
     internal const string MemberKey = "on";
 
-    /// <summary>The key of the tag that names the transaction that an entry dismisses.</summary>
+    /// <summary>The key of the index tag on an entry that dismisses (gives up) a rolled-back transaction. Its value is the transaction's hash.</summary>
     internal const string DismissesKey = "dismisses";
 }

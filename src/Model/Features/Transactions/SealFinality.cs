@@ -2,8 +2,11 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The final part of a settled order, as determined by its seals.</summary>
-/// <param name="FinalVersion">The combined history of the seals that are not concurrent with any other seal.</param>
+/// <summary>
+/// Tells which entries of a space are final, so that their outcome can no longer change.
+/// A seal is an entry that makes its history final, unless another seal is concurrent with it.
+/// </summary>
+/// <param name="FinalVersion">The final entries: the combined history of the seals that are not concurrent with any other seal.</param>
 /// <param name="Equivocations">The first pairs of concurrent seals.</param>
 /// <param name="EquivocationCount">The total number of pairs of concurrent seals.</param>
 internal sealed record SealFinality(DagVersion FinalVersion, IReadOnlyList<(ContentHash One, ContentHash Other)> Equivocations, int EquivocationCount)
@@ -17,9 +20,10 @@ internal sealed record SealFinality(DagVersion FinalVersion, IReadOnlyList<(Cont
         for (int i = 1; i < seals.Count && isChain; i++) isChain = log.Precedes(seals[i - 1], seals[i]);
         if (isChain) return new(seals.Count == 0 ? DagVersion.Empty : log.VersionOf(seals[^1]), [], 0);
 
-        // Find the contradicting seals first, because they are few and many seals may follow them.
-        // A seal that is concurrent with any earlier seal is concurrent with one of the latest earlier seals.
-        // The same holds in the reverse direction.
+        // Find the seals (entries that make their history final) that are concurrent with another seal.
+        // They are few, so comparing only them in pairs below is much cheaper than comparing all seals.
+        // A forward pass finds each seal that is concurrent with an earlier one, by comparing it with only the latest earlier seals.
+        // A backward pass finds those concurrent with a later one.
         int[] unsound = [.. ConcurrentWithEarlier(seals, log.Precedes)
             .Union(ConcurrentWithEarlier(Enumerable.Reverse(seals), (one, other) => log.Precedes(other, one))).Order()];
         var first = new SortedSet<(ContentHash One, ContentHash Other)>();

@@ -3,7 +3,10 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The result of settling one version of a space: the order of its entries, the verdict on each entry, and the members' states.</summary>
+/// <summary>
+/// The result of ordering and applying all entries of one version of a space (a group of objects with transactions).
+/// It holds the order, each entry's outcome, and each object's state.
+/// </summary>
 /// <remarks>
 /// Not thread-safe: only the code that runs the space may use it. The values that it returns are immutable. Source: docs/protocol/spaces.md.
 /// </remarks>
@@ -31,39 +34,49 @@ public sealed class Settlement
         _explainer = new(space, this, reader, authority);
     }
 
-    /// <summary>The version that was settled.</summary>
+    /// <summary>The version whose entries were ordered and applied.</summary>
     public DagVersion Version { get; }
 
-    /// <summary>The hashes of the entries, in the settled order.</summary>
+    /// <summary>The hashes of the entries, in the total order that all replicas agree on.</summary>
     public IReadOnlyList<ContentHash> Order => [.. Nodes().Reverse().Select(node => _space.Scope.Log.HashOf(node.Entry))];
 
-    /// <summary>The members that exist at this version, in the settled order.</summary>
+    /// <summary>The objects that the space contains at this version, in the agreed order of the entries that added them.</summary>
     public IReadOnlyList<MemberDefinition> Members =>
         [.. _state.Places.OrderBy(member => member.Value).Select(member => ((SpaceEntry.Member)_reader.EntryAt(member.Key)).Definition)];
 
-    /// <summary>The pairs of concurrent seals in ascending order, at most <see cref="Limits.WinnersMax"/>.</summary>
-    /// <remarks>Both seals of a pair are signed, so the pair proves that the seal authority contradicts itself.</remarks>
+    /// <summary>
+    /// The pairs of concurrent seals (entries that make their history final), in ascending order. At most <see cref="Limits.WinnersMax"/> pairs are listed.
+    /// </summary>
+    /// <remarks>
+    /// Only one identity may write seals, and each must follow the previous one.
+    /// Both seals of a pair are signed, so the pair proves that this identity broke the rule.
+    /// </remarks>
     public IReadOnlyList<(ContentHash One, ContentHash Other)> Equivocations => _finality.Value.Equivocations;
 
-    /// <summary>The total number of pairs of concurrent seals.</summary>
+    /// <summary>
+    /// The total number of pairs of concurrent seals (entries that make their history final). It is zero unless their signer has contradicted itself.
+    /// </summary>
     public int EquivocationCount => _finality.Value.EquivocationCount;
 
     /// <summary>Returns the verdict on an entry, or null if the entry is not in this version.</summary>
     public SettledVerdict? VerdictOf(ContentHash entry) => Find(entry)?.Verdict;
 
-    /// <summary>Returns true if no later entry can change the entry's verdict, provided that the seal authority does not contradict itself.</summary>
+    /// <summary>
+    /// Returns true if no later entry can change whether this entry is applied or rolled back.
+    /// The guarantee assumes that the identity which declares entries final never writes two such declarations concurrently.
+    /// </summary>
     public bool IsFinal(ContentHash entry) => _space.Scope.Log.TryIndex(entry, out int number) && IsFinal(number);
 
-    /// <summary>Returns a member's state, or null if no member has the id.</summary>
+    /// <summary>Returns the state of the object with the given id in the space, or null if there is no such object.</summary>
     public MemberState? Member(ContentHash id) => _space.Scope.Log.TryIndex(id, out int number) ? _state.Members.GetValueOrDefault(number) : null;
 
     /// <summary>Returns an entry's outcome and the reasons for it, or null if the entry is not in this version.</summary>
     public Explanation? Explain(ContentHash entry) => Find(entry) is { } node ? _explainer.Explain(node) : null;
 
-    /// <summary>The number of transactions that are not live, and that nobody has retried or dismissed yet.</summary>
+    /// <summary>The number of rolled-back transactions that nobody has retried or dismissed yet.</summary>
     public int OpenCount => _state.Open.Count;
 
-    /// <summary>Returns the transactions that are not live and that nobody has retried or dismissed, in the settled order.</summary>
+    /// <summary>Returns the rolled-back transactions that nobody has retried or dismissed yet, in the order that all replicas agree on.</summary>
     /// <param name="skip">The number of transactions to skip at the start.</param>
     /// <param name="most">The maximum number of transactions to return.</param>
     public IReadOnlyList<Explanation> Review(int skip = 0, int most = ReviewedMax) =>

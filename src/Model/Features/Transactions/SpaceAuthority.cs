@@ -2,11 +2,14 @@ using Hhs.Model.Types.Capabilities;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The capability object of a space. It shares the space's log, so that each use of a right is ordered against grants and revokes.</summary>
+/// <summary>
+/// The permissions of a space (a group of objects with transactions).
+/// Grants and revokes are stored in the space's own log, so that each write is before, after or concurrent with each of them.
+/// </summary>
 /// <remarks>
-/// Its operations are never rolled back by the settled order, so permissions never depend on that order.
-/// A separate log of capability operations would not work.
-/// Uses would have no position in it, so a revoke would seem to follow every use, and would void none (decision 042).
+/// Grants and revokes are never rolled back like transactions, so permissions do not depend on the order of transactions.
+/// A separate log for permissions would not work.
+/// The writes would have no position in that log, so a revoke would seem to come after every write, and would cancel none (decision 042).
 /// </remarks>
 internal sealed class SpaceAuthority : IPayloadSource
 {
@@ -27,7 +30,10 @@ internal sealed class SpaceAuthority : IPayloadSource
     public Literal.Map PayloadOf(ContentHash entry) =>
         _log.TryIndex(entry, out int number) && _reader.EntryAt(number) is SpaceEntry.Capability operation ? operation.Payload : _create;
 
-    /// <summary>Indexes an admitted entry if it is a grant. Only its tags are used, so reopening a space reads no payload for this index.</summary>
+    /// <summary>
+    /// Adds a log entry to the index of grants, if it is a grant.
+    /// Only the entry's index tags are read, so rebuilding the index after a restart loads no payloads.
+    /// </summary>
     public void Append(int entry)
     {
         string? pair = null, capability = null;
@@ -45,7 +51,10 @@ internal sealed class SpaceAuthority : IPayloadSource
 
     public bool Has(string keyId, string capability, DagVersion at, DagVersion from) => Capabilities.View(at, from).HasCapability(keyId, capability);
 
-    /// <summary>Returns the grants to an identity in a version's history, for the capabilities that the identity holds at that version.</summary>
+    /// <summary>
+    /// Returns the entries in a version's history that grant a capability to the identity.
+    /// Grants of capabilities that the identity no longer holds at that version are left out.
+    /// </summary>
     public IEnumerable<int> GrantsHeld(string keyId, DagVersion at)
     {
         foreach (var (entry, capability) in _grants.GetValueOrDefault(keyId) ?? [])

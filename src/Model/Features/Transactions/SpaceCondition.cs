@@ -2,7 +2,7 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>A condition on the members of a space.</summary>
+/// <summary>A precondition of a transaction, on the objects (members) in a space.</summary>
 /// <remarks>Source: docs/protocol/types.md#conditions.</remarks>
 internal abstract class SpaceCondition
 {
@@ -11,7 +11,7 @@ internal abstract class SpaceCondition
     /// <param name="hasCapability">Returns true if an identity has a capability, as judged for the entry that contains the condition.</param>
     public abstract (bool Holds, Literal Seen) Evaluate(SpaceState state, Func<string, string, bool> hasCapability);
 
-    /// <summary>The members that the condition refers to.</summary>
+    /// <summary>The objects in the space that the condition refers to.</summary>
     public abstract IEnumerable<MemberDefinition> Members { get; }
 
     /// <summary>The pairs of identity and capability that the condition checks.</summary>
@@ -20,12 +20,14 @@ internal abstract class SpaceCondition
     /// <summary>Returns true if an operation on a member could turn the condition from true to false.</summary>
     public abstract bool CanFalsify(SpaceState state, MemberDefinition member, Literal.Map operation);
 
-    /// <summary>Returns a rejection if a member's type does not support its part of the condition, and null otherwise.</summary>
+    /// <summary>
+    /// Returns a rejection if the condition asks an object for a kind of test that the object's type does not support. Returns null otherwise.
+    /// </summary>
     public abstract Reject? Check(SpaceState state);
 
     public static SpaceCondition Compose(SpaceCondition[] parts, bool needsAll) => new Composed(parts, needsAll);
 
-    /// <summary>A condition of one kind on one member.</summary>
+    /// <summary>A single test of one object in the space, given by the test's kind and argument.</summary>
     public sealed class OnMember(MemberDefinition member, string kind, Literal argument) : SpaceCondition
     {
         public override IEnumerable<MemberDefinition> Members => [member];

@@ -29,13 +29,13 @@ public sealed class SpaceCreate
     /// <summary>Key ids of the creators, who may do everything.</summary>
     public IReadOnlyList<string> Creators { get; }
 
-    /// <summary>The key id that may write seals, which make entries final. Null if nobody may.</summary>
+    /// <summary>The key id of the only identity that may write seals. A seal is an entry that makes earlier transactions final. Null if nobody may.</summary>
     public string? SealAuthority { get; }
 
     /// <summary>Maps an action (<c>member</c>, <c>op</c>, <c>transact</c> or <c>resolve</c>) to the capability that it requires.</summary>
     public IReadOnlyDictionary<string, string> Requires => _requires;
 
-    /// <summary>The maximum number of members.</summary>
+    /// <summary>The maximum number of objects in the space.</summary>
     public int MembersMax { get; }
 
     /// <summary>The maximum number of conditions in a transaction.</summary>
@@ -61,7 +61,7 @@ public sealed class SpaceCreate
     {
         if (!Format.Accepts(literal)) return Format.ErrorMessage(literal, "the create payload of a space has a field missing, unknown or out of bounds");
         var map = (Literal.Map)literal;
-        // Creators and their keys follow the rules of a capability object, even if the space has no permissions.
+        // Validate the creators and their keys with the code for capability objects. The same rules apply to them even if the space has no permissions.
         if (CapabilityCreate.TryRead(CapabilitiesOf(map), CapabilityType.Ours, out var why) is null) return why.Detail;
         return map.Has("requires") && !map.Has("capabilities") ? "requires needs capabilities" : null;
     }

@@ -2,13 +2,13 @@ using Hhs.Model.Settling;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The difference between two versions of a space.</summary>
+/// <summary>The difference between two versions of a space (a group of objects with transactions).</summary>
 /// <param name="Fates">
-/// The entries whose verdicts differ, in the settled order of the end version, followed by the entries that the end version lacks.
+/// The entries whose outcome (applied or rolled back) differs, in the order of the end version. The entries that the end version lacks come last.
 /// </param>
-/// <param name="Members">The ids of the members whose states differ.</param>
-/// <param name="IsSealed">True if the seals differ, which changes the set of final entries.</param>
-/// <param name="RevisionBound">A version below which nothing differs.</param>
+/// <param name="Members">The ids of the objects whose states differ.</param>
+/// <param name="IsSealed">True if the versions have different seals, the entries that make earlier transactions final.</param>
+/// <param name="RevisionBound">A version up to which nothing differs.</param>
 public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<ContentHash> Members, bool IsSealed, DagVersion RevisionBound)
     : ObjectDelta(RevisionBound)
 {
@@ -16,11 +16,13 @@ public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<
     public override bool IsEmpty => Fates.Count + Members.Count == 0 && !IsSealed;
 
     /// <summary>
-    /// The contradicting seals of the end version, see <see cref="ReplicatedSpace.ContradictingSeals"/>. Empty if the two versions have the same seals.
+    /// The concurrent seals (entries that make their history final) in the end version: see
+    /// <see cref="ReplicatedSpace.ContradictingSeals"/>. Empty if the two versions have the same seals.
     /// </summary>
     public IReadOnlyList<ContentHash> ContradictingSeals { get; init; } = [];
 
-    // The two orders share their nodes up to the point where they diverge, so only the nodes after that point are compared.
+    // Computes the difference between two versions.
+    // Their ordered entries are linked lists that share the nodes of their common prefix, so only the nodes after that prefix are compared.
     internal static SpaceDelta Between(Settlement start, Settlement end, ReplicatedSpace space, DagVersion bound)
     {
         var log = space.Scope.Log;
@@ -60,7 +62,8 @@ public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<
         };
     }
 
-    // Compare all seals, because a new seal that contradicts the last seal can be ordered before it.
+    // Returns true if two orders contain different seals (entries that make their history final).
+    // Comparing only the last seal is not enough, because a new seal that is concurrent with it can be ordered before it.
     private static bool DiffersInSeals(Settled<SpaceState>? one, Settled<SpaceState>? other)
     {
         for (; one != other; (one, other) = (one?.Before?.Seal, other?.Before?.Seal))

@@ -4,16 +4,16 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>A parsed entry of a space. It is well-formed, and the members that it names are in its history.</summary>
+/// <summary>A parsed entry of a space. It is well-formed, and every object that it refers to was added to the space in the entry's history.</summary>
 /// <param name="Author">The key id of the author. Empty for the create entry.</param>
 internal abstract record SpaceEntry(string Author)
 {
     public sealed record Create() : SpaceEntry("");
 
-    /// <summary>Adds a member.</summary>
+    /// <summary>An entry that adds an object (a member) to the space.</summary>
     public sealed record Member(string Author, MemberDefinition Definition) : SpaceEntry(Author);
 
-    /// <summary>An operation on a member.</summary>
+    /// <summary>An entry with one operation on an object in the space, outside any transaction.</summary>
     public sealed record Operation(string Author, MemberDefinition Target, Literal.Map Payload) : SpaceEntry(Author);
 
     /// <summary>An operation on the capability object.</summary>
@@ -24,7 +24,7 @@ internal abstract record SpaceEntry(string Author)
     public sealed record Transact(string Author, SpaceCondition[] Require, (MemberDefinition Target, Literal.Map Payload)[] Ops, bool IsReviewed)
         : SpaceEntry(Author)
     {
-        /// <summary>The members that the transaction's conditions and operations name, in that order.</summary>
+        /// <summary>The objects that the transaction refers to: first those in its conditions, then those in its operations.</summary>
         public IEnumerable<MemberDefinition> Members => Require.SelectMany(condition => condition.Members).Concat(Ops.Select(op => op.Target)).Distinct();
     }
 

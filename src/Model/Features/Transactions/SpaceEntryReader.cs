@@ -19,7 +19,7 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
         var payload = scope.PayloadOf(number);
         var entry = scope.Log.HashOf(number) == scope.Id ? new SpaceEntry.Create()
             : Read(payload, scope.Log.VersionOf(scope.Log.PrevOf(number)), number, out var why)
-            // An admitted entry always parses, because parsing depends only on the entry's own history.
+            // This cannot happen. The entry was parsed before it was added to the log, and parsing depends only on its history, which never changes.
             ?? throw new System.Diagnostics.UnreachableException(why.ToString());
         if (_recent.Count >= RecentMax) _recent.Clear();
         _recent.Add(number, entry);
@@ -27,9 +27,10 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
     }
 
     /// <summary>
-    /// Returns the operations after the common prefix of two settled orders, including member creations, grouped by the member's entry number.
+    /// Compares two orders of a space's entries, and returns the operations that follow their common prefix in either order.
+    /// Operations are grouped by their target object, which is identified by the number of the entry that added it.
     /// </summary>
-    /// <remarks>Only these operations can make a member's state differ between the two orders.</remarks>
+    /// <remarks>An object's creation counts as an operation. Only these operations can make an object's state differ between the two orders.</remarks>
     public ILookup<int, Literal.Map> DivergingOperations(Settled<SpaceState>? one, Settled<SpaceState>? other)
     {
         var entries = new HashSet<int>();
@@ -144,7 +145,8 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
         return new(author, conditions, targets, payload.Text("onConflict") == "review");
     }
 
-    // Returns the operation without its nonce. The enclosing entry already distinguishes it from equal operations.
+    // Returns the operation without its nonce, or null if it is invalid.
+    // A nonce only keeps equal operations distinct, and the hash of the entry that contains the operation already does that.
     private static Literal.Map? StripNonce(Literal.Map operation, out Reject why)
     {
         why = default;

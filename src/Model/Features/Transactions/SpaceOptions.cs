@@ -11,10 +11,12 @@ public sealed record SpaceOptions
     /// <summary>The public keys of the creators, who may do everything. At least one is required.</summary>
     public required IReadOnlyList<PublicKey> Creators { get; init; }
 
-    /// <summary>The key id that may write seals, which make entries final. Null means the first creator.</summary>
+    /// <summary>
+    /// The key id of the only identity that may write seals. A seal is an entry that makes earlier transactions final. Null means the first creator.
+    /// </summary>
     public KeyId? SealAuthority { get; init; }
 
-    /// <summary>True if nobody may write seals, so that no entry ever becomes final.</summary>
+    /// <summary>True if nobody may declare transactions final, so that a concurrent entry can always still roll one back.</summary>
     public bool HasNoSealAuthority { get; init; }
 
     /// <summary>Maps each capability to the capabilities whose holders manage it. Null creates a space without permissions.</summary>

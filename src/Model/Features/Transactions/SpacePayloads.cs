@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Space;
 /// <remarks>Source: docs/protocol/spaces.md#payloads.</remarks>
 [EditorBrowsable(Never)] public static class SpacePayloads
 {
-    /// <summary>The name that addresses the space's capability object in place of a member id.</summary>
+    /// <summary>The reserved name that an operation uses in place of an object's id to address the space's permissions.</summary>
     public const string Capabilities = "capabilities";
 
     /// <summary>Builds the create payload of a new space.</summary>
@@ -25,11 +25,12 @@ namespace Hhs.Model.Types.Space;
                 .WithIf("enrollCapability", options.EnrollCapability is { } enroll ? (Literal)enroll : null);
             create = create.With("capabilities", section);
         }
-        // "all" does not include "resolve", because that capability lets its holders decide about other people's transactions.
+        // Expand the wildcard "all" to every action except "resolve".
+        // A capability for "resolve" lets its holders retry or dismiss other people's transactions, so it must be given explicitly.
         return options.Requires.Count == 0 ? create : create.With("requires", Map(AuthorityRules.ExpandAll(options.Requires, ["member", "op", "transact"])));
     }
 
-    /// <summary>Builds the payload that adds a member.</summary>
+    /// <summary>Builds the payload that adds an object (a member) to the space.</summary>
     /// <param name="name">The member's display name.</param>
     /// <param name="create">The create payload of the member's type.</param>
     /// <param name="requires">Maps each action on the member to the capability that it requires. Null means no requirements.</param>
@@ -42,17 +43,20 @@ namespace Hhs.Model.Types.Space;
     /// <summary>Builds the payload of a transaction.</summary>
     /// <param name="require">The conditions that must hold.</param>
     /// <param name="ops">The operations to apply in order if the conditions hold.</param>
-    /// <param name="isReviewed">True if a transaction that cannot be applied becomes pending for review. False if it becomes void.</param>
+    /// <param name="isReviewed">
+    /// Determines what happens if the transaction is rolled back. If true, it is marked as pending, for a user to retry or dismiss.
+    /// If false, it is only rolled back.
+    /// </param>
     public static Literal.Map Transact(IEnumerable<Literal> require, IEnumerable<(string Member, Literal.Map Payload)> ops, bool isReviewed) => Literal.Map.Of(
         ("action", "transact"),
         ("require", new Literal.Array([.. require])),
         ("ops", new Literal.Array([.. ops.Select(op => (Literal)Literal.Map.Of(("member", op.Member), ("payload", op.Payload)))])),
         ("onConflict", isReviewed ? "review" : "void"));
 
-    /// <summary>Builds a condition on a member.</summary>
+    /// <summary>Builds a transaction's condition on one object in the space.</summary>
     public static Literal.Map Condition(string member, string kind, Literal argument) => Literal.Map.Of(("member", member), (kind, argument));
 
-    /// <summary>Builds the payload that retries or dismisses a void or pending transaction.</summary>
+    /// <summary>Builds the payload that retries or dismisses a rolled-back transaction.</summary>
     public static Literal.Map Resolve(ContentHash transaction, bool isRetried) =>
         Literal.Map.Of(("action", "resolve"), ("transaction", transaction.ToString()), ("how", isRetried ? "retry" : "dismiss"));
 

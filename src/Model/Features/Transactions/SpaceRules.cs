@@ -5,15 +5,17 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The rules by which the settling engine ranks the entries of a space, decides their verdicts, and applies them.</summary>
+/// <summary>
+/// The rules that order the entries of a space, decide whether each is applied or rolled back, and apply it. <c>Settler</c> runs these rules.
+/// </summary>
 /// <remarks>Source: docs/protocol/spaces.md#verdicts.</remarks>
 internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEntryReader reader, SpaceAuthority? authority) : ISettlingRules<SpaceState>
 {
     private readonly DagLog _log = scope.Log;
-    private readonly List<bool> _isSeal = [];   // This list is indexed by entry number.
+    private readonly List<bool> _isSeal = [];   // For each entry number, whether that entry is a seal, which makes its history final.
     private readonly List<Rank?> _ranks = [];
 
-    /// <summary>Indexes the entries that were admitted since the last call.</summary>
+    /// <summary>Indexes the entries that were added to the log since the last call.</summary>
     public void CatchUp()
     {
         for (int number = _isSeal.Count; number < _log.Count; number++)
@@ -31,7 +33,8 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     public bool RestsOnAuthority(int entry) => reader.EntryAt(entry) switch
     {
         SpaceEntry.Create or SpaceEntry.Capability or SpaceEntry.Seal => false,
-        SpaceEntry.Transact => true,   // Even without permissions, the author may dismiss a transaction later.
+        // A transaction's outcome can depend on later entries even in a space without permissions, because a later entry can dismiss it.
+        SpaceEntry.Transact => true,
         _ => authority is not null,
     };
 
@@ -50,7 +53,7 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     public (SettledVerdict Verdict, SpaceState After) Settle(int entry, int place, SpaceState? before, DagVersion from) =>
         Judge(reader.EntryAt(entry), new(entry, _log.HashOf(entry), place, _log.VersionOf(entry), from), before ?? SpaceState.Empty, isNew: false);
 
-    /// <summary>Returns the verdict on a new entry, as if it were ordered directly after its history. The resulting state is discarded.</summary>
+    /// <summary>Returns whether a new entry would be applied or rolled back if it came directly after its own history. Nothing is changed.</summary>
     public SettledVerdict JudgeNew(SpaceEntry entry, DagVersion at, SpaceState before) =>
         Judge(entry, new(_log.Count, default, int.MaxValue, at, at), before, isNew: true).Verdict;
 
@@ -86,7 +89,8 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     private static (SettledVerdict, SpaceState) MarkVoid(SettledReason why, in SpacePlace at, SpaceState before) =>
         (new(Fate.Void, why), before with { Others = before.Others.Add(at.Number) });
 
-    // A retry runs the same transaction, with the author and position of the resolve entry.
+    // Applies a transaction, or returns the reason why it must be rolled back.
+    // A retry uses this method too: `author` and `at` then belong to the entry that requests the retry.
     private SettledReason? TryApplyTransaction(SpaceEntry.Transact transaction, string author, in SpacePlace at,
         SpaceState before, bool isNew, out SpaceState after)
     {
@@ -120,7 +124,8 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         resolve.Author == transaction.Author || create.IsCreator(resolve.Author)
         || (create.Requires.TryGetValue("resolve", out string? capability) && Has(resolve.Author, capability, at, from));
 
-    // A dismissal is permanent. The user may have done something else instead, so the transaction must not become live again.
+    // Returns a reason if an authorized user has dismissed (given up) the transaction, and null otherwise.
+    // A dismissed transaction is never applied, even if its conditions hold again, because the user may have done something else in its place.
     private SettledReason.Dismissed? Dismissed(SpaceEntry.Transact transaction, in SpacePlace at)
     {
         if (at.Number >= _log.Count) return null;
@@ -201,10 +206,10 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     }
 }
 
-/// <summary>The position at which an entry of a space is judged.</summary>
+/// <summary>Describes where an entry stands when it is decided whether to apply it or roll it back.</summary>
 /// <param name="Number">The entry's number in the log, or the next free number if the entry is not in the log yet.</param>
 /// <param name="Hash">The entry's hash.</param>
-/// <param name="Place">The number of entries before it in the settled order.</param>
-/// <param name="At">The version at which the author's rights are judged: the entry with its history.</param>
-/// <param name="From">The version from which the author's rights are judged.</param>
+/// <param name="Place">The number of entries before it in the agreed total order.</param>
+/// <param name="At">The version at which the author's rights are checked: the entry with its history.</param>
+/// <param name="From">The later version whose concurrent revokes are taken into account in that check.</param>
 internal readonly record struct SpacePlace(int Number, ContentHash Hash, int Place, DagVersion At, DagVersion From);

@@ -3,12 +3,12 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>The state of a space after a settled order of entries. It is immutable, and shares unchanged parts with earlier states.</summary>
-/// <param name="Members">The members' states, by the numbers of their <c>member</c> entries.</param>
-/// <param name="Places">The positions of those <c>member</c> entries in the order.</param>
-/// <param name="Open">The transactions that are neither live nor resolved, by entry number, with their positions in the order.</param>
-/// <param name="Closed">The transactions that are not live and have been resolved.</param>
-/// <param name="Others">The other entries that are not live.</param>
+/// <summary>The state of a space after a sequence of entries was applied. It is immutable, and shares unchanged parts with earlier states.</summary>
+/// <param name="Members">The state of each object in the space, by the number of the entry that added the object.</param>
+/// <param name="Places">The position of each of those entries in the sequence.</param>
+/// <param name="Open">The rolled-back transactions that nobody has retried or dismissed, by entry number, with their positions in the sequence.</param>
+/// <param name="Closed">The rolled-back transactions that were retried or dismissed.</param>
+/// <param name="Others">The rolled-back entries that are not transactions.</param>
 internal sealed record SpaceState(
     ImmutableDictionary<int, MemberState> Members,
     ImmutableDictionary<int, int> Places,
@@ -19,6 +19,6 @@ internal sealed record SpaceState(
     public static readonly SpaceState Empty =
         new(ImmutableDictionary<int, MemberState>.Empty, ImmutableDictionary<int, int>.Empty, ImmutableDictionary<int, int>.Empty, [], []);
 
-    /// <summary>Every entry that is not live.</summary>
+    /// <summary>The numbers of all rolled-back entries.</summary>
     public IEnumerable<int> NotLive => Open.Keys.Concat(Closed).Concat(Others);
 }

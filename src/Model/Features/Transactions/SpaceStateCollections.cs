@@ -2,13 +2,19 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Space;
 
-/// <summary>Builds the state collections of a space: its own, those of its members, and those of its capability object.</summary>
+/// <summary>
+/// Builds the collections of items that make up a space's snapshot: the space's own lists, the contents of each object in it, and its permissions.
+/// </summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class SpaceStateCollections
 {
+    /// <summary>Returns the collections of items that make up the snapshot of a space at one version.</summary>
     /// <param name="space">The space.</param>
-    /// <param name="settled">The settled version.</param>
-    /// <param name="since">Returns the operations by which that version can differ from an earlier version, grouped by the member's entry number.</param>
+    /// <param name="settled">The result of applying the entries of that version.</param>
+    /// <param name="since">
+    /// Given an earlier version, returns the operations that can make the state differ from it.
+    /// They are grouped by the number of the entry that added their target object.
+    /// </param>
     public static IEnumerable<StateCollection> Of(ReplicatedSpace space, Settlement settled, Func<DagVersion, ILookup<int, Literal.Map>> since)
     {
         var state = settled.State;
@@ -30,14 +36,14 @@ internal static class SpaceStateCollections
                     ChangedKeysSince = touched is null ? null : before => OperationsSince(before)[member].SelectMany(TouchedBy),
                 };
 
-                // For a new member, every key counts as changed, because its initial items are new too.
+                // Returns the item keys that an operation changes. The creation of an object changes all its keys, because its initial items are new too.
                 IEnumerable<ReadOnlyMemory<byte>> TouchedBy(Literal.Map operation) =>
                     operation.Text("action") == "create" ? collection.Items().Select(item => item.Key) : touched!(operation);
             }
         }
         foreach (var collection in space.Capabilities?.StateAt(settled.Version) ?? []) yield return collection.NestedIn(SpacePayloads.Capabilities);
 
-        // Cache the last result, because all members ask about the same version.
+        // Cache the last result, because this is called for every object in the space with the same `before`.
         ILookup<int, Literal.Map> OperationsSince(DagVersion before)
         {
             if (cached?.Before != before) cached = (before, since(before));

@@ -12,7 +12,10 @@ namespace Hhs.Model.Types.Space;
     /// <inheritdoc/>
     public string TypeId => Id;
 
-    /// <summary>Always false, because the settled order is defined only for a whole log.</summary>
+    /// <summary>
+    /// Always false. A space cannot be nested in another object, because its transactions are ordered over a whole log, which a nested
+    /// object does not have to itself.
+    /// </summary>
     public bool CanBeNested => false;
 
     /// <inheritdoc/>

@@ -11,7 +11,8 @@ internal sealed class ItemSorter
 {
     private readonly List<JsonBuffer> _chunks = [new()];
     private readonly List<long> _locations = [];   // For each item, its chunk index (high 32 bits) and its offset in the chunk (low 32 bits).
-    private byte[] _firstKey = [];                // The first key. Its first _sharedLength bytes are the prefix that all keys share.
+    // The key of the first added item. Its first `_prefixLength` bytes are the prefix that all keys share.
+    private byte[] _firstKey = [];
     private int _prefixLength;
 
     /// <summary>Adds an item. Items can be added in any order.</summary>

@@ -8,7 +8,8 @@ namespace Hhs.Model.States;
 internal sealed class NodeChunker
 {
     private readonly JsonBuffer _bytes = new();
-    private readonly JsonBuffer _cachedValues = new();   // The medium-sized values that are cached next to their digests.
+    // The full values of the current leaf's medium-sized items. The leaf itself holds only their digests, and the values are cached to save reading the log.
+    private readonly JsonBuffer _cachedValues = new();
     private readonly ulong _seed;
     private readonly int _level;
     private readonly bool _isKeyed;
@@ -78,7 +79,8 @@ internal sealed class NodeChunker
 
     private bool AdvanceAndCheckEnd(ReadOnlySpan<byte> identity) => ++Count == StateLimits.NodeRecordsMax || (Count > 1 && IsBoundary(identity));
 
-    // Marks one key in 32 as a node boundary. A cheap hash is enough, because an attacker could search for marked or unmarked keys under any hash.
+    // Returns true if a tree node ends after this key, which holds for one key in 32 on average. A non-cryptographic hash is enough.
+    // A stronger hash would not stop an attacker, who could still try keys until they give the wanted result.
     private bool IsBoundary(ReadOnlySpan<byte> identity)
     {
         ulong hash = _seed;
@@ -99,7 +101,10 @@ internal sealed record TreeNode(ContentHash Hash, ReadOnlyMemory<byte> LastKey, 
 {
     public TreeChild AsChild => new(Hash, LastKey, Size);
 
-    /// <summary>For a locally built leaf with keys, the concatenated cached values (see <see cref="TreeItem.IsValueCached"/>).</summary>
+    /// <summary>
+    /// The full values of this leaf's medium-sized items, concatenated (see <see cref="TreeItem.IsValueCached"/>).
+    /// Set only for a locally built leaf whose items have keys.
+    /// </summary>
     /// <remarks>These values are not part of the node's bytes or hash.</remarks>
     public ReadOnlyMemory<byte> CachedValues { get; init; }
 

@@ -11,7 +11,8 @@ internal sealed record StateCollection(string Name, bool IsKeyed, Func<IEnumerab
     public Func<DagVersion, IEnumerable<ReadOnlyMemory<byte>>>? ChangedKeysSince { get; init; }
 
     /// <summary>
-    /// The immutable object that the collection is read from, or null if there is none. If two versions have the same source, the collection is unchanged.
+    /// The immutable .NET object from which the items are read, or null if there is none.
+    /// If two snapshots have the same instance here, the collection is unchanged and its tree is reused.
     /// </summary>
     public object? Source { get; init; }
 
@@ -23,7 +24,9 @@ internal sealed record StateCollection(string Name, bool IsKeyed, Func<IEnumerab
     /// <summary>For a keyed collection, returns the item with the given key, or null if there is none.</summary>
     public Func<ReadOnlyMemory<byte>, StateItem?>? Find { get; init; }
 
-    /// <summary>For a record's fields, returns true if a field was written and all its latest writes are removals.</summary>
+    /// <summary>
+    /// Set only for the collection of a record's fields. The function returns true if the named field was written, but all its latest writes remove it.
+    /// </summary>
     public Func<string, bool>? IsRemoved { get; init; }
 
     /// <summary>The placeholder collection of a data type that does not describe its contents. It is empty, so it appears in no tree.</summary>
@@ -32,7 +35,10 @@ internal sealed record StateCollection(string Name, bool IsKeyed, Func<IEnumerab
     /// <summary>A copy of this collection without items, for a collection that no longer exists.</summary>
     public StateCollection Emptied => this with { Items = () => [], ChangedKeysSince = null, Find = static _ => null };
 
-    /// <summary>A copy of this collection that is built from scratch, for a collection that the earlier version did not have.</summary>
+    /// <summary>
+    /// A copy of this collection without change tracking, so that its tree is built from scratch.
+    /// Use it for a collection that the previous snapshot did not have.
+    /// </summary>
     public StateCollection ForRebuild => this with { ChangedKeysSince = null };
 
     /// <summary>Returns this collection as the containing object lists it, with the nested object's id before its name.</summary>

@@ -12,10 +12,12 @@ internal abstract record StateRange
     /// <summary>The items whose keys are between two inclusive bounds.</summary>
     public sealed record Keys(ReadOnlyMemory<byte> From, ReadOnlyMemory<byte> UpTo) : StateRange;
 
-    /// <summary>The items that contain the last <c>Count</c> elements.</summary>
+    /// <summary>A range at the end of a collection: the items that hold its last <c>Count</c> elements. An item of text can hold several elements.</summary>
     public sealed record Last(int Count) : StateRange;
 
-    /// <summary>The items that contain <c>Take</c> elements, starting at the index <c>Skip</c>.</summary>
+    /// <summary>
+    /// A range by position: the items that hold <c>Take</c> elements, starting at the element index <c>Skip</c>. An item of text can hold several elements.
+    /// </summary>
     public sealed record Places(int Skip, int Take) : StateRange;
 
     /// <summary>The range of all items.</summary>

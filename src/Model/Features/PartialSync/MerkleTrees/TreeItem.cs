@@ -26,8 +26,8 @@ internal readonly struct TreeItem
     public bool IsShort => Length <= ShortMax;
 
     /// <summary>
-    /// True if the tree caches the value next to its digest.
-    /// Reading the value from the log again would cost as much as reading all the data stored around it.
+    /// True if the value is medium-sized: the leaf holds only its digest, but the full value is cached beside the leaf.
+    /// Reading so small a value from the log is wasteful, because the data stored around it must be read too.
     /// </summary>
     public bool IsValueCached => Length is > ShortMax and <= CachedValueBytes;
 

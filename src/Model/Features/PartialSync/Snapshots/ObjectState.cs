@@ -27,10 +27,16 @@ internal sealed class ObjectState
     /// <summary>The trees of the non-empty collections, by name.</summary>
     internal required Dictionary<string, StateTree> Trees { get; init; }
 
-    /// <summary>The long values of each collection without keys, by digest. They are stored because there is no key by which to look them up again.</summary>
+    /// <summary>
+    /// The full values that the trees hold only as digests, by collection name and then by digest.
+    /// They are kept only for collections without keys, whose values cannot be looked up in the object again.
+    /// </summary>
     internal required Dictionary<string, Dictionary<ContentHash, ReadOnlyMemory<byte>>> LongValues { get; init; }
 
-    /// <summary>The source object of each collection, by name. See <see cref="StateCollection.Source"/>.</summary>
+    /// <summary>
+    /// For each collection name, the immutable instance from which its items were read.
+    /// The next snapshot compares it to detect unchanged collections. See <see cref="StateCollection.Source"/>.
+    /// </summary>
     internal required Dictionary<string, object> Sources { get; init; }
 
     /// <summary>Gets the tree of a collection. Returns false if the collection is empty or unknown.</summary>

@@ -38,7 +38,8 @@ internal sealed class SnapshotBuilder
 
     private IEnumerable<object?> Steps()
     {
-        // There can be a collection for every nested object. So collections that the type does not report as changed are reused without being read.
+        // Ask the data type which collections changed, and reuse the others from the previous snapshot without reading them.
+        // Reading all would be slow, because every nested object can have its own collections.
         var since = _before is null ? null : _object.StateSince(_before.Version, _at);
         var reused = since is null ? null : _before;
         var trees = new Dictionary<string, StateTree>(reused?.Trees ?? [], StringComparer.Ordinal);
@@ -58,9 +59,10 @@ internal sealed class SnapshotBuilder
             }
             else if (tree is not null && collection is { ChangedKeysSince: { } touched, Find: { } find })
             {
-                // Look up keys in the order in which they were written.
-                // In any other order, each payload costs as much to read as all its stored neighbours together.
-                // Look up each key only once. Otherwise 1000 concurrent writes of one key would each compare all 1000.
+                // Look up the changed keys in the order in which they were written.
+                // Payloads are stored in blocks, so any other order would read a whole block again for each payload.
+                // Also look up each key only once: a lookup compares all concurrent writes of the key, so repeating it for each write would
+                // take quadratic time.
                 var changes = new SortedDictionary<ReadOnlyMemory<byte>, StateItem?>(StateTree.ByKey);
                 foreach (var key in touched(_before!.Version))
                 {

@@ -27,7 +27,8 @@ internal static class StateAnswer
         if (!state.TryGet(collection, out var tree)) return;
         var (first, last) = LeavesOf(tree, range);
         var valueOf = state.ValuesOf(obj, collection);
-        // Look up long values leaf by leaf, because the size of the response is only known as they are added.
+        // Collect the long values one leaf at a time, and stop once the response reaches `bytesMax`.
+        // How many leaves fit is not known until their values are counted.
         var values = new Dictionary<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>();
         long length = to.Length, place = tree.Leaves.Take(first).Sum(leaf => (long)leaf.Size);
         int end = first;

@@ -112,7 +112,9 @@ internal static class StateChanges
         (keys, find) = ([], static _ => null);
         var changed = obj.StateSince(since, state.Version);
         var now = changed is null ? obj.CollectionAt(state.Version, collection) : changed.FirstOrDefault(each => each.Name == collection);
-        if (now is null) return changed is not null;   // If the type lists its changed collections, this collection is unchanged.
+        // The collection was not found. If the type returned a list of changed collections, that means it is unchanged, so succeed with no
+        // keys. Otherwise fail.
+        if (now is null) return changed is not null;
         if (now is not { ChangedKeysSince: { } touched, Find: { } found }) return false;
         (keys, find) = (touched(since), found);
         return true;

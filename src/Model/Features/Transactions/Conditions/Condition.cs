@@ -10,14 +10,15 @@ public sealed class Condition
     private readonly Func<DagVersion, DagVersion, ConditionOutcome> _evaluate;
     private readonly Func<Literal.Map, bool> _isFalsifiedBy;
 
-    /// <summary>Creates a condition that is specific to a type.</summary>
+    /// <summary>Creates a condition that is specific to a data type.</summary>
     /// <param name="look">
-    /// Returns whether the condition holds at a version, as judged from a later version, and the observed value.
-    /// The result must depend only on the two histories.
+    /// Evaluates the condition at its first argument, a version.
+    /// The second argument is a later version, whose concurrent entries (such as revokes) may cancel entries of the first.
+    /// Returns whether the condition holds, and the value that it saw. The result must depend only on the entries of those two versions.
     /// </param>
     /// <param name="isFalsifiedBy">
-    /// Returns true if an operation on the object could turn the condition from true to false, wherever it is written. Return true if in doubt.
-    /// The function is called for operations that the type has admitted, and must not throw for other operations.
+    /// Returns true if an operation on the object could turn the condition from true to false, on whichever version it is written.
+    /// Return true if in doubt. The answer matters only for valid operations, but the function must not throw for invalid ones.
     /// </param>
     public Condition(Func<DagVersion, DagVersion, (bool Holds, Literal Seen)> look, Func<Literal.Map, bool> isFalsifiedBy)
         : this((at, from) => ToOutcome(look(at, from)), isFalsifiedBy)
@@ -27,18 +28,22 @@ public sealed class Condition
     internal Condition(Func<DagVersion, DagVersion, ConditionOutcome> evaluate, Func<Literal.Map, bool> isFalsifiedBy) =>
         (_evaluate, _isFalsifiedBy) = (evaluate, isFalsifiedBy);
 
-    /// <summary>Evaluates the condition at a version, as judged from a later version.</summary>
+    /// <summary>
+    /// Evaluates the condition on the data at <paramref name="at"/>.
+    /// Concurrent entries in the later version <paramref name="from"/>, such as revokes, may cancel some of that data.
+    /// </summary>
     /// <remarks>
     /// All replicas that have the needed data get the same result. If data is missing, the result is <see cref="ConditionOutcome.Waiting"/>.
     /// </remarks>
     public ConditionOutcome Evaluate(DagVersion at, DagVersion from) => _evaluate(at, from);
 
     /// <summary>
-    /// Returns true if an operation could turn the condition from true to false. It may return true unnecessarily, but never false wrongly.
+    /// Returns true if an operation could turn the condition from true to false. A result of true may be a false alarm, but a result of false is reliable.
     /// </summary>
     /// <remarks>
-    /// The guarantee covers two cases. In the first, a view's two versions are equal, and both gain the operation as a successor or as a concurrent entry.
-    /// In the second, the view stays at its version, and only the version that it is judged from gains the operation.
+    /// In terms of <c>Evaluate(at, from)</c>, the guarantee covers two cases.
+    /// In the first, <c>at</c> equals <c>from</c>, and the operation is added to both, as a successor or as a concurrent entry.
+    /// In the second, the operation is added only to <c>from</c>.
     /// </remarks>
     public bool CanFalsify(Literal.Map operation) => _isFalsifiedBy(operation);
 
@@ -49,7 +54,8 @@ public sealed class Condition
         foreach (var part in parts)
         {
             var outcome = part.Evaluate(at, from);
-            // Stop at a waiting part even if a later part could decide. Otherwise the observed values would depend on which data this replica has.
+            // If this part waits for missing data, the whole condition waits, even if a later part could decide it.
+            // Skipping the part would make the reported values differ between replicas that have different data.
             if (outcome is ConditionOutcome.Waiting) return outcome;
             bool holds = outcome is ConditionOutcome.Holds;
             seen.Add(outcome is ConditionOutcome.Holds(var value) ? value : ((ConditionOutcome.Fails)outcome).Seen);
@@ -63,15 +69,16 @@ public sealed class Condition
         operation.Text("elementHash") == child.ToString() && operation["updatePayload"] is Literal.Map inner && CanFalsify(inner));
 
     /// <summary>
-    /// Adapts the condition to an object that has permissions or is nested in such an object.
-    /// The object may be unreadable, and a ref-advance can change any result.
+    /// Wraps the condition for an object that has permissions, or whose container has them.
+    /// The new condition first checks that the permissions are available.
+    /// It can also be made false by an entry that applies newer permissions, which <paramref name="isFalsifiedBy"/> detects.
     /// </summary>
     internal Condition WithAuthority(Func<DagVersion, Verdict?> checkReadable, Func<Literal.Map, bool> isFalsifiedBy) => new((at, from) =>
         (checkReadable(from) ?? checkReadable(at)) switch
         {
             null => Evaluate(at, from),
             Verdict.Waiting(var on) => new ConditionOutcome.Waiting(on),
-            // The capabilityRef is invalid, permanently and on every replica. So no condition can hold.
+            // The object names an invalid permissions object, so no replica can ever read it. Every condition on it is therefore false.
             Verdict.Refused(var why) => ToOutcome((false, why.Detail)),
             var other => throw new System.Diagnostics.UnreachableException(other.ToString()),
         }, operation => isFalsifiedBy(operation) || CanFalsify(operation));

@@ -1,7 +1,9 @@
 namespace Hhs.Model.Types.Conditions;
 
-/// <summary>Limits the size of the observed values that explanations show, however large the object's values are.</summary>
-/// <remarks>A candidate's value over 256 bytes, or any observed value over 4,096 bytes, is replaced by <c>{"hash": h, "bytes": n}</c>.</remarks>
+/// <summary>
+/// Limits the size of the values that a condition reports as having seen, so that explanations stay small even if the object's values are large.
+/// </summary>
+/// <remarks>A single stored value over 256 bytes, or a whole report over 4,096 bytes, is replaced by <c>{"hash": h, "bytes": n}</c>.</remarks>
 internal static class ObservedValue
 {
     /// <summary>Returns the value itself, or its hash and length if its canonical text is too long.</summary>

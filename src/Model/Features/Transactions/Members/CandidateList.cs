@@ -3,7 +3,10 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>The immutable list of writes to one field or register that no other write supersedes, in ascending order of their ids.</summary>
+/// <summary>
+/// The candidates for the value of one field or register: the writes that no other write has overwritten. Concurrent writes leave several.
+/// The list is immutable, and sorted by the writes' ids.
+/// </summary>
 internal sealed class CandidateList
 {
     private readonly ImmutableArray<(int Entry, ConflictCandidate Candidate)> _items;
@@ -12,13 +15,13 @@ internal sealed class CandidateList
 
     public static readonly CandidateList Empty = new([]);
 
-    /// <summary>Creates the list for an initial value of a new member.</summary>
+    /// <summary>Creates the list that holds only the initial value of a field or register, for an object that was just added to a space.</summary>
     public static CandidateList Initial(int entry, ContentHash id, Literal value) => new([(entry, new(id, null, value))]);
 
     /// <summary>Returns the same writes, each with the given author.</summary>
     public CandidateList WithAuthor(string author) => new([.. _items.Select(item => (item.Entry, item.Candidate with { Author = author }))]);
 
-    /// <summary>The candidates, in the form in which views list them.</summary>
+    /// <summary>The writes that are not overwritten, as the <c>ConflictCandidate</c> values that readers of the object get.</summary>
     public IReadOnlyList<ConflictCandidate> Candidates => field ??= [.. _items.Select(item => item.Candidate)];
 
     /// <summary>Returns the list after a write. A null value means a removal.</summary>
@@ -36,10 +39,10 @@ internal sealed class CandidateList
         return new(items.ToImmutable());
     }
 
-    /// <summary>Returns the first candidates of a register or field for an explanation. A number at the end counts the omitted candidates.</summary>
+    /// <summary>Formats the competing values of a register or field as a JSON array, for the explanation of a failed condition.</summary>
     /// <remarks>
     /// A value is shown as <c>{"value": v}</c>, a nested object as <c>{"object": id}</c>, and a removal as <c>{}</c>.
-    /// At most eight are shown, in ascending hash order.
+    /// At most eight are shown, in ascending hash order. If there are more, the array ends with the number of omitted ones.
     /// </remarks>
     public static Literal ToObserved(IReadOnlyList<ConflictCandidate> candidates)
     {

@@ -6,7 +6,9 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>Encodes the items of state collections, so that a standalone object and a member of a space produce identical bytes.</summary>
+/// <summary>
+/// Encodes the items of snapshots. Standalone objects and objects inside a space both use this class, so that equal data gives identical bytes.
+/// </summary>
 /// <remarks>Source: docs/protocol/states.md#collections.</remarks>
 internal static class CollectionItems
 {
@@ -22,7 +24,8 @@ internal static class CollectionItems
     public static byte[] KeyOf(string name) => Encoding.UTF8.GetBytes(name);
 
     /// <summary>
-    /// Returns true if a name can be an item key. Names with lone surrogates are left out of a state, because two of them could encode to the same key.
+    /// Returns true if a name can be the key of a snapshot item.
+    /// Names with lone surrogates are left out of snapshots, because two different such names could have the same UTF-8 bytes.
     /// </summary>
     public static bool IsKey(string name) => Surrogates.FirstLone(name) < 0;
 
@@ -46,7 +49,9 @@ internal static class CollectionItems
     public static StateItem Sum(ReadOnlyMemory<byte> key, BigInteger sum) => new(key, CanonicalJson.Write(sum.ToString(CultureInfo.InvariantCulture)));
 
     /// <summary>
-    /// Encodes the candidates of a field or register, which are in ascending order of their entries. Returns null if there are none, or all are removals.
+    /// Encodes a field or register as a snapshot item.
+    /// <paramref name="candidates"/> are its writes that are not overwritten, in ascending order of their entries.
+    /// Returns null if there are none, or if all are removals.
     /// </summary>
     public static StateItem? Candidates(ReadOnlyMemory<byte> key, IReadOnlyList<ConflictCandidate> candidates)
     {
@@ -55,11 +60,12 @@ internal static class CollectionItems
         return new(key, CanonicalJson.Write(new Literal.Array([.. candidates.Select(Of)])));
     }
 
-    /// <summary>Returns true if there is at least one candidate, and all candidates are removals.</summary>
+    /// <summary>Returns true if the list of a field's latest writes is not empty, and all of them remove the field.</summary>
     public static bool AreRemovals(IReadOnlyList<ConflictCandidate> candidates) =>
         candidates.Count > 0 && candidates.All(candidate => candidate is { Value: null, Child: null });
 
-    // Fast path that writes the JSON without intermediate literals, because nearly every field of a large record has a single candidate.
+    // Encodes a field that has one value and no conflicting writes.
+    // Nearly every field of a large record is like that, so this fast path writes the JSON bytes directly.
     private static byte[] Single(ConflictCandidate candidate, Literal value)
     {
         var to = _scratch ??= new();

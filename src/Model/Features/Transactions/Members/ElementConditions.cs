@@ -4,12 +4,14 @@ namespace Hhs.Model.Types.Members;
 internal static class ElementConditions
 {
     /// <summary>
-    /// Creates a condition on a set of literals, or returns null for an unknown kind. The condition's view tests membership by an element's hash.
+    /// Creates the condition that a set has or lacks an element, or returns null for an unknown kind.
+    /// The condition is evaluated on a function that tells whether the set contains a given element hash.
     /// </summary>
     /// <param name="kind">The kind of condition: <c>has</c> or <c>lacks</c>.</param>
     /// <param name="element">The element to test.</param>
     /// <param name="canFalsify">
-    /// Returns true if an operation could falsify the condition. Its flag is true for <c>has</c>, and false for <c>lacks</c>.
+    /// Returns true if an operation could make the condition false.
+    /// Its arguments are the operation, the element, and true for <c>has</c> or false for <c>lacks</c>.
     /// </param>
     /// <param name="spelling">The canonical encoding with which the set hashes its elements.</param>
     public static ConditionRule<Func<ContentHash, bool>>? Of(

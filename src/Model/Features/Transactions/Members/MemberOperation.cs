@@ -1,12 +1,12 @@
 namespace Hhs.Model.Types.Members;
 
-/// <summary>One operation on a member of a space, at its position in the settled order.</summary>
-/// <param name="Id">The operation's id, which also identifies the elements and candidates that it creates.</param>
+/// <summary>One operation on an object inside a space, as it is applied in the total order of the space's entries.</summary>
+/// <param name="Id">The operation's id, which also identifies the elements and values that it writes.</param>
 /// <param name="Payload">The operation, without author and signature. It may have a nonce.</param>
 /// <param name="Author">The key id of the author.</param>
 /// <param name="Entry">The number of the space's entry that contains the operation.</param>
 /// <param name="IsBelow">
-/// Returns true if an entry of the space is in this operation's history.
+/// Returns true if the entry with a given number is in this operation's history.
 /// Null for an operation of a transaction, which acts as if all earlier entries in the order were in its history.
 /// </param>
 public readonly record struct MemberOperation(ContentHash Id, Literal.Map Payload, string Author, int Entry, Func<int, bool>? IsBelow)

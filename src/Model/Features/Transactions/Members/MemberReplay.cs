@@ -1,6 +1,9 @@
 namespace Hhs.Model.Types.Members;
 
-/// <summary>A separate in-memory log of one member's operations, with an object of the member's type opened on that log.</summary>
+/// <summary>
+/// Replays the operations on one object of a space into a separate in-memory log.
+/// A standalone object of the same type is opened on that log, so that the type's normal code can read it.
+/// </summary>
 internal sealed class MemberReplay : IPayloadSource
 {
     private readonly DagLog _log = new();
@@ -16,7 +19,7 @@ internal sealed class MemberReplay : IPayloadSource
 
     public ReplicatedObject Object { get; }
 
-    /// <summary>The state that the log currently represents.</summary>
+    /// <summary>The state whose operations were last replayed into this log.</summary>
     public ReplayedState? At { get; set; }
 
     public Literal.Map PayloadOf(ContentHash entry) => _payloads[entry];
@@ -41,7 +44,8 @@ internal sealed class MemberReplay : IPayloadSource
         };
     }
 
-    // Returns true if the operation creates a nested object with permissions. Such an object would wait for a capability object outside the space.
+    // Returns true if the operation creates a nested object that has its own permissions.
+    // That is not allowed in a space, because the nested object would wait for a permissions object outside the space.
     private static bool CreatesGuardedObject(Literal.Map operation)
     {
         var inner = operation;

@@ -2,11 +2,12 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>The immutable state of a space's member, after its operations were applied in the settled order.</summary>
+/// <summary>The immutable state of one object inside a space, after its operations were applied in the total order that all replicas agree on.</summary>
 /// <remarks>
-/// A transaction's operations act as if their author had seen all earlier entries in that order, because its conditions were checked against that state.
-/// The type's own merge rule would not do. A ticket that one transaction moves from A to B would also stay in A,
-/// if a concurrent transaction had removed it from A and put it back (decision 041). Source: docs/protocol/spaces.md#verdicts.
+/// A transaction's operations act as if their author had seen all earlier entries in that order, because its conditions were checked
+/// against that state. Merging them as concurrent operations would give wrong results.
+/// For example, one transaction moves a ticket from set A to set B, while a concurrent one removes it from A and adds it back.
+/// The concurrent add would survive, and the ticket would be in both sets (decision 041). Source: docs/protocol/spaces.md#verdicts.
 /// </remarks>
 public abstract class MemberState
 {
@@ -25,10 +26,15 @@ public abstract class MemberState
     /// <summary>The conflicts between concurrent operations on the member.</summary>
     public virtual IReadOnlyList<Conflict> Conflicts => [];
 
-    /// <summary>Returns a new member's state with the given author recorded for its initial values.</summary>
+    /// <summary>
+    /// Returns this state with the given author recorded as the writer of its initial values. It is called once, when the object is added to a space.
+    /// </summary>
     internal virtual MemberState WithAuthor(string author) => this;
 
-    /// <summary>The member's state collections, with the same bytes as for a standalone object of the type. By default the type exposes no state.</summary>
+    /// <summary>
+    /// The collections of items that this object contributes to a snapshot.
+    /// Their bytes must equal those of a standalone object with the same data. The default is one empty placeholder collection.
+    /// </summary>
     /// <remarks>Source: docs/protocol/states.md.</remarks>
     internal virtual IEnumerable<StateCollection> Collections => [StateCollection.Undescribed];
 }

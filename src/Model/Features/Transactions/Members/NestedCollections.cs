@@ -2,10 +2,10 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>Builds the state collections of a nested object, as part of its container's state.</summary>
+/// <summary>Builds the collections of items that a nested object contributes to its container's snapshot.</summary>
 internal static class NestedCollections
 {
-    /// <summary>Returns the nested object's collections at a version, each named under the object's id.</summary>
+    /// <summary>Returns the nested object's snapshot collections at a version. Each collection's name is prefixed with the nested object's id.</summary>
     public static IEnumerable<StateCollection> Of(ReplicatedObject nested, DagVersion at) =>
         nested.StateAt(at).Select(each => each.NestedIn(nested.Id.ToString()));
 
@@ -19,7 +19,8 @@ internal static class NestedCollections
     {
         if (!existed) return exists ? Of(nested, at).Select(each => each.ForRebuild) : [];
         if (!exists) return Of(nested, before).Select(each => each.Emptied);
-        // A type that returns null from StateSince has the same set of collections at every version.
+        // If the type does not track changes (`StateSince` returns null), return all its current collections.
+        // That misses no deleted collection, because such a type has the same collections at every version.
         return (nested.StateSince(before, at) ?? nested.StateAt(at)).Select(each => each.NestedIn(nested.Id.ToString()));
     }
 }

@@ -4,7 +4,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>Builds state collections from the immutable dictionaries in a member's state.</summary>
+/// <summary>Builds snapshot collections from the immutable dictionaries in which an object inside a space keeps its state.</summary>
 internal static class PersistentCollection
 {
     /// <summary>Creates the collection for a dictionary whose keys are names.</summary>

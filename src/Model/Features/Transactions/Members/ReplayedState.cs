@@ -3,10 +3,14 @@ using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Members;
 
-/// <summary>The state of a member of any type. It holds the member's operations in the settled order, and replays them into an object on demand.</summary>
+/// <summary>
+/// The state of an object inside a space, for any data type.
+/// It holds the object's operations in their agreed order, and replays them into a temporary log when the state is read.
+/// </summary>
 /// <remarks>
-/// In the replayed log, a transaction's operation is based on all earlier operations. Any other operation is based on the operations in its own history.
-/// A successor state reuses the replayed log, but a state on another branch replays from the start.
+/// In that log, an operation of a transaction has all earlier operations as its history.
+/// Any other operation keeps the history that it had in the space.
+/// A state that only adds operations to the last replayed state reuses the log. Any other state replays from the start.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ReplayedState : MemberState
 {
@@ -20,7 +24,10 @@ namespace Hhs.Model.Types.Members;
     internal static ReplayedState Initial(IReplicatedType type, Literal.Map create, ContentHash id, TypeRegistry types, string? author = null) =>
         new(null, default, () => new MemberReplay(type, create, id, types, author));
 
-    /// <summary>The replayed object, which you read at <see cref="Version"/>. It is valid only until another state of the same member is read.</summary>
+    /// <summary>
+    /// The object that results from replaying the operations. Read it at <see cref="Version"/>.
+    /// States share this instance, so it is valid only until another state of the same object is read.
+    /// </summary>
     public ReplicatedObject Object => Replay().Object;
 
     /// <summary>The version of <see cref="Object"/> that corresponds to this state.</summary>
@@ -29,7 +36,8 @@ namespace Hhs.Model.Types.Members;
     /// <inheritdoc/>
     public override IReadOnlyList<Conflict> Conflicts => Object is IConflictView view ? view.Conflicts(Version, Version) : [];
 
-    // Drop the change tracking, because versions of the replayed log have no meaning for other states of the member.
+    // Returns the snapshot collections without their functions that report changed keys.
+    // Those functions take versions of the temporary replay log, which do not correspond to the versions of the space.
     internal override IEnumerable<StateCollection> Collections =>
         Object.StateAt(Version).Select(each => each with { ChangedKeysSince = null, KeysChangedBy = null });
 
@@ -56,7 +64,7 @@ namespace Hhs.Model.Types.Members;
         {
             ConditionOutcome.Holds(var seen) => (true, seen),
             ConditionOutcome.Fails(var seen) => (false, seen),
-            // A condition that waits for another object counts as false, because a member never receives other objects.
+            // Treat a condition that waits for another object as false. An object inside a space has no access to other objects, so the wait would never end.
             _ => (false, false),
         };
 

@@ -1,7 +1,8 @@
 namespace Hhs.Model.Settling;
 
 /// <summary>
-/// A node of a settled order: one entry with its position and verdict. Each node links to the previous one, so the last node represents the whole order.
+/// A node in the linked list that holds a log's entries in their total order: one entry with its position and outcome.
+/// Each node links to the previous one, so the last node represents the whole order.
 /// </summary>
 /// <remarks>Nodes are immutable, and orders with a common prefix share them.</remarks>
 /// <typeparam name="TState">The state that entries are applied to.</typeparam>
@@ -27,16 +28,16 @@ namespace Hhs.Model.Settling;
     /// <summary>The verdict on the entry in this order.</summary>
     public SettledVerdict Verdict { get; }
 
-    /// <summary>The last seal at or before this position, or null if there is none.</summary>
+    /// <summary>The last seal (an entry that makes its history final) at or before this position, or null if there is none.</summary>
     public Settled<TState>? Seal { get; }
 
-    /// <summary>The version from which rights were judged.</summary>
+    /// <summary>The version whose revokes were taken into account when the rights of this entry's author were checked.</summary>
     internal DagVersion Authority { get; }
 
     /// <summary>The cached state after this entry. Null if it was dropped, and must be recomputed from a nearby earlier node.</summary>
     internal TState? CachedState { get; set; }
 
-    /// <summary>The last checkpoint at or before this position. A checkpoint's state is never dropped.</summary>
+    /// <summary>The nearest checkpoint at or before this position. Every 64th node is a checkpoint, and keeps its cached state permanently.</summary>
     internal Settled<TState> Checkpoint { get; }
 
     internal const int CheckpointInterval = 64;

@@ -42,9 +42,12 @@ internal static class SettledOrder
     }
 
     /// <summary>
-    /// Sorts seals into the order in which their histories are settled. Each step takes the lowest-ranked seal whose earlier seals are all taken.
+    /// Sorts seals (entries that make their history final) topologically. Among concurrent seals, the lowest rank comes first.
+    /// Their histories are then applied in this order.
     /// </summary>
-    /// <remarks>If the seals do not form a chain, the time is quadratic in their number. Only the seal authority can cause that.</remarks>
+    /// <remarks>
+    /// If some seals are concurrent, the time is quadratic in the number of seals. Only the one identity that may write seals can cause that.
+    /// </remarks>
     public static List<int> SortSeals(DagLog log, IEnumerable<int> seals, Func<int, Rank> rankOf)
     {
         var left = seals.Order().ToList();

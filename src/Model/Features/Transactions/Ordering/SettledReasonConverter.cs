@@ -6,7 +6,8 @@ namespace Hhs.Model.Json.Converters;
 
 /// <summary>The JSON converter for a <see cref="SettledReason"/>. It writes an object whose <c>kind</c> field names the case.</summary>
 /// <remarks>
-/// The JSON source generator cannot be used, because it accepts only one type of each name, and the outcomes of transactions also have a type named Revived.
+/// It is written by hand because the JSON source generator cannot handle two types with the same simple name.
+/// Both this hierarchy and that of transaction outcomes have a case named <c>Revived</c>.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class SettledReasonConverter : FormConverter<SettledReason>
 {

@@ -15,9 +15,9 @@ public enum Fate
     Pending,
 }
 
-/// <summary>The outcome of an entry in one version of a space, with the reason.</summary>
+/// <summary>Tells whether an entry is applied or rolled back in one version of a space, and why.</summary>
 /// <param name="Fate">The outcome.</param>
-/// <param name="Reason">The reason why the entry is not live, or null if it is live.</param>
+/// <param name="Reason">The reason why the entry is rolled back, or null if it is applied.</param>
 public sealed record SettledVerdict(Fate Fate, SettledReason? Reason)
 {
     /// <summary>The verdict on an entry that is applied.</summary>

@@ -1,20 +1,22 @@
 namespace Hhs.Model.Settling;
 
-/// <summary>The settling engine: puts the entries of any version of a log into one total order, and gives each entry a verdict.</summary>
+/// <summary>Settles a version of a log: puts its entries into one total order, and decides for each whether it is applied or rolled back.</summary>
 /// <remarks>
 /// The result depends only on the version's entries. It is computed from the nearest version that is already settled.
-/// That version's order is reused up to the first position that the new entries affect, and the rest is settled again.
-/// A new seal or a change of rights can affect everything after the last seal, and contradicting seals can affect earlier entries too.
+/// That version's order is reused up to the first position that the new entries affect, and the rest is computed again.
+/// A seal is an entry that makes its history final.
+/// A new seal or a change of rights can affect everything after the last seal, and concurrent seals can affect earlier entries too.
 /// Not thread-safe. Source: docs/protocol/spaces.md.
 /// </remarks>
 /// <typeparam name="TState">The immutable state that entries are applied to.</typeparam>
 [EditorBrowsable(Never)] public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class
 {
-    private readonly List<Settled<TState>?> _orderByEntry = [];   // Maps an entry number to the settled order of that entry and its history, if known.
+    // For each entry number, the cached total order of the version that consists of that entry and its history. Null if it is not computed yet.
+    private readonly List<Settled<TState>?> _orderByEntry = [];
     private readonly List<long> _historySizes = [];
     private readonly List<(DagVersion Version, Settled<TState> Last)> _recent = [];
 
-    /// <summary>Returns the last node of a version's settled order, or null for the empty version.</summary>
+    /// <summary>Computes the total order of a version's entries as a linked list, and returns its last node. Returns null for the empty version.</summary>
     public Settled<TState>? At(DagVersion version)
     {
         CatchUp();
@@ -60,7 +62,7 @@ namespace Hhs.Model.Settling;
         }
     }
 
-    // Returns the largest cached settled version that the given version includes, or the empty version if there is none.
+    // Returns the largest version within `version` whose order is already cached, together with that order. Returns the empty version if there is none.
     private (DagVersion Version, Settled<TState>? Last) NearestBelow(DagVersion version)
     {
         (DagVersion Version, Settled<TState>? Last) best = (DagVersion.Empty, null);
@@ -72,7 +74,8 @@ namespace Hhs.Model.Settling;
         {
             if (_historySizes[tip] - 1 <= (best.Last?.Place ?? -1)) continue;
             int at = tip;
-            // Most entries have a cached order of their own history. Otherwise a nearby ancestor usually has one.
+            // Walk back through first predecessors to an entry for which the order of its history is cached.
+            // Usually that is the starting entry itself, or a near ancestor.
             for (int step = 0; step < StepsDownMax && _orderByEntry[at] is null && log.PrevOf(at).Length > 0; step++) at = log.PrevOf(at)[0];
             if (_orderByEntry[at] is { } own && own.Place > (best.Last?.Place ?? -1)) best = (log.VersionOf(at), own);
         }
@@ -107,7 +110,9 @@ namespace Hhs.Model.Settling;
         int place = before is null ? 0 : before.Place + 1;
         var (verdict, after) = rules.Settle(entry, place, before is null ? null : StateOf(before), authority);
         var settled = new Settled<TState>(before, entry, rules.IsSeal(entry), authority, verdict, after);
-        // If exactly the entry's history precedes it and no right was taken since, this node is also the settled order of the entry's own version.
+        // Cache this node as the order of the version that ends at this entry, if the two are equal.
+        // They are equal if the entries before the node are exactly the entry's history, and `authority` has no additional entry that takes
+        // a right away.
         if (_orderByEntry[entry] is null && _historySizes[entry] == place + 1 && !rules.BarriersBetween(log.VersionOf(entry), authority).Any())
             _orderByEntry[entry] = settled;
         if (settled.Checkpoint == settled) DropOldStates(settled);
@@ -123,9 +128,9 @@ namespace Hhs.Model.Settling;
             node.CachedState = null;
     }
 
-    // Returns the last node that keeps its position.
-    // A new entry is ordered after its predecessors and after all seals, at the first position where it has the lower rank.
-    // So nothing moves before the first position at which some added entry has all its predecessors.
+    // Returns the last node of the existing order that the `added` entries cannot displace.
+    // An added entry is always ordered after its predecessors and after the last seal (an entry that makes its history final).
+    // So the order is unchanged up to the earliest position that satisfies both for some added entry.
     private Settled<TState>? LastUnmoved(Settled<TState>? last, IReadOnlyList<int> added)
     {
         var addedSet = added.Count > 1 ? added.ToHashSet() : null;
@@ -154,7 +159,8 @@ namespace Hhs.Model.Settling;
         return node;
     }
 
-    // The order up to a seal that precedes all new seals stays unchanged, because no new seal can be ordered before that seal.
+    // Returns the last existing seal (an entry that makes its history final) that is an ancestor of all new seals.
+    // The order up to that seal stays unchanged, because no new seal can be ordered before it.
     private Settled<TState>? LastSealBelow(Settled<TState>? last, List<int> newSeals)
     {
         var seal = last?.Seal;
@@ -192,8 +198,10 @@ namespace Hhs.Model.Settling;
         }
     }
 
-    /// <summary>Checks whether the rights judged from two versions can differ for the entries of a settled version.</summary>
-    /// <remarks>An entry that takes a right away after all those entries does not affect them.</remarks>
+    /// <summary>
+    /// Checks whether two versions can disagree on the rights of the authors of already ordered entries, because only one version contains some revoke.
+    /// </summary>
+    /// <remarks>A revoke that has all of those entries in its history is not considered, because it affects only concurrent and later entries.</remarks>
     private sealed class AuthorityDifference(DagLog log, ISettlingRules<TState> rules, DagVersion settled)
     {
         private (DagVersion One, DagVersion Other, bool Answer)? _last;
