@@ -96,7 +96,7 @@ internal sealed class KeyHolders
         foreach (var id in keys.Boxes.SelectMany(box => _obj.KeyIdsWithHint(box.Hint)).Where(id => !_holders.Contains(id)))
         {
             // Give up the incremental update if the key's recipient is not a reader, or has written entries.
-            // Those entries may send keys to others. They were ignored while their author lacked the key, and must be examined now.
+            // The recipient's entries may send keys to others. They were ignored while their author lacked the key, and must be examined now.
             if (!_readers.Contains(id) || _obj.EntriesTagged(at, SealedTags.Author, id.ToString()).Count > 0) return false;
             _holders.Add(id);
         }

@@ -107,7 +107,7 @@ internal sealed class KeyRotation(SealedObject obj, Keyring keys, MemberSecret o
         // Always include this device: it may be excluded from receiving new keys, but it still knows the keys that it creates itself.
         var ids = readers.Select(reader => reader.Id).Append(ContentHash.Parse(own.Id)).ToHashSet();
         // Consider only keys that no newer key includes as an encrypted copy.
-        // Whoever has the newer key also has the older one, so the older key is never the safer choice.
+        // Every holder of the newer key also has the older one, so the older key is never the safer choice.
         var uncarried = keys.UncarriedEpochs.ToHashSet();
         var made = uncarried.Count > UncarriedEpochsMax
             ? []

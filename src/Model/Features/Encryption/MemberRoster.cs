@@ -64,7 +64,7 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
 
     /// <summary>
     /// Returns the key id of the person that <paramref name="key"/> belongs to.
-    /// The key can be that of a present or former member, of somebody who used an invitation link, or of one of their devices.
+    /// The key can be that of a present or former member, of a person who used an invitation link, or of one of their devices.
     /// Returns null for any other key.
     /// </summary>
     public string? PersonOf(string key)
@@ -89,7 +89,7 @@ internal sealed class MemberRoster(SealedObject obj, DagVersion at)
             : $"{key} is a device that two people claim, so it reads nothing";
     }
 
-    // Returns true if an invitation link must be closed: it is used up, its creator is no longer a manager, or somebody who joined by it
+    // Returns true if an invitation link must be closed: it is used up, its creator is no longer a manager, or a user who joined by it
     // has lost access. While it is open, anybody who has seen the link can get in, such as a thief or a removed member.
     private bool IsSpent(Link link) => link.Joins.Count >= link.Terms.Uses
         || _judge.Of(link.Maker, at) < Right.Manage

@@ -83,7 +83,7 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 
         // Returns true if this revocation cancels the concurrent writes of the revoked device.
         // A revocation written on a device that is months out of date would cancel months of honest writes.
-        // So an owner's personal key can undo it. The undo restores only the writes in its own history, because whoever has the lost device
+        // So an owner's personal key can undo it. The undo restores only the writes in its own history, because a thief of the revoked device
         // may keep writing.
         bool IsByPerson(int entry) => obj.AuthorOf(entry) == person
             && !UndoEntriesOf(entry).Any(undo => obj.Owners.ContainsKey(obj.AuthorOf(undo)) && _log.Includes(_log.VersionOf(undo), at))

@@ -60,7 +60,7 @@ public sealed class ObjectAuthority
         if (Log.TrustsAllEntries) return _ => true;
         if (_owner.Scope.Parent is null && CheckReadable(from) is Verdict.Waiting(var on)) throw new MissingDependencyException(on);
         // Look up the capability object lazily, when the first entry must be checked.
-        // Otherwise anybody could make a container unreadable by adding an empty nested object that names a missing capability object.
+        // Otherwise writers could make a container unreadable by adding an empty nested object that names a missing capability object.
         ICapabilities? caps = null;
         DagVersion? refFrom = null;
         AdvanceJudge? advances = null;

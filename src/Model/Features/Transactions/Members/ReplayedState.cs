@@ -37,7 +37,7 @@ namespace Hhs.Model.Types.Members;
     public override IReadOnlyList<Conflict> Conflicts => Object is IConflictView view ? view.Conflicts(Version, Version) : [];
 
     // Returns the snapshot collections without their functions that report changed keys.
-    // Those functions take versions of the temporary replay log, which do not correspond to the versions of the space.
+    // The functions take versions of the temporary replay log, which do not correspond to the versions of the space.
     internal override IEnumerable<StateCollection> Collections =>
         Object.StateAt(Version).Select(each => each with { ChangedKeysSince = null, KeysChangedBy = null });
 
