@@ -3,7 +3,7 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Files;
 
-/// <summary>Atomic file replacement. After a full disk or Ctrl-C, the previous file is still intact.</summary>
+/// <summary>Replaces files atomically. If writing is interrupted, for example by a full disk or Ctrl-C, the previous file is still intact.</summary>
 internal static class AtomicFile
 {
     /// <summary>Writes a temporary file next to <paramref name="path"/>, and renames it when it is complete.</summary>
@@ -42,7 +42,7 @@ internal static class AtomicFile
     {
         if (IsDevice(path)) return false;
         if (!File.Exists(path) || new FileInfo(path).Length > 0) return true;
-        // Opening a pipe for writing only would block until it has a reader.
+        // Open for reading too, because the path may be a named pipe. A write-only open of a pipe would block until a reader appears.
         using var existing = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
         return existing.CanSeek;
     }

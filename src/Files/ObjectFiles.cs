@@ -19,7 +19,7 @@ public static class ObjectFiles
 {
     /// <summary>Imports the rows of a file as the items of a map, the elements of a set or the records of a log.</summary>
     /// <remarks>Importing the same file again changes nothing.</remarks>
-    /// <param name="target">The object to write to. For a map, pass the record that stores the map.</param>
+    /// <param name="target">The object to write to. A map is stored in an object of the record type, so for a map pass that object.</param>
     /// <param name="path">The path of a CSV, TSV, JSON or JSON Lines file, or of a workbook.</param>
     /// <param name="options">Options that decide how an ambiguous file is read.</param>
     /// <param name="progress">Receives the number of rows processed so far.</param>
@@ -86,7 +86,7 @@ public static class ObjectFiles
     internal static async Task<int> ExportCheckedAsync(ObjectHandle source, string path, ExportOptions? options, Action? check, CancellationToken cancel)
     {
         var format = FormatOf(ArgumentChecks.NotNull(path), options);
-        // Without a byte order mark, spreadsheets read the file in a legacy code page.
+        // CSV and TSV files get a byte order mark, because spreadsheets would otherwise read them in a legacy code page instead of UTF-8.
         var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: format is FileFormat.Csv or FileFormat.Tsv && source.TypeId != TextType.Id);
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);
         return await AtomicFile.WriteAsync(path, isSecret: status.IsPrivate, async file =>
@@ -195,7 +195,7 @@ public static class ObjectFiles
             }
             await writer.Writes.WaitForAllAsync().ConfigureAwait(false);
         }
-        catch (Exception cause)   // After any failure, the caller needs to know which rows are stored.
+        catch (Exception cause)   // Catch every exception, because the caller always needs the report of which rows were stored.
         {
             await writer.Writes.DrainAsync(PendingWritesTimeout).ConfigureAwait(false);
             throw new ImportStoppedException(writer.Report(source), cause);

@@ -17,6 +17,7 @@ public static class HhsAkkaExtensions
             await node.NodeAsync(CancellationToken.None).ConfigureAwait(false);
         });
 
-    // Akka would otherwise stop the system at the shutdown signal, while requests are still running. The host stops the system later.
+    // Turns off Akka's own shutdown hook, which would stop the actor system at the shutdown signal while HTTP requests are still running.
+    // The .NET host stops the system later.
     private const string EndedByHost = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 }

@@ -9,7 +9,7 @@ namespace Hhs.Hosting;
 /// <summary>Registers replicated collections for dependency injection. They are opened when the host starts, and sync from then on.</summary>
 /// <remarks>
 /// To choose between two collections of the same type, inject by name: <c>[FromKeyedServices("archive")] IReplicatedMap&lt;Todo&gt; archive</c>.
-/// A name can have only one collection type, because the items of two types would be mixed in one object.
+/// A name cannot be registered with two collection types, because both would store their items in the same replicated object.
 /// </remarks>
 public sealed class HhsBuilder
 {
@@ -94,7 +94,8 @@ public sealed class HhsBuilder
         var shape = new SpaceShape<T>(types);
         return Register<IReplicatedSpace<T>>(name, Make, OpenAsync, isPrivate: false);
 
-        // A test may have replaced the space with its own implementation.
+        // Opens the injected space (a group of objects that share transactions).
+        // Does nothing if a test has registered its own implementation of the interface.
         static Task OpenAsync(IReplicatedSpace<T> space, CancellationToken cancel) => (space as ReplicatedSpace<T>)?.OpenAsync(cancel) ?? Task.CompletedTask;
 
         ReplicatedSpace<T> Make(IServiceProvider services)
@@ -105,26 +106,38 @@ public sealed class HhsBuilder
         }
     }
 
-    // Families of collections, which logged-in users open as FAMILY/KEY. Source: docs/login.md.
+    // Families: groups of collections whose names share a prefix. Logged-in users open one as PREFIX/KEY. Source: docs/login.md.
 
-    /// <summary>Registers a family of maps, injected as <see cref="IReplicatedMaps{T}"/>. Properties are stored in camelCase by default.</summary>
+    /// <summary>
+    /// Registers a family of maps, which is any number of maps whose names share a prefix.
+    /// It is injected as <see cref="IReplicatedMaps{T}"/>. Properties are stored in camelCase by default.
+    /// </summary>
     /// <param name="family">The prefix of the collections' names, such as <c>boards</c> for <c>boards/a</c>.</param>
     /// <param name="type">The source-generated JSON metadata of the item type, or null to use reflection.</param>
     /// <exception cref="ArgumentException">The prefix is not a valid name, or it overlaps with the name of another collection.</exception>
     public HhsBuilder AddMaps<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedMaps<T>>(
         family, "map", (host, objects) => new MapFamily<T>(family, host, name => new ReplicatedMap<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
-    /// <summary>Registers a family of lists, injected as <see cref="IReplicatedLists{T}"/>.</summary>
+    /// <summary>
+    /// Registers a family of lists, which is any number of lists whose names share a prefix. It is injected as <see cref="IReplicatedLists{T}"/>.
+    /// </summary>
+    /// <inheritdoc cref="AddMaps"/>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLists<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLists<T>>(
         family, "list", (host, objects) => new ListFamily<T>(family, host, name => new ReplicatedList<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
-    /// <summary>Registers a family of logs, injected as <see cref="IReplicatedLogs{T}"/>.</summary>
+    /// <summary>
+    /// Registers a family of logs, which is any number of logs whose names share a prefix. It is injected as <see cref="IReplicatedLogs{T}"/>.
+    /// </summary>
+    /// <inheritdoc cref="AddMaps"/>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLogs<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLogs<T>>(
         family, "log", (host, objects) => new LogFamily<T>(family, host, name => new ReplicatedLog<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
-    /// <summary>Registers a family of shared texts, injected as <see cref="IReplicatedTexts"/>. Web pages open each text as <c>FAMILY/KEY</c>.</summary>
+    /// <summary>
+    /// Registers any number of shared texts whose names start with the prefix <paramref name="family"/>.
+    /// They are injected as <see cref="IReplicatedTexts"/>. Web pages open each text as <c>FAMILY/KEY</c>.
+    /// </summary>
     public HhsBuilder AddTexts(string family) => AddFamily<IReplicatedTexts>(family, "text", (host, objects) => new TextFamily(family, host, objects));
 
     // Helpers

@@ -49,7 +49,8 @@ public static class HhsServiceCollectionExtensions
     {
         services.AddOptions<HhsOptions>().Configure(configure).ValidateOnStart();
         services.AddLogging();
-        // By default only warnings are logged, and not every peer that connects. The host's own rule for this category comes later, and wins.
+        // Log only warnings and errors by default, so that the log does not list every peer that connects.
+        // This rule is inserted first, so an app's own rule for the category overrides it.
         services.Configure<LoggerFilterOptions>(filter => filter.Rules.Insert(0, new(null, "Hhs.Actors", LogLevel.Warning, null)));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, RefusalHandler>());
         services.TryAddSingleton<HostedNode>();
@@ -60,8 +61,9 @@ public static class HhsServiceCollectionExtensions
             provider.GetRequiredService<IOptions<HhsLoginOptions>>().Value, provider.GetService<TimeProvider>() ?? TimeProvider.System));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, TokenFilter>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<CookieAuthenticationOptions>, CookieStamps>());
-        // The factory blocks, because constructor injection cannot await.
-        // It returns a borrowed node, because the container disposes of its services, and the real node must stop last.
+        // The factory blocks until the node runs, because constructor injection cannot await.
+        // Borrow() returns a wrapper whose disposal does not stop the node.
+        // The container disposes of every service that it provides, but the node must outlive the other services.
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);
         return new(services);

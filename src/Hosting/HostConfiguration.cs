@@ -6,9 +6,13 @@ using Microsoft.Extensions.Configuration;
 namespace Hhs.Hosting;
 
 /// <summary>Reads a node's settings from a section of the host's configuration. The section has the keys of reference.conf.</summary>
-/// <remarks>A key may also be spelled <c>DataDirectory</c> or <c>data_directory</c>, because many shells allow no hyphen in a variable name.</remarks>
+/// <remarks>
+/// A key such as <c>data-directory</c> may also be spelled <c>DataDirectory</c> or <c>data_directory</c>, because many shells allow no
+/// hyphen in the name of an environment variable.
+/// </remarks>
 internal static class HostConfiguration
 {
+    /// <summary>Reads the node's settings from a configuration section.</summary>
     /// <exception cref="ConfigurationException">A key is unknown, or a value is invalid. The message names the key.</exception>
     public static HhsSettings Read(IConfiguration section)
     {
@@ -28,7 +32,8 @@ internal static class HostConfiguration
         return result;
     }
 
-    // The host's configuration has only strings, so reference.conf decides whether a key is a section, an array or a single value.
+    // Converts one key of the .NET configuration to Akka's HOCON format. The .NET configuration has only strings.
+    // So the key's default value in reference.conf decides whether the key is a section, an array or a single value.
     private static IHoconElement? ElementOf(IConfigurationSection section, HoconValue? reference, string path)
     {
         if (reference is null || reference.IsObject())
@@ -36,11 +41,12 @@ internal static class HostConfiguration
         if (!reference.IsString()) return ArrayOf(section);
         if (section.GetChildren().Any()) throw new ConfigurationException($"{path} is one value, and neither a section nor an array");
         if (section.Value is not { } value) return null;
-        // The JSON configuration provider capitalizes true and false.
+        // .NET's JSON configuration provider returns booleans as "True" and "False", but Akka's configuration needs them in lower case.
         return new HoconLiteral { Value = value is "True" or "False" ? value.ToLowerInvariant() : value };
     }
 
-    // A single value needs no index after its key. An empty array arrives as an empty string.
+    // Converts a configuration key to an array. Besides the indexed form key:0, key:1, a plain value is accepted as an array of one item.
+    // Empty strings are skipped, because .NET represents an empty array that way.
     private static HoconArray ArrayOf(IConfigurationSection section)
     {
         var array = new HoconArray();

@@ -26,7 +26,8 @@ internal sealed class HostLogger : HandlerActor
     }
 
     /// <summary>
-    /// The Akka configuration that installs this logger and leaves shutdown to the host. It enables all levels, because the host filters them.
+    /// The Akka configuration that installs this logger and leaves shutdown to the .NET host.
+    /// It enables all log levels, because the host's logging does the filtering.
     /// </summary>
     public static readonly Config Config = ConfigurationFactory.ParseString(
         $"""

@@ -13,7 +13,10 @@ using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting;
 
-/// <summary>Owns the host's node. The node starts before the host's other services, or when a service first needs it, and stops after them.</summary>
+/// <summary>
+/// Manages the lifetime of the sync node in a .NET host.
+/// The node starts before the host's other services, or when a service first needs it. It stops after the other services have stopped.
+/// </summary>
 internal sealed partial class HostedNode(IServiceProvider services, IOptions<HhsOptions> options, ILoggerFactory loggers)
     : INamedObjects, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
@@ -36,7 +39,7 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         return _node.WaitAsync(cancel);
     }
 
-    // These methods wait for the node, because collections are injected before the node runs.
+    // This method and the next two first wait until the node has started, because the collections that call them can be injected before that.
     public async Task<NameBinding> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
         await (await NodeAsync(cancel).ConfigureAwait(false)).Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
 
@@ -53,7 +56,8 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         await NodeAsync(cancellationToken).ConfigureAwait(false);
-        // A cluster node opens no collections at startup. It may not have joined yet, and the cluster syncs all its objects anyway.
+        // In a cluster, the registered collections are not opened at startup.
+        // The node may not have joined the cluster yet, and a cluster syncs all its objects even if nobody opens them.
         if (options.Value.Settings.Singletons.IsShared) return;
         foreach (var collection in services.GetServices<OpenedCollection>()) await collection.OpenAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -62,7 +66,8 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // Ends the change streams early, because requests and services that listen to them would delay the shutdown.
+    // Ends all streams of change notifications when the shutdown begins.
+    // Otherwise the requests and services that wait on those streams would delay the shutdown.
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         if (_node is { IsCompletedSuccessfully: true } running) (await running.ConfigureAwait(false)).EndChanges();
@@ -90,7 +95,8 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         return node;
     }
 
-    // Returns the host's actor system if WithHhs was called, and otherwise null. Akka.Hosting calls WithHhs only when it creates the system.
+    // Returns the host's actor system if the app has called WithHhs, and otherwise null.
+    // The system must be resolved to find that out, because Akka.Hosting runs the app's configuration code only when it creates the system.
     private ActorSystem? FindHostActorSystem()
     {
         if (services.GetService<AkkaConfigurationBuilder>() is null) return null;
@@ -102,8 +108,8 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     {
         lock (_lock) _ended = true;
         if (_node is null) return;
-        await _ending.CancelAsync().ConfigureAwait(false);   // A node that is still starting may be waiting for its store.
-        // A startup failure was already thrown to the callers of NodeAsync.
+        await _ending.CancelAsync().ConfigureAwait(false);   // Cancel a start that is still in progress, because it may be waiting for the store.
+        // Wait for the start to finish, and ignore a failure. The callers of NodeAsync have already received that exception.
         await ((Task)_node).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_node.IsCompletedSuccessfully) await (await _node.ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
     }
@@ -118,5 +124,5 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     private partial void LogFolder(string folder);
 }
 
-/// <summary>Marks the actor system in which the node must run.</summary>
+/// <summary>A marker that <c>WithHhs</c> adds to the app's Akka actor system. The node then runs in that system instead of creating its own.</summary>
 internal sealed class HostsNodeSetup : Setup;

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Hhs.Model;
 
-/// <summary>Decodes UTF-8 exactly as a browser's TextDecoder does, for names that the TypeScript version decodes that way.</summary>
+/// <summary>
+/// Decodes UTF-8 exactly as a browser's TextDecoder does.
+/// It is used for names in protocol messages, so that they decode as in the TypeScript implementation of the protocol.
+/// </summary>
 [EditorBrowsable(Never)] public static class BrowserUtf8
 {
     /// <summary>Decodes the bytes. Drops one leading byte order mark, and replaces invalid bytes with U+FFFD. Never throws.</summary>

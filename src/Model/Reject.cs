@@ -6,7 +6,8 @@ namespace Hhs.Model;
 public readonly record struct Reject(RejectCode Code, string Detail)
 {
     /// <summary>
-    /// Converts an exception that a caller's mistake caused into a refusal. The parameter name is removed, because it means nothing to the message's reader.
+    /// Converts an exception about a caller's mistake, such as an invalid argument, to a <c>Reject</c> with the exception's message.
+    /// The C# parameter name is removed from the message, because it means nothing to an end user.
     /// </summary>
     public static Reject Of(Exception mistake) => new(RejectCode.InvalidOperation,
         mistake is ArgumentException { ParamName: { } name }

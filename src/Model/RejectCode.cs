@@ -31,6 +31,9 @@ public enum RejectCode
     Declined,
     /// <summary>The data could not be stored, because the store is full, is read-only, or has failed.</summary>
     NotStored,
-    /// <summary>The entry follows the rules of a different TypeScript version than the local object does. The sender is not at fault.</summary>
+    /// <summary>
+    /// The entry was written for a different release of the protocol's TypeScript implementation than the one whose rules the local object
+    /// follows. The sender is not at fault.
+    /// </summary>
     OtherVersion,
 }

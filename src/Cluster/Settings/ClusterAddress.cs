@@ -8,6 +8,7 @@ namespace Hhs.Cluster;
 /// <param name="Port">The port, or 0 to choose a free port.</param>
 internal readonly record struct ClusterAddress(string Host, int Port)
 {
+    /// <summary>Parses the address in <paramref name="text"/>, which is the value of the configuration key <paramref name="key"/>.</summary>
     /// <exception cref="ConfigurationException">The text is not a valid address. The message names the configuration key.</exception>
     public static ClusterAddress Parse(string text, string key)
     {

@@ -31,6 +31,7 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan PollInterval
             """);
     }
 
+    /// <summary>Reads the settings from the section <c>hhs.cluster</c> of a configuration.</summary>
     /// <exception cref="ConfigurationException">A value is invalid. The message names the key.</exception>
     public static ClusterSettings FromConfig(Config config)
     {

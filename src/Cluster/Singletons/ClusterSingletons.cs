@@ -10,7 +10,7 @@ namespace Hhs.Cluster.Singletons;
 /// <remarks>
 /// Every node starts the singleton with the same name under the same parent, and gets a proxy to the running instance.
 /// A singleton that fails to start, for example during a store outage, is retried with back-off.
-/// A singleton that fails later is resumed, because its state came from messages that would not be sent again.
+/// A singleton that fails later is resumed instead of restarted. A restart would lose its state, which came from messages that are not sent again.
 /// </remarks>
 internal sealed class ClusterSingletons : ISingletonHost
 {

@@ -24,7 +24,7 @@ internal static class ClusterMetrics
     {
         Members.Add(up);
         Unreachable.Add(unreachable);
-        Objects.Add(0);   // Add zero, so that a node without objects also reports this series.
+        Objects.Add(0);   // Adding zero makes the metric of the object count appear even on a node that has no objects.
     }
 
     public static void ObjectAcquired() => Objects.Add(1);

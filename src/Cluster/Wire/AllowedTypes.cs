@@ -26,7 +26,8 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
             && Array.Exists(namespaces, n => name.FullName.StartsWith(n, StringComparison.Ordinal));
     }
 
-    // The name prefixes of message data for each assembly. They exclude the namespaces for sockets and files.
+    // For each assembly of this library, the name prefixes of the types that messages may contain.
+    // The namespaces of types that open sockets or files are deliberately left out.
     private static readonly Dictionary<string, string[]> OwnPrefixes = new(StringComparer.Ordinal)
     {
         ["Hhs.Actors"] = ["Hhs.Actors.Objects."],
@@ -50,9 +51,10 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
         "System.Tuple`2", "System.ValueTuple`2", "System.ValueTuple`3", "System.ValueTuple`4", "System.ValueTuple`5",
     };
 
-    // Hyperion writes %core% instead of this assembly name, or after it.
+    // The name of .NET's core assembly. In type names, the Hyperion serializer writes the placeholder %core% instead of this name, or after it.
     private const string Core = "System.Private.CoreLib";
 
-    // The prefix of the types that the compiler generates for collection expressions, in any assembly. Their element types are checked separately.
+    // The name prefix of the types that the C# compiler generates for collection expressions such as [a, b].
+    // These types are allowed in any assembly. Their element types are checked separately.
     private const string CollectionExpression = "<>z__ReadOnly";
 }

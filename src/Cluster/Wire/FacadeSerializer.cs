@@ -13,12 +13,15 @@ using Hyperion.Internal;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Akka serializer for the commands, queries and results of object handles. It uses Hyperion with an allow list of types.</summary>
+/// <summary>
+/// Akka serializer for the commands and queries that an app sends to an object on another cluster node, and for their results.
+/// It uses Hyperion with an allow list of types.
+/// </summary>
 /// <remarks>
 /// Akka's own Hyperion serializer has no type filter that is both usable and safe (docs/decisions.md).
-/// Payloads originally came from peers, so they are sent as JSON and parsed as strictly as a peer's input.
-/// A message that cannot be written or read is replaced by an <see cref="ObjectProtocol.Refused"/> with the reason, because a caller is
-/// waiting for a response.
+/// The payloads of log entries can come from untrusted peers, so they are sent as JSON and parsed as strictly as a peer's input.
+/// A message that cannot be written or read is replaced by an <see cref="ObjectProtocol.Refused"/> with the reason.
+/// The waiting caller thus still gets a response.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class FacadeSerializer : SerializerWithStringManifest
 {
@@ -101,8 +104,9 @@ namespace Hhs.Cluster.Wire;
     // The space reserved for Akka's envelope, which holds two actor paths and the manifests.
     private const int EnvelopeBytesMax = 16 << 10;
 
-    // Surrogates replace values that are more than plain data, or that must be parsed as strictly as input from a peer.
-    // Hyperion writes the full names of the nested types below, so these types and their fields must keep their names.
+    // A surrogate is a simple stand-in that is serialized in place of a value.
+    // Surrogates are used for values that are more than plain data, and for values that must be parsed as strictly as input from a peer.
+    // Hyperion writes the full names of the stand-in classes below into messages, so do not rename those classes or their fields.
     private static readonly Surrogate[] Surrogates =
     [
         Surrogate.Create<Literal, Json>(literal => new(JsonText.Write(literal)), json => json.Read()),
@@ -131,7 +135,8 @@ namespace Hhs.Cluster.Wire;
 
     private sealed class JsonEntry(string payloadHash, byte[] payload, string[] prev)
     {
-        private readonly string _payloadHash = payloadHash;   // The hash is sent, because computing it requires the object's rule set.
+        // The receiver cannot compute this hash from the payload alone, because objects differ in how they hash payloads.
+        private readonly string _payloadHash = payloadHash;
         private readonly byte[] _payload = payload;
         private readonly string[] _prev = prev;
 
@@ -158,7 +163,8 @@ namespace Hhs.Cluster.Wire;
         public readonly string Id = id;
     }
 
-    // Placeholder for a host app's data type, of which only the name is sent. The node that runs the object has the implementation.
+    // Stands in for a replicated data type that the host app defines, after the type was sent to another cluster node.
+    // Only the type's name is sent. The node that runs the object has the implementation.
     private sealed class NamedType(string typeId) : IReplicatedType
     {
         public string TypeId => typeId;

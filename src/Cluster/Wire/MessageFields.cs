@@ -25,7 +25,10 @@ internal static class MessageFields
         foreach (var item in items) put(item);
     }
 
-    /// <summary>Reads a count and then that many items. Nothing is preallocated, so a wrong count fails at the end of the data.</summary>
+    /// <summary>
+    /// Reads a count and then that many items. No memory is reserved for the count in advance, so a count that is too large only causes an
+    /// error when the data runs out.
+    /// </summary>
     public static List<T> ReadList<T>(this BinaryReader from, Func<T> read)
     {
         int count = from.Read7BitEncodedInt();

@@ -3,10 +3,11 @@ using Hhs.Model;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Binary formats of messages between nodes, looked up by type or manifest.</summary>
+/// <summary>Binary formats of messages between cluster nodes, looked up by the message's type or by its Akka manifest.</summary>
 /// <remarks>
-/// A manifest names a message's kind and version. A changed format needs a new manifest, and must be readable one release before it is written.
-/// Fields follow the order of their record. Integers are little-endian, or 7-bit encoded within lists.
+/// A manifest is a string that names a message's kind and version. A changed format needs a new manifest.
+/// Ship the code that reads a new format one release before the code that writes it.
+/// Fields are written in the order in which the message's record declares them. Integers are little-endian, or 7-bit encoded within lists.
 /// A hash takes 32 bytes, a string has a length prefix, and an embedded message extends to the end.
 /// Malformed data always causes an <see cref="InvalidDataException"/>.
 /// </remarks>

@@ -8,13 +8,14 @@ using static Hhs.Cluster.Wire.MessageFormat;
 
 namespace Hhs.Cluster.Wire;
 
-/// <summary>Formats of messages about objects and peers' sessions.</summary>
+/// <summary>The binary formats of the messages that cluster nodes exchange about replicated objects and about connections to peers.</summary>
 internal static class NodeMessageFormats
 {
     /// <summary>Creates the formats.</summary>
     /// <param name="facade">The serializer for the commands and queries that are sent to an object.</param>
     public static MessageFormats With(FacadeSerializer facade) => new(
-        // In this format and in "open-1", only attachments have the extra field. Older nodes can therefore still read all other messages.
+        // This format and "open-1" end with an optional field, which is written only if the object is a file attachment.
+        // Nodes of older releases do not know that field, but can still read the messages about all other objects.
         Of<Carried>("carried-1",
             (m, to) => { to.Put(m.Id); to.Write(m.IsOpen); if (m.IsQuiet) to.Write(true); },
             from => new(from.ReadHash(), from.ReadBoolean(), from.HasMore() && from.ReadBoolean())),
@@ -58,7 +59,8 @@ internal static class NodeMessageFormats
                 To: from.ReadList(() => new Receiver(from.Read7BitEncodedInt64(), from.Read7BitEncodedInt64(), from.Read7BitEncodedInt())),
                 Message: from.ReadRemaining())),
         Of("follow-lost-1", ObjectProtocol.FollowLost.Instance),
-        Of<ObjectProtocol.Grew>("grew-1",   // The entries are not sent, because they are in the shared store.
+        // The message says that an object's log has new entries. It leaves the entries out, because the receiver can read them from the shared store.
+        Of<ObjectProtocol.Grew>("grew-1",
             (m, to) => { to.Put(m.Id); to.Write(m.Count); }, from => new(from.ReadHash(), from.ReadInt32(), [])),
         Of<ObjectsProtocol.Create>("create-2",
             (m, to) => { to.Write(m.Rules?.Name ?? ""); to.Write(JsonText.Write(m.Payload)); },
@@ -80,12 +82,13 @@ internal static class NodeMessageFormats
                 to.Put(m.Id);
                 var awaited = m.Message as ObjectProtocol.Awaited;
                 to.Write(facade.ToBinary(awaited?.Question ?? m.Message));
-                // Send the remaining time instead of a deadline, because the nodes' clocks differ. Older nodes ignore the bytes after the request.
+                // Send the request's remaining time instead of its deadline, because the nodes' clocks differ.
+                // Nodes of older releases ignore this extra field.
                 if (awaited is not null) to.Write((int)Math.Max(0, awaited.Left.TotalMilliseconds));
             },
             from => new(from.ReadHash(), WithTimeout(from, facade.Read(from.BaseStream)))));
 
-    // Nodes of earlier releases do not know RejectCode.OtherVersion.
+    // Returns the error code to send to another node. OtherVersion is sent as Unsupported, because nodes of earlier releases do not know OtherVersion.
     private static RejectCode CodeOf(Reject why) => why.Code == RejectCode.OtherVersion ? RejectCode.Unsupported : why.Code;
 
     private static object WithTimeout(BinaryReader from, object request) =>

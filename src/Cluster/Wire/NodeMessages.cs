@@ -6,7 +6,8 @@ using Hhs.Protocols;
 namespace Hhs.Cluster.Wire;
 
 /// <summary>
-/// Marker for messages between nodes about objects and sessions. It is unrelated to the relay, but keeps its name because configurations refer to it.
+/// Marker for the messages that cluster nodes exchange about objects and peer connections.
+/// Despite its name, it has nothing to do with the library's relay server. The name must stay, because configuration files refer to it.
 /// </summary>
 internal interface IRelayMessage;
 
@@ -24,18 +25,21 @@ internal sealed record SettingsChanged : IRelayMessage
     public static readonly SettingsChanged Instance = new();
 }
 
-// Messages from the node with a peer's session to the node with the object
+// Messages from the cluster node that holds a peer's connection (its session) to the node that runs the object
 
-/// <summary>Subscribes a session to an object. The session's proxy responds with <see cref="Joined"/>.</summary>
+/// <summary>
+/// Subscribes a session (a peer's connection to one cluster node) to an object that runs on another node.
+/// There, a proxy actor represents the session, and responds with <see cref="Joined"/>.
+/// </summary>
 /// <param name="Topic">The object's id.</param>
 /// <param name="Route">The id of this subscription, which is unique on the sending node.</param>
 /// <param name="Peer">The session's id.</param>
 /// <param name="KeyId">The identity of the peer.</param>
-/// <param name="Kind">The implementation that the peer may be running.</param>
-/// <param name="TakesEntries">True if the peer reads packed entries.</param>
+/// <param name="Kind">Which implementation of the protocol the peer may be running.</param>
+/// <param name="TakesEntries">True if the peer can read log entries in the compact, packed format.</param>
 /// <param name="TakesParts">True if the peer supports partial sync.</param>
-/// <param name="TakesWide">True if the peer reads entries with very many predecessors.</param>
-/// <param name="TakesRfc8785">True if the peer reads entries whose payloads are hashed in the canonical form of RFC 8785.</param>
+/// <param name="TakesWide">True if the peer can read entries with very many predecessors.</param>
+/// <param name="TakesRfc8785">True if the peer can read entries whose payloads are hashed in the canonical form of RFC 8785.</param>
 internal sealed record Join(
     ContentHash Topic, long Route, PeerId Peer, KeyId KeyId, PeerKind Kind, bool TakesEntries = false, bool TakesParts = false, bool TakesWide = false,
     bool TakesRfc8785 = false) : IRelayMessage;
@@ -43,39 +47,55 @@ internal sealed record Join(
 /// <summary>Unsubscribes a session from an object.</summary>
 internal sealed record Leave(ContentHash Topic, long Route) : IRelayMessage;
 
-/// <summary>Notifies a proxy that its session has ended.</summary>
+/// <summary>Reports that a peer's connection has ended. It is sent to the proxy actor that represents the connection on another cluster node.</summary>
 internal sealed record Ended : IRelayMessage
 {
     public static readonly Ended Instance = new();
 }
 
-/// <summary>A peer's message for an object. The proxy acknowledges it by <see cref="Processed"/> with the same number.</summary>
+/// <summary>
+/// A peer's message, forwarded to the cluster node that runs the object.
+/// That node acknowledges the message by sending <see cref="Processed"/> with the same number.
+/// </summary>
 internal sealed record FromPeer(ContentHash Topic, long Route, long Number, ReadOnlyMemory<byte> Message) : IRelayMessage;
 
-/// <summary>Flow-control report of the bytes that sessions have sent to their peers, for each subscription and channel generation.</summary>
+/// <summary>
+/// Reports how many bytes the sending node has passed on to its peers, for flow control.
+/// Each item names a peer's subscription to an object (<c>Route</c>), the generation number of the sync actor that produced the bytes
+/// (<c>Channel</c>), and the byte count.
+/// </summary>
 internal sealed record Drained(IReadOnlyList<(long Route, int Channel, int Bytes)> Parts) : IRelayMessage;
 
-// Messages from the node with the object to the node with a peer's session
+// Messages from the cluster node that runs the object to the node that holds a peer's connection (its session)
 
-/// <summary>Confirms a <see cref="Join"/>. The sender is the proxy that now represents the session.</summary>
+/// <summary>
+/// Confirms a <see cref="Join"/>, which subscribes a peer's connection to an object.
+/// The sender is the proxy actor that now represents the connection on the object's cluster node.
+/// </summary>
 internal sealed record Joined(ContentHash Topic, long Route) : IRelayMessage;
 
 /// <summary>Acknowledges that a peer's message has been processed or dropped.</summary>
 internal sealed record Processed(long Route, long Number) : IRelayMessage;
 
-/// <summary>A channel's message for one or more peers.</summary>
+/// <summary>A sync message from an object to one or more peers. It goes to the cluster node that holds those peers' connections.</summary>
 /// <param name="Message">The bytes to send.</param>
-/// <param name="To">The sessions that send the bytes to their peers.</param>
+/// <param name="To">The connections over which the bytes are sent.</param>
 internal sealed record ToPeers(ReadOnlyMemory<byte> Message, IReadOnlyList<Receiver> To) : IRelayMessage;
 
 /// <summary>One recipient of a <see cref="ToPeers"/> message.</summary>
-/// <param name="Route">The id of the session's subscription.</param>
+/// <param name="Route">The id of the peer's subscription to the object.</param>
 /// <param name="Number">The message's sequence number within the subscription, starting at 1. A gap shows that a message was lost.</param>
-/// <param name="Channel">The generation of the channel that sent the message. <see cref="Drained"/> returns this number.</param>
+/// <param name="Channel">
+/// The generation number of the object's sync actor that sent the message. It increases whenever that actor is replaced.
+/// The flow-control report <see cref="Drained"/> quotes this number.
+/// </param>
 internal readonly record struct Receiver(long Route, long Number, int Channel);
 
 /// <summary>Gives penalty points to a peer that has misbehaved.</summary>
 internal sealed record Charged(PeerId Peer, Reject Why, int Points) : IRelayMessage;
 
-/// <summary>Notifies the session's node that the object has left the sending node.</summary>
+/// <summary>
+/// Tells the cluster node that holds a peer's connection that an object no longer runs on the sending node.
+/// <c>Route</c> is the id of the peer's subscription to that object.
+/// </summary>
 internal sealed record Parted(long Route) : IRelayMessage;

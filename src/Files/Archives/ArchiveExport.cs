@@ -28,11 +28,12 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
         await using (gzip.ConfigureAwait(false))
         {
             var all = WithReferences(objects).Select(id => (Id: id, Rules: ReplicaStorage.RulesOf(id, journal))).ToArray();
-            // Earlier releases know only the oldest rule set, and refuse a later format version. Write the old version if they can read all objects.
+            // Write the old archive format if possible, because earlier releases refuse the newer format.
+            // Those releases know only the oldest set of hashing and validation rules, so the old format fits only if no object needs newer rules.
             bool fitsOldVersion = all.All(one => one.Rules is null || one.Rules == RuleSet.D3c0937.Name);
             await WriteAsync(gzip, Literal.Map.Of((Head, fitsOldVersion ? VersionWithoutRules : Version))).ConfigureAwait(false);
             foreach (var (id, rules) in all) written.Add(await WriteAsync(gzip, id, rules).ConfigureAwait(false));
-            // Attachments come last, so that a truncated archive still has the objects.
+            // Attachments are written last, so that an archive that is cut off loses attachments before it loses the objects that refer to them.
             if (attachments is not null) files = await attachments().ConfigureAwait(false);
             foreach (var id in files.Stored.Except(objects)) attached.Add(await WriteAsync(gzip, id, rules: null).ConfigureAwait(false));
             await WriteAsync(gzip, Literal.Map.Of((End, _entries))).ConfigureAwait(false);

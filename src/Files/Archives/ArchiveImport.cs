@@ -19,11 +19,12 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
     private readonly HashSet<ContentHash> _attachments = [];
     private readonly List<Entry> _batch = [];
     private readonly LocalNames _names = new(journal);
-    // The local names that existed before the import. One snapshot is enough, because the import names each object only once.
+    // The names that objects had on this node before the import, by object id.
+    // They are read only once, because the import assigns at most one name to each object.
     private readonly Lazy<ILookup<ContentHash, string>> _existingNames = new(() => new LocalNames(journal).All.ToLookup(n => n.Id, n => n.Name));
     private long _entries;
     private int _batchBytes, _deferredBytes;
-    private string? _rules;   // The name of the rule set of the object that is being read.
+    private string? _rules;   // The name of the hashing and validation rules of the object that is being read.
 
     public async Task<ArchiveReport> ReadAsync()
     {
@@ -36,7 +37,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         {
             return Report(await StoreRestAsync().ConfigureAwait(false) ?? damaged);
         }
-        catch (Exception cause)   // After any failure, the caller needs to know which objects are stored.
+        catch (Exception cause)   // Catch every exception, because the caller always needs the report of which objects were stored.
         {
             return Report(cause);
         }
@@ -45,7 +46,8 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
     private ArchiveReport Report(Exception? stopped) =>
         new([.. _objects.Where(o => !_attachments.Contains(o.Id))], stopped) { Attachments = [.. _objects.Where(o => _attachments.Contains(o.Id))] };
 
-    // Stores the entries that were read before the damaged line, because they are valid. Returns the failure, or null.
+    // Called after a damaged line. Stores the entries that were read before that line, because they are still valid.
+    // Returns the exception if storing fails, and otherwise null.
     private async Task<Exception?> StoreRestAsync()
     {
         try
@@ -77,7 +79,9 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
             if (_objects is [.., { Entries: 0 }]) throw lines.Damaged("an object before it has no entries");
             if (line.Text(ArchiveExport.Object) is { } text && ContentHash.TryParse(text, out var id))
             {
-                // Archives of earlier releases name no rule set, because those releases knew only this one. Native types ignore the rule set.
+                // An archive names the hashing and validation rules of each object, except if an earlier release wrote it.
+                // Those releases knew only the rules D3c0937.
+                // The value matters only for data types that are shared with the TypeScript implementation.
                 _rules = line.Text(ArchiveExport.Rules) ?? RuleSet.D3c0937.Name;
                 if (!RuleSetResolver.IsSupported(_rules))
                     throw new InvalidDataException("an object follows rules that are not known here: install a newer release");
@@ -103,8 +107,9 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         if (_batch.Count % BatchEntries == 0 || _batchBytes >= BatchBytes) await StoreAsync(isComplete: false).ConfigureAwait(false);
     }
 
-    // Stores the batch. If a damaged entry was fetched again, the archive can list that entry after its successors.
-    // The successors then remain in the batch until it arrives. Once the object has been read completely, a missing predecessor is an error.
+    // Stores the entries in _batch. An archive can list an entry after its successors, if the exporting node had to download that entry
+    // again after damage. The successors then stay in the batch until the entry has been read.
+    // If `isComplete` is true, the object has no more entries, so a missing predecessor is an error.
     private async Task StoreAsync(bool isComplete = true)
     {
         while (_batch.Count > 0)
@@ -128,7 +133,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         if (_objects.Count > 0) _objects[^1] = _objects[^1] with { Name = NameOf(_objects[^1]) };
     }
 
-    // Returns the object's local name, and assigns the archive's name if that is free. A name that is in use is never reassigned.
+    // Returns the object's name on this node, or null. An object without a name gets the name from the archive, unless another object already uses that name.
     private string? NameOf(ArchivedObject o)
     {
         if (_existingNames.Value[o.Id].FirstOrDefault() is { } existingName) return existingName;

@@ -60,5 +60,5 @@ internal sealed class ArchiveLines(Stream stream)
         }
     }
 
-    private const int BytesMax = 4 * Limits.PayloadBytesMax;   // The longest possible entry header fits into this limit.
+    private const int BytesMax = 4 * Limits.PayloadBytesMax;   // The maximum length of a line. Even the longest possible entry header fits.
 }

@@ -16,15 +16,18 @@ internal readonly partial record struct Amount(string Before, string Number, str
         int first = text.AsSpan().IndexOfAnyInRange('0', '9'), last = text.AsSpan().LastIndexOfAnyInRange('0', '9');
         if (first < 0) return null;
         bool followsMark = first > 0 && text[first - 1] is '.' or ',';
-        // The mark belongs to the number in ".5 kg", but not in "Fr.5".
+        // A point or comma before the first digit is part of the number in ".5 kg". After a letter, as in "Fr.5", it is not.
         if (followsMark && (first == 1 || !char.IsLetter(text[first - 2]))) first--;
         string number = text[first..(last + 1)];
-        // In an amount, spaces separate thousands, because it cannot be a telephone number.
+        // Accept plain spaces as thousands separators, as in "1 234 €", by making them non-breaking.
+        // The number parser refuses plain spaces to avoid telephone numbers, but an amount is not a telephone number.
         if (!NumberSpelling.IsNumber(number)) number = number.Replace(' ', '\u00a0');
         return NumberSpelling.IsNumber(number) ? new(text[..first], number, text[(last + 1)..]) : null;
     }
 
-    /// <summary>The number with its sign. Null if the surrounding text changes the value, as in 1.5k, 12.50 DR or &lt;5.</summary>
+    /// <summary>
+    /// The number with its sign. Null if the text around the number changes its meaning, as in 1.5k (thousands), 12.50 DR (a debit) or &lt;5.
+    /// </summary>
     public string? Signed => ValueModifier().IsMatch($"{Before} {After}") || IsMillions || CanBeCents ? null : IsNegative ? $"-{Number}" : Number;
 
     /// <summary>The letters and symbols of the unit. Empty if there is no unit.</summary>
@@ -36,13 +39,14 @@ internal readonly partial record struct Amount(string Before, string Number, str
     // "5 m" means metres, but "£5m" means millions.
     private bool IsMillions => After.Trim() is "m" or "b" && Before.Any(IsCurrency);
 
-    // Fr. -.50 is half a franc.
+    // True if a dash before the decimals may mean "zero units" instead of minus. For example, the Swiss price "Fr. -.50" is half a franc.
     private bool CanBeCents => Before.EndsWith('-') && Number[0] is '.' or ',' && Before.Any(char.IsLetter);
 
     private static bool IsCurrency(char unit) => char.GetUnicodeCategory(unit) == UnicodeCategory.CurrencySymbol;
 
-    // Debit and credit have opposite signs for a bank and for its customer, so the sign is unknown.
-    // The same holds for a triangle, which is a loss in Japan and a gain in a list of shares.
+    // Matches words and letters for debit and credit.
+    // An amount with such a word has an unknown sign, because a bank and its customer use opposite signs.
+    // The sign is also unknown with a triangle such as ▲, which means a loss in Japan but a gain in stock listings.
     private const string DebitCredit = "[SHDC]|(?i:dr|cr|db|debit|credit|soll|haben|af|bij)";
 
     private const string Multipliers = "[kKMB]|[kKMT](?:EUR|CHF|USD|SEK)|T(?=€)|(?i:mn|bn|mio|mrd|mln|mld|mds?|mil|tsd|tkr|mkr|bin|rb|jt|lakhs?|lacs?|crores?"

@@ -8,7 +8,9 @@ namespace Hhs.Files.Reading;
 internal readonly record struct Cell(string Text, Literal? Value = null)
 {
     /// <summary>
-    /// The serial number of a date or time in a <see cref="Spelling.NumberFormat.IsLocal"/> format, or null. Earlier releases imported this number.
+    /// The raw number behind a date or time whose cell format depends on the spreadsheet's language
+    /// (<see cref="Spelling.NumberFormat.IsLocal"/>), or null.
+    /// Earlier releases imported this number instead of the date, so it is needed to recognize the rows that they stored.
     /// </summary>
     public string? Serial { get; init; }
 

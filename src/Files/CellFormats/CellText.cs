@@ -7,8 +7,8 @@ namespace Hhs.Files.Spelling;
 /// <summary>Infers the type of a cell from its text, and escapes strings so that they are read back as strings.</summary>
 /// <remarks>
 /// A leading apostrophe marks a cell as text, both in spreadsheets and in this import.
-/// The export adds it to any string that would be read as another type, above all as a formula.
-/// The import removes it only from such strings, so the name 't Hooft keeps its apostrophe.
+/// The export adds an apostrophe to any string that would otherwise be read as a formula, a number or another type.
+/// The import removes an apostrophe only if the export would have added it. So the name 't Hooft keeps its apostrophe.
 /// </remarks>
 internal static partial class CellText
 {
@@ -33,7 +33,8 @@ internal static partial class CellText
     /// <summary>Returns true if a text needs a leading apostrophe, because a spreadsheet or the import would otherwise change it.</summary>
     public static bool NeedsMark(string text)
     {
-        text = text.TrimStart(Mark);   // A text that starts with apostrophes needs another one exactly if the rest of the text does.
+        // Ignore leading apostrophes when deciding. For example, '12 needs an escaping apostrophe because 12 does, but 't Hooft needs none.
+        text = text.TrimStart(Mark);
         if (text.Length == 0) return true;
         bool looksLikeFormula = text[0] is '=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠';
         if (looksLikeFormula || text.Trim(Whitespace) != text || text.StartsWith("```", StringComparison.Ordinal)) return true;
@@ -53,7 +54,7 @@ internal static partial class CellText
     public static string Read(string cell) => cell switch
     {
         [Mark, .. var rest] when NeedsMark(rest) => rest,
-        // Shops and banks write ="007", so that a spreadsheet keeps the zeros.
+        // Unwrap a formula such as ="007". Shops and banks export text in this form, so that a spreadsheet keeps the leading zeros.
         ['=', '"', .. var inner, '"'] when !inner.Contains('"') => inner,
         _ => cell.Trim(Whitespace),
     };
@@ -85,7 +86,8 @@ internal static partial class CellText
         "\\N", "#nv", "#wert!", "#valeur!", "#valor!", "#n/d", "#н/д", "#дел/0!", "#знач!",
     };
 
-    // Only capitals match, as spreadsheets write them, because "Vero" is also a name.
+    // The words for "true" in other languages. They match only in upper case, which is how spreadsheets write them.
+    // Otherwise a name such as "Vero" would become a boolean.
     private static readonly HashSet<string> True = new(StringComparer.Ordinal)
     {
         "WAHR", "VRAI", "VERDADERO", "VERDADEIRO", "VERO", "WAAR", "SANT", "PRAWDA", "DOĞRU", "ИСТИНА",
@@ -93,7 +95,8 @@ internal static partial class CellText
 
     private static readonly HashSet<string> False = new(StringComparer.Ordinal) { "FALSCH", "FAUX", "FALSO", "ONWAAR", "FALSKT", "FAŁSZ", "YANLIŞ", "ЛОЖЬ" };
 
-    // Spreadsheets would strip the zeros of 007, and would convert 3-4, 10:12, 12 a and SEPT2 to dates and times.
+    // Part of the pattern below, which matches text that a spreadsheet would convert on opening.
+    // For example, 007 would lose its zeros, and 3-4, 10:12, 12 a and SEPT2 would become dates or times.
     private const string Month = "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*";
 
     [GeneratedRegex(

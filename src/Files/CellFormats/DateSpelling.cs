@@ -21,7 +21,8 @@ internal static partial class DateSpelling
         {
             int first = Number(match, "a"), second = Number(match, "b"), third = Number(match, "c");
             if (match.Groups["a"].Length == 4) (year, month, day) = (first, second, match.Groups["c"].Length <= 2 ? third : 0);
-            // 24-01-31 is rejected because it may begin with the year. A date with dots never begins with the month.
+            // Reject dates whose year is unclear. For example, 24-01-31 could begin or end with the year.
+            // A date with dots is always read with the day before the month.
             else if (match.Groups["a"].Length > 2 || match.Groups["c"].Length == 3) return null;
             else if (match.Groups["c"].Length < 3 && match.Groups["s"].Value == "-") return null;
             else (year, month, day) = dayFirst || match.Groups["s"].Value == "." ? (Year(third), second, first) : (Year(third), first, second);
@@ -47,7 +48,7 @@ internal static partial class DateSpelling
     /// <summary>Returns true if the UTC offset could also be the end of a time range, as in 2024-12-31 10:00-11:00.</summary>
     public static bool CanBePeriod(string text) => Period().IsMatch(text);
 
-    /// <summary>Returns true if the two-digit year could be at either end of a date, as in 24/12/25.</summary>
+    /// <summary>Returns true if a date's two-digit year could be its first or its last number, as in 24/12/25.</summary>
     public static bool CanBeginWithYear(string text) => ShortYear().IsMatch(text);
 
     /// <summary>Formats a workbook's date in ISO format. The time is omitted at midnight.</summary>
@@ -117,7 +118,8 @@ internal static partial class DateSpelling
         + @"|(?<m>\p{L}{3,10})\.? (?<d>[0-9]{1,2})(?:st|nd|rd|th)?(?:, ?| (?=[0-9]{4})))(?<y>[0-9]{4}|[0-9]{2})" + End, Plain)]
     private static partial Regex Named();
 
-    // A short offset is accepted only after seconds, because 10:00-11 is a time range.
+    // Matches a time of day with an optional UTC offset. An offset without a colon, such as -11, is accepted only if the time has seconds.
+    // Otherwise the time range 10:00-11 would be read as a time with an offset.
     [GeneratedRegex(@"^(?<h>[0-9]{1,2}):(?<m>[0-9][0-9])(?::(?<s>[0-9][0-9])(?<part>[.,][0-9]{1,7})?)?(?:\s?(?<half>[AaPp])\.?[Mm]\.?)?"
         + @"(?<offset>Z| UTC| GMT|[+-][0-9][0-9]:[0-9][0-9]|(?(s) ?[+-](?:0[0-9]|1[0-4])(?::?[0-9][0-9])?|(?!)))?$", Plain)]
     private static partial Regex Clock();

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Hhs.Files.Spelling;
 
-/// <summary>Converts the digits and number signs of any script to ASCII. For example, ١٢٫٥, १२.५ and １２．５ all become 12.5.</summary>
+/// <summary>Converts the digits, signs and separators of numbers in any script to ASCII. For example, ١٢٫٥, १२.५ and １２．５ all become 12.5.</summary>
 internal static class Digits
 {
     /// <summary>
@@ -14,7 +14,7 @@ internal static class Digits
         var plain = new StringBuilder(text.Length);
         for (int i = 0; i < text.Length; i++)
         {
-            // In Switzerland, –.50 is half a franc, so this dash must not become a minus sign.
+            // Keep a dash that stands before a decimal point or comma, instead of converting it to a minus sign. In Swiss prices, –.50 means 0.50.
             if (text[i..] is ['–', '.' or ',', ..]) plain.Append('–');
             else if (!BidiControls.Contains(text[i])) plain.Append(ToAscii(text[i]));
         }

@@ -19,7 +19,8 @@ internal static class MonthNames
         return found;
     }
 
-    // Polish, Czech and Croatian are omitted, because "listopad" is November in the first two and October in Croatian.
+    // The month names of each supported language. Polish, Czech and Croatian are omitted, because their names conflict: "listopad" is
+    // November in Polish and Czech, but October in Croatian.
     private static readonly string[][] Languages = Array.ConvertAll(
     [
         "January February March April May June July August September October November December",

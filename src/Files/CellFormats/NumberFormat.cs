@@ -27,7 +27,7 @@ internal sealed partial class NumberFormat(string? format)
 
     private Cell FormatNumber(double value, bool from1904) => (_kind ??= DetectKind()) switch
     {
-        // The same built-in format number means a date in Japan and a time in China.
+        // Some built-in Excel formats mean a date in Japan but a time in China. A value below 1 has no day part, so show it as a time.
         Kind.DateAndTime when IsLocal && value is >= 0 and < 1 => new(Time(Milliseconds(value))),
         Kind.Date or Kind.DateAndTime when value is >= 0 and < DaysMax => Date(value + (from1904 ? DaysTo1904 : 0)),
         Kind.Time when value >= 0 => new(Time(Milliseconds(value) % Milliseconds(1))),
@@ -49,7 +49,8 @@ internal sealed partial class NumberFormat(string? format)
     }
 
     /// <summary>
-    /// Converts an ISO date or time of a Strict Open XML workbook to a cell. Examples are 2024-12-31, 2024-12-31T08:30:00 and 08:29:59.99999999999.
+    /// Converts a date or time that a workbook stores as ISO 8601 text to a cell.
+    /// Workbooks in the Strict Open XML format store such text, for example 2024-12-31, 2024-12-31T08:30:00 or 08:29:59.99999999999.
     /// </summary>
     public Cell Show(string iso)
     {
@@ -76,7 +77,8 @@ internal sealed partial class NumberFormat(string? format)
 
     private Cell Date(double days)
     {
-        // Spreadsheets show a date of zero as 1900-01-00. They also count a 29 February 1900, which did not exist.
+        // Reproduce two quirks of spreadsheets. They show day number zero as 1900-01-00.
+        // They also count 29 February 1900, which did not exist, so earlier day numbers are off by one.
         if (days < 1) return new("1900-01-00");
         var date = DateTime.FromOADate(days < 60 ? days + 1 : days);
         string text = DateSpelling.Write(_kind == Kind.Date ? date.Date : date);
@@ -94,7 +96,9 @@ internal sealed partial class NumberFormat(string? format)
         return hours.ToString(_plain.Contains("hh", StringComparison.Ordinal) ? "00" : "0", CultureInfo.InvariantCulture) + ":" + rest;
     }
 
-    // Returns true for a code format: 00000 adds leading zeros, and 000-00 adds characters between the digits. Thousands separators do not count.
+    // Returns true if a number format displays an identifier, such as a postcode, instead of a quantity.
+    // Examples are 00000, which adds leading zeros, and 000-00, which puts characters between the digits.
+    // Thousands separators do not make a format an identifier.
     private static bool IsCode(string section)
     {
         var parts = Parts().Matches(section).ToArray();
@@ -105,7 +109,8 @@ internal sealed partial class NumberFormat(string? format)
 
     private string Code(double value)
     {
-        // A format for telephone numbers chooses its section by the value: [<=9999999]000-0000;(000) 000-0000
+        // A format can have two sections, separated by a semicolon, and a condition that chooses between them.
+        // An example is this format for telephone numbers: [<=9999999]000-0000;(000) 000-0000
         bool isBeyondFirst = _sections.Length > 1
             && UpTo().Match(_sections[0]) is { Success: true } limit
             && value > double.Parse(limit.Groups["most"].ValueSpan, CultureInfo.InvariantCulture);
@@ -129,7 +134,7 @@ internal sealed partial class NumberFormat(string? format)
     private static long Milliseconds(double days) => (long)Math.Round(days * 86_400_000);
 
     private static readonly DateTime Origin = new(1899, 12, 30);
-    private const double DaysMax = 2_958_466, CodeMax = 1e15;   // DaysMax is the serial number of the first day of the year 10000.
+    private const double DaysMax = 2_958_466, CodeMax = 1e15;   // DaysMax is the day number that a spreadsheet gives to 1 January 10000.
     private const int DaysTo1904 = 1462;
     private const string Thousands = " .,'’\u00a0\u202f";
 

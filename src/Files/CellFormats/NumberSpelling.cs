@@ -5,9 +5,9 @@ namespace Hhs.Files.Spelling;
 
 /// <summary>Parses and writes numbers as people and spreadsheets do: 1,234.50, 1.234,50, 1'234.50, 1,23,456, (12), 12-, +12, 1.2E+03.</summary>
 /// <remarks>
-/// Digits with leading zeros and integers of more than 15 digits are treated as codes, because a number would lose digits.
-/// Without decimals, a space between thousands must be a special space such as a non-breaking one, because 555 123 456 can be a telephone number.
-/// An IP address such as 192.168.100.200 is not a number either.
+/// Digits with leading zeros, and integers of more than 15 digits, are not parsed as numbers, because the conversion would lose digits.
+/// An integer with plain spaces, such as 555 123 456, is not parsed either, because it can be a telephone number.
+/// Special spaces, such as non-breaking ones, are accepted as thousands separators. An IP address such as 192.168.100.200 is not a number.
 /// </remarks>
 internal static class NumberSpelling
 {
@@ -23,7 +23,7 @@ internal static class NumberSpelling
         return length > 0 && double.TryParse(plain[..length], NumberStyles.Float, CultureInfo.InvariantCulture, out value) && double.IsFinite(value);
     }
 
-    /// <summary>Returns true if a text is a number with a decimal point or with a decimal comma.</summary>
+    /// <summary>Returns true if a text can be parsed as a number, using either a point or a comma as the decimal mark.</summary>
     public static bool IsNumber(ReadOnlySpan<char> text) => TryRead(text, '.', out _) || TryRead(text, ',', out _);
 
     /// <summary>Returns true if a text is a number with at most a short unit before or after it, such as $12.5 or 3 kg.</summary>
@@ -31,7 +31,7 @@ internal static class NumberSpelling
     {
         text = Digits.ToAscii(text);
         int first = text.AsSpan().IndexOfAnyInRange('0', '9'), last = text.AsSpan().LastIndexOfAnyInRange('0', '9');
-        // A leading word makes the text a name, as in "item 1". Three capitals are accepted as a currency code.
+        // A word before the number is not a unit, as in "item 1". The exception is three capital letters, which are taken as a currency code such as USD.
         if (first > 0 && text[..first].Trim() is var before && before.Any(char.IsLetter) && !(before.Length == 3 && before.All(char.IsAsciiLetterUpper)))
             return false;
         if (first < 0 || text.Length - (last + 1 - first) > UnitLengthMax) return false;
@@ -42,7 +42,10 @@ internal static class NumberSpelling
     /// <summary>Returns the signed number in an amount such as -$12.50 or 60,00 €. Returns the text unchanged if it is not such an amount.</summary>
     public static string WithoutUnit(string text) => Amount.Parse(text)?.Signed ?? text;
 
-    /// <summary>Parses an app's decimal that is stored as a string to preserve its trailing zero, such as 1.10. Returns null for any other text.</summary>
+    /// <summary>
+    /// Parses a string such as "1.10" as a number. A C# decimal with a trailing zero is stored as such a string, to preserve the zero.
+    /// Returns null for any other text.
+    /// </summary>
     public static double? ParseStoredDecimal(string text)
     {
         bool isPlain = text is [.., '0'] && text.Length <= DigitsMax && text.Contains('.') && !text.AsSpan().ContainsAnyExcept("-.0123456789");
@@ -57,10 +60,13 @@ internal static class NumberSpelling
         return Write(isLong || RoundedCode.Is(text) ? value.ToString("E16", CultureInfo.InvariantCulture) : text, mark);
     }
 
-    /// <summary>Converts a number with a decimal point to the given decimal mark, so that the import reads it unambiguously.</summary>
+    /// <summary>
+    /// Replaces the decimal point in a number's text with <paramref name="mark"/>.
+    /// It also pads exactly three decimals with a zero, so that an import cannot mistake the mark for a thousands separator.
+    /// </summary>
     public static string Write(string text, char mark)
     {
-        // Append a zero to three decimals, because many locales read 1.234 as 1234.
+        // If there are exactly three decimals, append a zero. Many locales would read 1.234 as 1234, but 1.2340 is unambiguous.
         if (text.IndexOf('.', StringComparison.Ordinal) is > 0 and var point && text.Length == point + 4) text += "0";
         return mark == '.' ? text : text.Replace('.', mark);
     }
@@ -107,7 +113,7 @@ internal static class NumberSpelling
             }
             else if (!fraction && Groups.Contains(unit) && integerDigits > 0)
             {
-                // India has groups of two before the last three digits.
+                // Indian notation groups digits in pairs, except for the last three, as in 1,23,456.
                 isIndian |= group == ',' && sinceGroup == 2 && integerDigits <= 4;
                 int groupDigits = isIndian ? 2 : 3;
                 bool fits = group == '\0' ? integerDigits <= 3 : group == unit && sinceGroup == groupDigits;

@@ -4,10 +4,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Spelling;
 
-/// <summary>Detects long codes that a spreadsheet has rounded. For example, a spreadsheet shows and saves the barcode 4006381333931 as 4.00638E+12.</summary>
+/// <summary>
+/// Detects long identifiers, such as barcodes, that a spreadsheet has rounded.
+/// For example, a spreadsheet shows and saves the barcode 4006381333931 as 4.00638E+12.
+/// </summary>
 internal static partial class RoundedCode
 {
-    /// <summary>Returns true if a text looks like a long code in scientific notation that has lost its last digits.</summary>
+    /// <summary>Returns true if a text such as 4.00638E+12 looks like a long identifier, such as a barcode, that a spreadsheet has rounded.</summary>
     public static bool Is(string text) => Parts(text) is not null;
 
     /// <summary>Returns true if a spreadsheet could have produced the text by rounding the value.</summary>
@@ -30,7 +33,8 @@ internal static partial class RoundedCode
         return missing > 0 ? (double.Parse(text.Replace(',', '.'), CultureInfo.InvariantCulture), Math.Pow(10, missing)) : null;
     }
 
-    // Matches codes of 12 to 22 digits. Spreadsheets show shorter codes in full, and parcel tracking numbers are the longest codes.
+    // Matches scientific notation for a number of 12 to 22 digits, such as 4.00638E+12. Spreadsheets show shorter numbers in full.
+    // The longest identifiers in common use, parcel tracking numbers, have 22 digits.
     [GeneratedRegex(@"^[1-9](?:[.,](?<decimals>[0-9]{1,14}))?E\+0?(?<power>1[1-9]|2[01])\z", RegexOptions.ExplicitCapture)]
     private static partial Regex Shape();
 }

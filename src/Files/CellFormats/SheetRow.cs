@@ -21,7 +21,7 @@ internal readonly record struct SheetRow(int Line, Cell[] Cells)
     /// <summary>The maximum number of cells in a row, which is the same as in spreadsheets.</summary>
     public const int CellsMax = 16_384;
 
-    /// <summary>The maximum size of a row.</summary>
+    /// <summary>The maximum size of a row, in bytes.</summary>
     public const int BytesMax = 16 << 20;
 
     /// <summary>The number of non-empty cells.</summary>

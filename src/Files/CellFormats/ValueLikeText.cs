@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Hhs.Files.Spelling;
 
 /// <summary>
-/// Detects text that looks like an amount or a date but is imported as a string. The import warns of it, because such values do not sum or sort.
+/// Detects text that looks like an amount or a date but is imported as a string.
+/// The import warns about such text, because strings cannot be summed and do not sort like numbers or dates.
 /// </summary>
 internal static partial class ValueLikeText
 {

@@ -6,7 +6,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Exporting;
 
-/// <summary>CSV writer. A spreadsheet opens each string as text, even if it looks like a formula, and importing the file yields the same rows.</summary>
+/// <summary>
+/// Exports rows as CSV. Strings are escaped so that a spreadsheet opens them as text, even if they look like formulas.
+/// Importing the file yields the same rows again.
+/// </summary>
 internal sealed class CsvExport(ExportRows rows, char separator, char decimalMark)
 {
     // The types found in a column. They decide how the column's strings are escaped.
@@ -31,13 +34,14 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
             if (areMaps) foreach (var (name, value) in ((Literal.Map)row).Entries.ToArray()) Scan(ColumnOf(name), value);
         }
         bool isTable = _isMap || (areMaps && _columns.Count > 1);
-        // A single column of strings such as 1.10 is written as text, except in a log that also has numbers.
-        // In a set, 1.10 and 1.1 would otherwise be imported as one element.
+        // In a one-column export, strings such as "1.10" are escaped as text instead of being written as numbers.
+        // Otherwise the elements "1.10" and 1.1 of a set would be imported as one element.
+        // The exception is a log that also holds values other than strings.
         _singleColumn.HasTexts |= !_singleColumn.HasValues || rows.ValueName != LogWriter.RecordColumn;
         var csv = CsvWriter.Create(to, new() { Separator = separator, WriteByteOrderMark = false }, leaveOpen: true);
         await using (csv.ConfigureAwait(false))
         {
-            // The key column comes first, because readers expect it there.
+            // The key column comes first, because people expect it there.
             var keyFirst = _columns.Keys.OrderBy(name => MapWriter.IsKey(name) ? 0 : 1);
             string[] names = isTable ? [.. keyFirst] : [rows.ValueName!];
             if (names.Length == 0) names = [MapWriter.KeyColumn];
@@ -74,15 +78,18 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
         Literal.Boolean boolean => boolean.Value ? "true" : "false",
         Literal.Number number => NumberSpelling.Write(number.Value, decimalMark),
         Literal.String text when !column.HasTexts && IsDecimal(text) => NumberSpelling.Write(text.Value, decimalMark),
-        // If a column also has other types, every string gets an apostrophe, so that the import can tell the strings apart.
+        // In a column that mixes strings with other types, every string gets a leading apostrophe.
+        // The import can then tell the strings from the other values.
         Literal.String text => column.HasValues ? CellText.Mark + text.Value : CellText.Write(text.Value),
         _ => value.ToString(),
     };
 
-    // A decimal property stores 1.10 as a string and 1.25 as a number. See ItemJson.
+    // Returns true for a string that holds a C# decimal.
+    // A decimal with a trailing zero, such as 1.10, is stored as a string to keep the zero. Other decimals are stored as numbers. See ItemJson.
     private static bool IsDecimal(Literal.String text) => NumberSpelling.ParseStoredDecimal(text.Value) is not null;
 
-    // Also quotes a cell with any character that another program or the import could mistake for the separator.
+    // Writes one cell. Besides the quotes that CSV requires, a cell gets quotes if it contains any common separator.
+    // Otherwise a program that guesses the file's separator could split the cell.
     private static void Write(CsvWriter csv, string cell)
     {
         bool needsQuotes = cell.AsSpan().ContainsAny(",;|\t") || cell is [' ', ..] or [.., ' '];

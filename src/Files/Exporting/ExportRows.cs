@@ -32,7 +32,8 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
 
     private static Func<IAsyncEnumerable<Literal>> Of(IEnumerable<Literal> rows) => rows.ToAsyncEnumerable;
 
-    // Reads a full copy page by page, because a log can be long.
+    // Returns the records of a log as rows. A log can be long, so it is read page by page.
+    // If this node holds only part of the log, that part is read at once.
     private static async Task<ExportRows> LogAsync(ObjectHandle source, CancellationToken cancel)
     {
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);
@@ -64,7 +65,7 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
         return [.. items.OrderBy(item => item.Key.All(char.IsAsciiDigit) ? item.Key.Length : int.MaxValue).ThenBy(item => item.Key, StringComparer.Ordinal)];
     }
 
-    // Adds a key column, unless an id property already holds each item's key. Rows are built lazily, while they are written.
+    // Converts a map's items to rows, lazily. Each row gets an extra column with the item's key, unless the items' "id" property already holds their keys.
     private static IEnumerable<Literal> Items(IReadOnlyList<StoredItem> items)
     {
         string? id = items.Count == 0 ? null : items[0].Properties.Entries.ToArray().Select(e => e.Key).FirstOrDefault(MapWriter.IsId);

@@ -8,7 +8,9 @@ public sealed record ExportOptions
     /// </summary>
     public FileFormat? Format { get; init; }
 
-    /// <summary>The character between cells. The default is a tab for TSV, a semicolon with decimal commas, and otherwise a comma.</summary>
+    /// <summary>
+    /// The character between cells. The default is a tab for TSV. For CSV it is a comma, or a semicolon if numbers are written with a decimal comma.
+    /// </summary>
     public char? Separator { get; init; }
 
     /// <summary>The decimal mark. Choose the mark that the spreadsheet which opens the file expects.</summary>

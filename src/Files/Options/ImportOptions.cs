@@ -35,7 +35,8 @@ public sealed record ImportOptions
     public string? Sheet { get; init; }
 
     /// <summary>
-    /// The name of an import into a log. Rows that an import with the same name has written are not written again. The default is the file name.
+    /// A name that identifies this import when the target is a log.
+    /// If you repeat an import under the same name, the rows that are already stored are not added again. The default is the file name.
     /// </summary>
     public string? Name { get; init; }
 

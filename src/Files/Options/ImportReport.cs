@@ -30,7 +30,7 @@ public sealed record ImportReport
     /// <summary>The first five rows as they are stored, or as they would be stored after a dry run.</summary>
     public IReadOnlyList<Literal> First { get; init; } = [];
 
-    /// <summary>The number of the last line up to which all writes are stored.</summary>
+    /// <summary>The line number in the file up to which the import has stored all its writes.</summary>
     public int Line { get; init; }
 
     /// <summary>Returns the counts as readable text.</summary>

@@ -1,22 +1,34 @@
 namespace Hhs.Files.Reading;
 
-/// <summary>Evidence for choosing between two readings of a column, such as decimal point or comma, and day or month first.</summary>
+/// <summary>
+/// Collects evidence for choosing between two ways to read a column's cells.
+/// Examples are decimal point versus decimal comma, and day first versus month first.
+/// </summary>
 internal sealed class AmbiguousCells
 {
     private (int Line, string Text)? _firstOnly, _secondOnly, _either;
 
-    /// <summary>True if some cells need the first reading, and false if some need the second. Null if no cell decides, or if the cells disagree.</summary>
+    /// <summary>
+    /// Tells which of two ways to parse a column is right, such as day first or month first.
+    /// True if some cells are valid only in the first way, and false if some are valid only in the second. Null if neither or both is the case.
+    /// </summary>
     public bool? IsFirst => (_firstOnly, _secondOnly) switch { (not null, null) => true, (null, not null) => false, _ => null };
 
-    /// <summary>A cell whose value differs between the readings, if no other cell decides the reading. Otherwise null.</summary>
+    /// <summary>
+    /// A cell that has two possible values, such as the date 01/02/2024.
+    /// Null if there is no such cell, or if another cell shows which way to parse the column.
+    /// </summary>
     public (int Line, string Text)? Ambiguous => _firstOnly is null && _secondOnly is null ? _either : null;
 
-    /// <summary>Returns a cell that is invalid in the given reading, or null if all cells are valid.</summary>
+    /// <summary>
+    /// Returns a cell that cannot be parsed in the chosen way, or null if all cells can.
+    /// <paramref name="first"/> chooses between the two ways, such as decimal point (true) and decimal comma (false).
+    /// </summary>
     public (int Line, string Text)? InvalidIn(bool first) => first ? _secondOnly : _firstOnly;
 
-    /// <summary>Records the readings of one cell.</summary>
-    /// <param name="first">The value in the first reading, or null if the cell is invalid in that reading.</param>
-    /// <param name="second">The value in the second reading, or null if the cell is invalid in that reading.</param>
+    /// <summary>Records the results of parsing one cell in two alternative ways, such as with a decimal point and with a decimal comma.</summary>
+    /// <param name="first">The result of the first way, or null if the cell cannot be parsed that way.</param>
+    /// <param name="second">The result of the second way, or null if the cell cannot be parsed that way.</param>
     /// <param name="cell">The cell's line number and text.</param>
     public void Add(object? first, object? second, (int, string) cell)
     {

@@ -24,7 +24,7 @@ internal sealed class BinaryWorkbook(Stream stream) : IWorkbook
         }
     }
 
-    // Only merged cells that span several rows matter.
+    // Returns the merged ranges that span several rows. Ranges within a single row do not affect the import.
     private IEnumerable<MergedCells> Merged() =>
         (_book.MergeCells ?? []).Where(m => m.FromRow < m.ToRow).Select(m => new MergedCells(m.FromRow + 1, m.ToRow + 1, m.FromColumn));
 

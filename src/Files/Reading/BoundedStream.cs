@@ -13,7 +13,8 @@ internal sealed class BoundedStream(Stream bytes, Action<ReadOnlySpan<byte>> che
         {
             int tag = read.LastIndexOf((byte)'<');
             sinceTag = tag < 0 ? sinceTag + read.Length : read.Length - tag;
-            if (sinceTag > 8 * Cell.UnitsMax) throw Cell.TooLong();   // One character can take several bytes, as in &#128512;.
+            // The limit counts characters, and XML can need several bytes for one, as in &#128512;. Hence the factor 8.
+            if (sinceTag > 8 * Cell.UnitsMax) throw Cell.TooLong();
         });
     }
 

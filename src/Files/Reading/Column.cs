@@ -7,12 +7,14 @@ using Hhs.Model.Json;
 namespace Hhs.Files.Reading;
 
 /// <summary>
-/// Type inference and conversion for one column of a table. All cells are scanned before the first is converted, so that a file always gives the same result.
+/// Infers the type of one column of a table, and converts its cells.
+/// All cells are scanned before any is converted, so that a file always gives the same result.
 /// </summary>
 /// <remarks>
-/// A column holds numbers, booleans or dates only if all its cells do. A single word makes all cells text, because 12 and A12 belong to the same type.
-/// A cell that could be a code, or else a number or date, remains text unless another cell rules out codes.
-/// The reason is that a number cannot be converted back to the code.
+/// A column holds numbers, booleans or dates only if all its cells do.
+/// One cell with other text makes all cells text, because values such as 12 and A12 should get the same type.
+/// Some cells could be either a value or an identifier, such as the room number 12E1. They stay text unless another cell shows that the column holds values.
+/// The reason is that converting an identifier to a number cannot be undone.
 /// </remarks>
 /// <param name="name">The column's name.</param>
 /// <param name="knownKind">
@@ -37,7 +39,7 @@ internal sealed partial class Column(string name, CellText.Kind? knownKind, bool
 
     public string Name => name;
 
-    /// <summary>True if the cells are numbers whose unit is removed.</summary>
+    /// <summary>True if the cells are amounts such as $12.50, whose currency or other unit is removed during the import.</summary>
     public bool HasUnits { get; init; }
 
     /// <summary>True if a user has typed the cells directly, so that no spreadsheet can have rounded them.</summary>
@@ -54,10 +56,16 @@ internal sealed partial class Column(string name, CellText.Kind? knownKind, bool
     /// </summary>
     public bool? OwnDayFirst => IsDated ? _dates.Orders.IsFirst : null;
 
-    /// <summary>A number whose value depends on the decimal mark, if no cell of the column decides the mark. Otherwise null.</summary>
+    /// <summary>
+    /// A cell such as 1.234, whose value depends on whether the decimal mark is a point or a comma.
+    /// Null if there is no such cell, or if another cell of the column reveals the decimal mark.
+    /// </summary>
     public (int Line, string Text)? AmbiguousNumber => IsNumeric ? _numbers.Marks.Ambiguous : null;
 
-    /// <summary>A date whose value depends on the order of day and month, if no cell of the column decides the order. Otherwise null.</summary>
+    /// <summary>
+    /// A cell such as 01/02/2024, whose date depends on whether the day or the month comes first.
+    /// Null if there is no such cell, or if another cell of the column reveals the order.
+    /// </summary>
     public (int Line, string Text)? AmbiguousDate => IsDated ? _dates.Orders.Ambiguous : null;
 
     /// <summary>The detected type, as the import report names it.</summary>
@@ -117,7 +125,8 @@ internal sealed partial class Column(string name, CellText.Kind? knownKind, bool
         if (HasUnits && kind is not (CellText.Kind.Number or CellText.Kind.Nothing)) _firstNonNumber ??= at;
         if (knownKind is not null && kind != knownKind) return;
         _kinds[kind] = _kinds.GetValueOrDefault(kind) + 1;
-        // The export puts an apostrophe on every string in a mixed column. So a word with an apostrophe does not turn the other cells into text.
+        // A cell with plain text turns the whole column into text, unless the cell starts with an apostrophe.
+        // The export writes that apostrophe before every string in a column of mixed types, and such a column must stay mixed.
         if (kind == CellText.Kind.Word && text[0] != CellText.Mark)
         {
             _firstWord ??= at;
@@ -136,7 +145,10 @@ internal sealed partial class Column(string name, CellText.Kind? knownKind, bool
         if (!unit.Equals(_unit ??= unit, StringComparison.OrdinalIgnoreCase)) _otherUnit ??= (line, Reject.Excerpt(text));
     }
 
-    /// <summary>Returns true if the first cell is a short word above a numeric column, so that the word can be the column's unit.</summary>
+    /// <summary>
+    /// Returns true if the cell below the header looks like the column's unit, such as "kg".
+    /// That is the case if the cell is a short text and the other cells are numbers.
+    /// </summary>
     public bool HasUnit(Cell first)
     {
         bool isShortWord = CellText.Of(first.Text.Trim(CellText.Whitespace)) == CellText.Kind.Word && first.Text.Length <= UnitLengthMax;
@@ -215,7 +227,8 @@ internal sealed partial class Column(string name, CellText.Kind? knownKind, bool
         if (_mode == Mode.Dates && DateSpelling.Read(text, _dayFirst) is { } date) return date;
         if (_mode == Mode.Values && NumberSpelling.TryRead(text, _mark, out double number)) return number;
         if (_mode == Mode.Values && (CellText.ParseBoolean(text) is { } boolean ? boolean : CellText.ParseJson(text)) is { } other) return other;
-        // If the file has changed since the scan, a cell may not fit the column's type.
+        // The cell does not have the column's type, so it becomes null if it marks a missing value, and text otherwise.
+        // This can also happen if the file has changed since the column's type was inferred.
         return CellText.Of(text) == CellText.Kind.Nothing ? null : (Literal)text;
     }
 

@@ -22,8 +22,8 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
     }
 
     /// <summary>
-    /// Opens a file. If no separator is given, it comes from a first line such as <c>sep=;</c>, or is the character that gives the most
-    /// lines the same number of cells.
+    /// Opens a CSV file. If no separator is requested, a first line such as <c>sep=;</c> can name it.
+    /// Otherwise the common separators are tried, and the one that splits the lines most evenly into cells wins.
     /// </summary>
     public static (CsvRows Rows, char Separator) Open(TextFile file, char? requested, int? header)
     {
@@ -37,7 +37,8 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         if (BackslashQuotes.OccurIn(file))
         {
             char likely = requested ?? named ?? DetectSeparator(file, header, hasBackslashes: true);
-            // Prefer standard quoting, because a cell such as "C:\files\" is valid CSV.
+            // Treat backslashes as escapes only if the quotes do not pair up otherwise.
+            // A backslash before a quote can also be standard CSV, as in the cell "C:\files\".
             if (!AreQuotesPaired(hasBackslashes: false) && AreQuotesPaired(hasBackslashes: true))
                 return (new(file, likely, skip) { HasBackslashes = true }, likely);
 
@@ -120,8 +121,8 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         return best.Separator is NoSeparator or '\t' || !IsPunctuation(file, best.Separator, best.Rows, header) ? best.Separator : NoSeparator;
     }
 
-    // Returns true if the candidate separator is only punctuation within a single column. For example, "todo" above "milk; eggs" names one column.
-    // In contrast, "People" above "id;name" is a title, which is skipped.
+    // Returns true if the file has only one column, and `mark` is ordinary punctuation in its text instead of a separator.
+    // An example is a line "todo" followed by "milk; eggs". In contrast, "People" followed by "id;name" is a title above two columns.
     private static bool IsPunctuation(TextFile file, char mark, SheetRow[] rows, int? header)
     {
         if (header > 0) return rows.Any(row => row.Line == header && row.Cells.Length == 1);
@@ -138,6 +139,6 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
 
     private const int ProseUnitsMax = 16_384;
 
-    // The separator for a file with a single column. It is a control character, so commas remain part of the text.
+    // The dummy separator for a file with a single column. This control character does not occur in normal text, so lines are not split, even at commas.
     private const char NoSeparator = '\u001f';
 }

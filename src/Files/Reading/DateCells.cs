@@ -8,19 +8,24 @@ internal sealed class DateCells
     private (int Line, string Text)? _version, _otherCalendar;
     private bool _hasNoVersion, _hasGregorianYear;
 
-    /// <summary>The evidence for day-first order (the first reading) and for month-first order (the second reading).</summary>
+    /// <summary>Evidence for whether the column's dates begin with the day (the first alternative) or with the month (the second).</summary>
     public AmbiguousCells Orders { get; } = new();
 
-    /// <summary>The first cell such as 1.2.10, if all cells could be version numbers. Otherwise null.</summary>
+    /// <summary>If every date in the column could also be a version number, as 1.2.10 could, this is the column's first such cell. Otherwise null.</summary>
     public (int Line, string Text)? Version => _hasNoVersion ? null : _version;
 
-    /// <summary>The first cell such as 31/12/2567 or 1403/10/11, if all years suggest a Buddhist or Hijri calendar. Otherwise null.</summary>
+    /// <summary>
+    /// If every year in the column suggests a Buddhist or Hijri calendar, as in 31/12/2567 or 1403/10/11, this is the column's first date
+    /// cell. Otherwise null.
+    /// </summary>
     public (int Line, string Text)? OtherCalendar => _hasGregorianYear ? null : _otherCalendar;
 
-    /// <summary>The first cell with an ending such as 10:00-11:00, which can be a time range or a time with a UTC offset.</summary>
+    /// <summary>
+    /// The first cell whose time is ambiguous, or null. For example, 10:00-11:00 can be a time range, or 10:00 with a UTC offset of -11:00.
+    /// </summary>
     public (int Line, string Text)? Period { get; private set; }
 
-    /// <summary>The first cell such as 24/12/25, which readers in East Asia understand as beginning with the year.</summary>
+    /// <summary>The first cell whose two-digit year could be at either end, or null. For example, 24/12/25 means 25 December 2024 in East Asia.</summary>
     public (int Line, string Text)? YearAtEitherEnd { get; private set; }
 
     /// <summary>The first cell with a two-digit year that is interpreted as a year before 2000.</summary>

@@ -13,10 +13,12 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
     /// <summary>The number of rows that are searched for the header.</summary>
     public const int RowsMax = 100;
 
-    /// <summary>Finds the header among the first rows. Titles, column groups and remarks above the header are recognized by having fewer cells.</summary>
+    /// <summary>
+    /// Finds the header among the first rows. Rows above the header, such as titles and remarks, are recognized by having fewer cells than the table.
+    /// </summary>
     /// <param name="first">The first non-empty rows.</param>
     /// <param name="line">The header line that the caller specified, 0 for no header, or null to detect the header.</param>
-    /// <param name="valueName">The name of the single column in an export of the target's type. Null for a map.</param>
+    /// <param name="valueName">The header that a one-column export of the target would have, such as "element" for a set. Null for a map.</param>
     public static HeaderRow Find(IReadOnlyList<SheetRow> first, int? line, string? valueName)
     {
         int above = line is null ? CountPreambleRows(first) : 0;
@@ -39,12 +41,15 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
         return new(names.Line, AssignNames(names, notes), notes);
     }
 
-    // Detects a header of two rows: group titles above some columns, and the names of the other columns merged across both rows.
+    // Returns true if two rows together form one header.
+    // The upper row then has titles for groups of columns, and the lower row has the column names.
+    // This is recognized by a column outside any group, whose name is merged across both rows.
     private static bool HasGroups(SheetRow upper, SheetRow lower) =>
         lower.Filled > upper.Filled && upper.Cells.Zip(lower.Cells).Any(c => !c.First.IsEmpty && c.First == c.Second);
 
-    // Returns the number of preamble rows to skip. A bank statement begins with pairs such as the account and its balance, then an empty line.
-    // The preamble can have more rows than the table.
+    // Returns the number of rows that precede the actual table.
+    // For example, a bank statement begins with label and value pairs, such as the account number, and then an empty line.
+    // These rows are skipped first, because they can outnumber the table's own rows.
     private static int CountPreambleRows(IReadOnlyList<SheetRow> first)
     {
         int at = first.Index().FirstOrDefault(row => row.Item.Filled > 2).Index;
@@ -56,7 +61,7 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
     private static void RequireNames(SheetRow names, IReadOnlyList<SheetRow> first, int at, int width, string? valueName)
     {
         var kinds = names.Cells.Where(c => !c.IsEmpty).Select(c => (Cell: c, Kind: KindOf(c))).ToArray();
-        // A year is a valid column name if the header also has words.
+        // Numbers normally show that a row is not a header. A year such as 2024 is accepted as a column name if the row also has text cells.
         bool hasWords = kinds.Any(k => k.Kind == CellText.Kind.Word);
         var value = kinds.FirstOrDefault(k => k.Kind is not (CellText.Kind.Word or CellText.Kind.Marked) && !(hasWords && IsYear(k.Cell.Text)));
         if (value.Cell.Text is { } nonName)
@@ -68,7 +73,8 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
                 $"{names.Line + 1} if line {names.Line + 1} has them");
         }
         if (width > 1 || valueName is null || names.Cells[0].Text.Trim(CellText.Whitespace).Equals(valueName, StringComparison.OrdinalIgnoreCase)) return;
-        // In a single column of words, or in a file with one word, the first word could be either the header or a value.
+        // A file with one column is ambiguous if its other cells are text too, or if it has no other cells.
+        // The first cell could then be either the header or a value.
         if (at + 1 == first.Count || first.Skip(at + 1).SelectMany(row => row.Cells).Any(c => !c.IsEmpty && KindOf(c) == CellText.Kind.Word))
         {
             throw new ImportException(
@@ -83,7 +89,8 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
     {
         var names = new (string, bool)[row.Cells.Length];
         var taken = new HashSet<string>(StringComparer.Ordinal);
-        // Counting from 2 for each of thousands of equal names would take quadratic time.
+        // Duplicate column names get the suffixes 2, 3 and so on.
+        // Remember the last suffix of each name, because searching from 2 each time would take quadratic time for thousands of duplicates.
         var lastNumbers = new Dictionary<string, int>(StringComparer.Ordinal);
         for (int i = 0; i < names.Length; i++)
         {

@@ -31,8 +31,8 @@ internal sealed class JsonSource : IImportSource
         if (first[0].StartsWith("```", StringComparison.Ordinal))
             throw new ImportException("it begins with ```, as code in Markdown does: leave out the lines with that");
         _isArray = first[0].TrimStart()[0] == '[';
-        // The file is JSON Lines if its first line is a complete value and more lines follow.
-        // A file declared as JSON Lines may also have one line or a damaged first line.
+        // The file is JSON Lines if its first line is a complete JSON value and more lines follow.
+        // If the extension or an option says JSON Lines, the file is also accepted with only one line, or with a damaged first line.
         isLines &= !_isArray;
         if (Row(1, first[0]).Problem is null) _isLines = first.Count > 1 || isLines;
         else _isLines = isLines && first.Count > 1 && Row(2, first[1]).Problem is null;
@@ -56,7 +56,8 @@ internal sealed class JsonSource : IImportSource
     /// <inheritdoc/>
     public IEnumerable<ImportRow> Rows() => _isLines ? Lines() : Values();
 
-    // An unreadable line is rejected on its own, because a truncated log file ends with half a line.
+    // Reads the rows of a JSON Lines file. An invalid line rejects only that row instead of the whole file, because a log file that was cut
+    // off ends with half a line.
     private IEnumerable<ImportRow> Lines()
     {
         using var text = _file.Open();
@@ -120,7 +121,7 @@ internal sealed class JsonSource : IImportSource
         }
     }
 
-    // A number that a double cannot represent is imported as a string, as for all other JSON input.
+    // Converts a JSON element. A number that a double cannot represent becomes a string, as it does wherever this library reads JSON input.
     private static Literal Value(JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.Array => new Literal.Array([.. element.EnumerateArray().Select(Value)]),

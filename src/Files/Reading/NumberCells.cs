@@ -4,22 +4,28 @@ using Hhs.Files.Spelling;
 
 namespace Hhs.Files.Reading;
 
-/// <summary>Scan results for a column's numeric cells: the decimal mark, and whether the cells could be codes or version numbers.</summary>
+/// <summary>
+/// Scan results for a column's numeric cells: the decimal mark, and whether the cells could be identifiers or version numbers instead of quantities.
+/// </summary>
 internal sealed partial class NumberCells
 {
     private readonly HashSet<int> _beforeOneDigit = [], _beforeZero = [];
     private (int Line, string Text)? _exponent, _signed, _plus, _endsInZero;
     private bool _hasDecimals, _hasUnsigned, _hasNegative, _hasNoVersion, _hasNonDate;
 
-    /// <summary>The evidence for a decimal point (the first reading) and for a decimal comma (the second reading).</summary>
+    /// <summary>Evidence for whether the column's numbers have a decimal point (the first alternative) or a decimal comma (the second).</summary>
     public AmbiguousCells Marks { get; } = new();
 
-    /// <summary>True if a cell has decimals or an exponent that a rounded long code cannot have.</summary>
+    /// <summary>
+    /// True if some cell has decimals or an exponent, and does not look like a rounded barcode such as 4.00638E+12.
+    /// The column then holds real numbers instead of identifiers.
+    /// </summary>
     public bool HasRealDecimals { get; private set; }
 
     /// <summary>
-    /// A cell that could be a code, unless another cell rules that out.
-    /// 12E1 can be a room number, (2) and 2- list positions, and +4930123 a telephone number.
+    /// A cell that parses as a number but could be an identifier.
+    /// Null if there is none, or if other cells show that the column holds numbers.
+    /// For example, 12E1 can be a room number, (2) and 2- can be positions in a list, and +4930123 can be a telephone number.
     /// </summary>
     public (int Line, string Text)? Code
     {
@@ -32,13 +38,22 @@ internal sealed partial class NumberCells
         }
     }
 
-    /// <summary>A cell that would lose its trailing zero, such as 1.10 next to 2.5, if all cells could be version numbers. Otherwise null.</summary>
+    /// <summary>
+    /// A cell such as 1.10, which could be a version number and would lose its trailing zero as a number.
+    /// Null unless all cells look like version numbers and some cell has a single decimal, such as 2.5.
+    /// </summary>
     public (int Line, string Text)? LostZero => _hasNoVersion || _beforeOneDigit.Count == 0 ? null : _endsInZero;
 
-    /// <summary>True if the cells are treated as version numbers, because values such as 1.10 and 1.9 share a major version.</summary>
+    /// <summary>
+    /// True if the cells are treated as version numbers instead of decimals.
+    /// This requires two cells such as 1.9 and 1.10, which have the same number before the point.
+    /// </summary>
     public bool AreVersions => LostZero is not null && _beforeZero.Overlaps(_beforeOneDigit);
 
-    /// <summary>The first cell, if all cells could be a spreadsheet's serial numbers of dates from 1950 to 2100. Otherwise null.</summary>
+    /// <summary>
+    /// The column's first cell if all its numbers could be dates, and otherwise null.
+    /// Spreadsheets store a date as a count of days, and the counts for the years 1950 to 2100 qualify.
+    /// </summary>
     public (int Line, string Text)? SerialDate { get => _hasNonDate ? null : field; private set; }
 
     /// <summary>Scans a cell's numeric value.</summary>
@@ -48,7 +63,7 @@ internal sealed partial class NumberCells
         SerialDate ??= at;
     }
 
-    /// <summary>Scans a cell whose text is a number with at least one of the decimal marks.</summary>
+    /// <summary>Scans a cell whose text can be parsed as a number, with either a point or a comma as the decimal mark.</summary>
     public void Scan(string text, (int, string) at)
     {
         text = Digits.ToAscii(text);
@@ -58,7 +73,8 @@ internal sealed partial class NumberCells
         bool hasDecimals = text.Contains(byPoint ? '.' : ','), hasExponent = text.AsSpan().ContainsAny('e', 'E');
         _hasDecimals |= hasDecimals;
         HasRealDecimals |= (hasDecimals || hasExponent) && !RoundedCode.Is(text);
-        // An exponent with a plus sign does not suggest a code, because the R language writes 100000 as 1e+05.
+        // A cell such as 12E1 could be an identifier, such as a room number.
+        // With a plus sign it is taken as a real number, because the R language writes 100000 as 1e+05.
         if (hasExponent && !text.Contains('+')) _exponent ??= at;
         if (text is ['(', ..] or [.., '-']) _signed ??= at;
         else _hasUnsigned = true;
@@ -82,7 +98,8 @@ internal sealed partial class NumberCells
 
     private const int FirstDay = 18_264, LastDay = 73_051;
 
-    // 1.05 and 12.50 are prices, because a minor version has no leading zero and rarely reaches 50.
+    // Matches text that could be a version number, such as 1.10.
+    // Texts such as 1.05 and 12.50 do not match and are more likely prices, because a minor version has no leading zero and rarely reaches 50.
     [GeneratedRegex(@"^[0-9]{1,4}(?:\.[1-4]?[0-9])?\z")]
     private static partial Regex Version();
 }

@@ -9,10 +9,11 @@ namespace Hhs.Files.Reading;
 
 /// <summary>Streaming XML reader for .xlsx workbooks. Only the shared strings and the cell formats are held in memory.</summary>
 /// <remarks>
-/// The library behind <see cref="BinaryWorkbook"/> also reads .xlsx, but does not report which cells are formulas.
-/// A formula without a result would be imported as an empty cell, and would delete the stored value.
+/// The third-party library behind <see cref="BinaryWorkbook"/> also reads .xlsx, but is not used for it.
+/// That library does not report which cells are formulas.
+/// A formula without a saved result would then look like an empty cell, and importing an empty cell deletes the stored value.
 /// That library also buffers cells of any length, and converts text in date cells to dates.
-/// Elements are matched by local name only, because Strict Open XML workbooks use other namespaces.
+/// This reader ignores XML namespaces, because Strict Open XML workbooks use different ones.
 /// </remarks>
 internal sealed partial class OpenXmlWorkbook : IWorkbook
 {
@@ -95,7 +96,8 @@ internal sealed partial class OpenXmlWorkbook : IWorkbook
                     known.Add(id, format = LocalBuiltInFormat(id) is { } local ? new(local) { IsLocal = true } : new(BuiltInFormat(id)));
                 _formats.Add(format);
             }
-            inCellFormats |= xml.LocalName == "cellXfs";   // Cell formats follow the formats of named styles, which are skipped.
+            // Only the "xf" elements from "cellXfs" on are the formats of cells. Earlier "xf" elements belong to named styles, and are skipped.
+            inCellFormats |= xml.LocalName == "cellXfs";
         }
     }
 
@@ -148,7 +150,8 @@ internal sealed partial class OpenXmlWorkbook : IWorkbook
         };
     }
 
-    // Cells refer to their format and their shared string by index.
+    // Returns the item whose index is given as text, or null if the index is invalid.
+    // A workbook's cells refer to their format and their shared string by such an index.
     private static T? ItemAt<T>(List<T> items, string? number) where T : class =>
         int.TryParse(number, CultureInfo.InvariantCulture, out int at) && at >= 0 && at < items.Count ? items[at] : null;
 
@@ -197,7 +200,7 @@ internal sealed partial class OpenXmlWorkbook : IWorkbook
         BoundedStream.Xml(_parts.TryGetValue(part, out var entry) ? entry.Open() : throw new InvalidDataException($"it has no {part}")),
         new() { MaxCharactersInDocument = unitsMax, CloseInput = true, IgnoreComments = true, IgnoreProcessingInstructions = true });
 
-    // Returns a part's relationships, which locate the other parts of the package.
+    // Returns the links from one file in the workbook's zip archive to its other files. Open XML calls these files parts, and the links relationships.
     private List<(string Id, string Type, string Part)> Relations(string part)
     {
         int name = part.LastIndexOf('/') + 1;
@@ -241,7 +244,8 @@ internal sealed partial class OpenXmlWorkbook : IWorkbook
         _ => null,
     };
 
-    // Returns a built-in format that depends on the language: further East Asian formats, and Thai formats from id 71 on.
+    // Returns the format string for a built-in Excel format id whose meaning depends on the spreadsheet's language, or null.
+    // The ids below 71 are East Asian formats, and the others are Thai.
     private static string? LocalBuiltInFormat(string id) => id switch
     {
         "32" or "75" => "h:mm",

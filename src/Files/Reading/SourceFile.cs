@@ -15,7 +15,7 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
 
     /// <summary>Detects the file's format and scans the whole file.</summary>
     /// <param name="options">The import options.</param>
-    /// <param name="valueName">The name of the single column in an export of the target's type. Null for a map.</param>
+    /// <param name="valueName">The header that a one-column export of the target would have, such as "element" for a set. Null for a map.</param>
     /// <param name="cancel">Cancels the scan.</param>
     /// <param name="kindOf">Returns the type that the app expects in a column. Null if the app's item type is unknown.</param>
     /// <exception cref="ImportException">The file cannot be imported.</exception>
@@ -63,7 +63,7 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
         ("SQLite format 3", "it is a database. If 'hhs backup' has made it, 'hhs restore' puts that back"),
     ];
 
-    // Parses the start of the file, because a CSV header can also begin with a bracket.
+    // Returns true if the start of a file parses as JSON. Checking only for a leading bracket is not enough, because a CSV header can also begin with one.
     private static bool IsJson(string start)
     {
         if (!start.StartsWith('[') && !start.StartsWith('{')) return false;

@@ -17,8 +17,8 @@ internal sealed class Table : IImportSource
     /// <summary>Finds the header, and scans all rows to infer the column types.</summary>
     /// <param name="rows">The rows. Each enumeration reads the file again.</param>
     /// <param name="options">The import options.</param>
-    /// <param name="assumesDecimalPoint">True to assume a decimal point in ambiguous numbers, because the file uses the comma as its separator.</param>
-    /// <param name="valueName">The name of the single column in an export of the target's type. Null for a map.</param>
+    /// <param name="assumesDecimalPoint">True to assume a decimal point in ambiguous numbers. This suits files whose cells are separated by commas.</param>
+    /// <param name="valueName">The header that a one-column export of the target would have, such as "element" for a set. Null for a map.</param>
     /// <param name="kindOf">Returns the type that the app expects in a column. Null if the app's item type is unknown.</param>
     /// <param name="cancel">Cancels the scan.</param>
     public Table(
@@ -64,7 +64,8 @@ internal sealed class Table : IImportSource
     /// <inheritdoc/>
     public IEnumerable<ImportRow> Rows()
     {
-        int[] used = [.. UsedColumns.OrderBy(i => _columns[i].Name, StringComparer.Ordinal)];   // Maps store their keys in this order.
+        // Sort the columns by name, because each row becomes a map, and maps keep their keys sorted.
+        int[] used = [.. UsedColumns.OrderBy(i => _columns[i].Name, StringComparer.Ordinal)];
         foreach (var row in DataRows())
         {
             if (row.Width > _columns.Length)
@@ -90,7 +91,8 @@ internal sealed class Table : IImportSource
 
     private IEnumerable<SheetRow> DataRows() => _rows.Where(row => row.Line > _header.Line && !_skippedLines.ContainsKey(row.Line));
 
-    // The first row may hold units, and the last row may hold totals. Both are scanned after the other rows, which determine the column types.
+    // Scans all rows to infer the column types. The first row may hold units and the last row may hold totals, in which case they are
+    // skipped. Both rows are examined after the others, so that they cannot distort the inferred types.
     private void ScanAll(CancellationToken cancel)
     {
         SheetRow? first = null, last = null;
@@ -129,7 +131,8 @@ internal sealed class Table : IImportSource
         return texts.Any(text => CellText.Of(text) == CellText.Kind.Number || NumberSpelling.HasUnit(text));
     }
 
-    // A decimal mark or date order that one column proves also applies to the ambiguous columns, because one program wrote the whole file.
+    // Decides the type of each column. If one column reveals the decimal mark or the order of day and month, the ambiguous columns use that
+    // too. This assumes that one program wrote the whole file.
     private void DecideTypes(ImportOptions options, bool assumesDecimalPoint)
     {
         char[] marks = [.. _columns.Select(c => c.OwnMark).OfType<char>().Distinct()];
@@ -157,7 +160,8 @@ internal sealed class Table : IImportSource
                     nameof(DateOrder.MonthFirst));
             }
             // In much of the world, 15.000 means fifteen thousand.
-            // Commas between cells or a time such as 8.30 do not rule that out, so the mark counts as guessed.
+            // Evidence for a decimal point is weak if it comes from commas between cells, or from another column, where 8.30 may be a time.
+            // The decimal point then counts as guessed, which causes a warning.
             bool mayBeThousands = mark == '.' && !assumesDecimalPoint && column.AmbiguousNumber?.Text.Contains('.') == true;
             bool isGuessed = options.Decimal is null && (mark is null || mayBeThousands);
             char ownMark = options.Decimal is null ? column.OwnMark ?? mark ?? '.' : mark!.Value;

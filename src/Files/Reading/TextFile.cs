@@ -9,6 +9,7 @@ internal sealed class TextFile
     private readonly Func<Stream> _open;
     private readonly Encoding _encoding;
 
+    /// <summary>Creates the decoder for a file.</summary>
     /// <param name="open">Opens the file at its start.</param>
     /// <param name="encoding">The name of the encoding. Null for UTF-8, or for UTF-16 if the first bytes indicate that.</param>
     public TextFile(Func<Stream> open, string? encoding) => (_open, _encoding) = (open, encoding is null ? DetectEncoding(open) : EncodingByName(encoding));
@@ -103,7 +104,8 @@ internal sealed class TextFile
 
     private static readonly Encoding Western = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
 
-    // The encoding must declare its byte order mark. Otherwise StreamReader switches to a lenient encoding when it finds that mark.
+    // A UTF-8 encoding that throws on invalid bytes. The first argument must be true.
+    // Otherwise StreamReader would replace this encoding with a lenient one whenever a file starts with a byte order mark.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     // StreamReader allocates a character buffer of twice this size. A much larger buffer would go to the large object heap each time the file is opened.

@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 namespace Hhs.Files.Reading;
 
 /// <summary>Converts a value that a user has typed to the type of the other values in its column.</summary>
-/// <remarks>Without the conversion, a string among numbers would compare greater than all of them.</remarks>
+/// <remarks>Without the conversion, a typed "5" would stay a string, and strings compare greater than all numbers.</remarks>
 internal static class UserInputCell
 {
     /// <summary>Parses typed text as a number, boolean or date if the column has that type and the text fits. Otherwise returns the text.</summary>
@@ -24,7 +24,8 @@ internal static class UserInputCell
         return column.Kind is "nothing" or "text" ? text : column.Read(cell) ?? text;
     }
 
-    // Dates are stored as strings, so a column counts as dates only if all its values are dates.
+    // Returns the type of a column's existing values, or null if there is no clear type.
+    // Dates are stored as strings, so the type is Date only if every value is a string in date format.
     private static CellText.Kind? KindOf(IEnumerable<Literal> others)
     {
         var kinds = others.Select(other => other switch

@@ -40,7 +40,7 @@ internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<Sh
         var mergedValues = new Dictionary<int, (Cell Cell, int LastLine)>();
         foreach (var (line, found) in Read(open, book => book.Sheets.First(s => s.Name == sheet).Rows))
         {
-            if (found.All(c => c.IsEmpty)) continue;   // A row can be empty because it is merged with the row above.
+            if (found.All(c => c.IsEmpty)) continue;   // Skip empty rows. A row also looks empty if its cells are merged with those of the row above.
             var cells = found;
             if (cells.Length < _width) Array.Resize(ref cells, _width);
             for (int i = 0; i < cells.Length; i++)

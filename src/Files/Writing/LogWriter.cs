@@ -12,9 +12,10 @@ namespace Hhs.Files.Writing;
 
 /// <summary>Imports rows as the records of a log.</summary>
 /// <remarks>
-/// A log may contain equal records, so equality does not prove that a row was already imported.
-/// Instead, each operation's nonce encodes the import's name, the record's content, and the number of equal rows before it.
-/// A repeated import recognizes these nonces on any device. A row without a matching nonce may still be stored in another spelling, such as "12" for 12.
+/// A log may contain equal records, so an equal stored record does not prove that a row was already imported.
+/// Instead, each write carries an id in its nonce field. The id is derived from the import's name, the row's content, and the number of equal rows before it.
+/// A repeated import, on any device, computes the same ids and skips those rows.
+/// A row whose id is not found may still be stored with other types, such as the string "12" for the number 12.
 /// </remarks>
 internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, ImportOptions options) : RowWriter(options)
 {
@@ -44,7 +45,9 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
 
     private async IAsyncEnumerable<(ulong Record, bool IsOwn, Literal? Value)> ImportedAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        // The nonce of a nested log's operation is in the entry of its root. The entries of a private object are encrypted.
+        // Earlier imports are recognized by ids in their log entries.
+        // If the target is nested in another object, those entries belong to the outermost (root) object.
+        // If that object is end-to-end encrypted, the entries must be decrypted first.
         var root = new ObjectHandle(log.Host, log.Root);
         bool isPrivate = (await root.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate;
         await foreach (var page in root.LogAsync(cancel).Chunk(PageEntries).WithCancellation(cancel).ConfigureAwait(false))
@@ -61,7 +64,8 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
         }
     }
 
-    // Returns the value that an operation appends to the target log, or null. The root's entries also hold the operations of other nested logs.
+    // Returns the value that an operation appends to the target log.
+    // Returns null for an operation on another object, which occurs if several logs are nested in one parent and share its entries.
     private Literal? Appended(Literal.Map payload)
     {
         string owner = log.Root.ToString();
@@ -69,8 +73,9 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
         return owner == log.Id.ToString() ? payload["value"] : null;
     }
 
-    // Loads the stored records that may be other spellings of the file's rows.
-    // A log can be long, so a record is loaded only if no row has its nonce and some unmatched row has its hash.
+    // Loads the stored records that may be rows of this file with other types, such as the string "12" for the number 12.
+    // A log can be long, so only likely candidates are loaded.
+    // A candidate's import id matches no row of the file, but its type-independent hash matches a row that seems new.
     private async Task FindRespelledAsync(IImportSource source, CancellationToken cancel)
     {
         HashSet<ulong> found = [];
@@ -85,7 +90,7 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
         }
         _occurrences.Clear();
         if (wantedHashes.Count == 0) return;
-        HashSet<(ulong, bool)> loaded = [];   // Two devices can have imported the same record concurrently.
+        HashSet<(ulong, bool)> loaded = [];   // Load each record only once. The log can hold a record twice if two devices imported it concurrently.
         await foreach (var (record, isOwn, value) in ImportedAsync(cancel).ConfigureAwait(false))
         {
             if (value is null || found.Contains(record) || !wantedHashes.Contains(_storedRows.HashOf(value))) continue;
@@ -128,7 +133,10 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
     }
 
     /// <inheritdoc/>
-    /// <remarks>Duplicates need a warning, because files such as bank statements often overlap, and a record cannot be removed from a log.</remarks>
+    /// <remarks>
+    /// The warning is about rows that an import under another name has already added.
+    /// Files such as bank statements often overlap, and a duplicate record cannot be removed from a log.
+    /// </remarks>
     protected override string? Warning => _duplicates == 0 ? null : string.Create(
         CultureInfo.InvariantCulture, $"an import with another name already added {_duplicates} of these rows: import overlapping files under one name");
 

@@ -10,8 +10,8 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Files.Writing;
 
-/// <summary>Imports rows as the items of a map. One column holds the keys, and the other columns are properties.</summary>
-/// <param name="map">The record that stores the map, or null if the map has not been created yet.</param>
+/// <summary>Imports rows as the items of a map. One column holds the keys, and the other columns are the items' properties.</summary>
+/// <param name="map">The replicated object that stores the map, or null if the map has not been created yet.</param>
 /// <param name="type">The app's item type, or null if it is unknown.</param>
 /// <param name="options">The import options.</param>
 /// <remarks>An empty cell removes the property's value, and never creates a property. Properties without a column in the file are unchanged.</remarks>
@@ -26,10 +26,12 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     /// <inheritdoc/>
     public override string? ValueName => null;
 
-    /// <summary>The record that stores the map. Null until the map has been created.</summary>
+    /// <summary>The replicated object that stores the map. Null until the map has been created.</summary>
     public ObjectHandle? Map { get; set; } = map;
 
-    /// <summary>The name of the key column in an export. That column is not a property.</summary>
+    /// <summary>
+    /// The name of the column that holds each map item's key in an export. On import, this column supplies the key and is not stored as a property.
+    /// </summary>
     public const string KeyColumn = "key";
 
     /// <summary>The name of the key column if the items also have a property named <c>key</c>.</summary>
@@ -59,11 +61,13 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         bool IsMeant(string column, string property) => type?.Properties.Contains(property) == true || HasValuesOf(source, column, property, cancel);
     }
 
-    // A property name must not contain a slash, because the record's fields are named KEY/PROPERTY.
+    // Replaces the slashes in a column name, so that it can be a property name.
+    // A map stores each property under the name KEY/PROPERTY, so the slash is reserved.
     private static string WithoutSlash(string column) => column.Replace('/', '-');
 
-    // Returns true if a property already holds the column's values. Earlier releases imported the column "Price €" into the property "Price".
-    // Importing the same file again uses that property, because doing so overwrites nothing.
+    // Returns true if the stored items already have the column's values in the given property.
+    // For example, earlier releases imported the column "Price €" into the property "Price".
+    // A repeated import of that file can safely keep using "Price", because no value would change.
     private bool HasValuesOf(IImportSource source, string column, string property, CancellationToken cancel)
     {
         bool hasAny = false;
@@ -79,7 +83,8 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         return hasAny;
     }
 
-    // Returns a row's key, preferring the spelling of an existing key. For example, 12.50 is text in one file and the number 12.5 in the next.
+    // Returns the map key of a row. If an existing item has the same key written differently, returns that item's key.
+    // For example, the cell 12.50 can be read as the text "12.50" in one file, but as the number 12.5 in the next.
     private string KeyIn(ImportRow row)
     {
         int at = row.Fields!.Count - 1;
@@ -89,7 +94,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         if (_items.Count == 0 || key.Length == 0) return key;
         string? cell = row.Texts?[at];
         if (cell is [not CellText.Mark, ..] && _items.ContainsKey(cell)) return cell;
-        // macOS writes an accented letter as two code points.
+        // Also look for the key in other Unicode normalization forms, because macOS writes an accented letter as two code points.
         if (!Ascii.IsValid(key) && NameNormalizer.Spellings(key).FirstOrDefault(_items.ContainsKey) is { } spelled) return spelled;
         if (cell != key) return key;
         string?[] dates = [DateSpelling.Read(key, dayFirst: true), DateSpelling.Read(key, dayFirst: false)];
@@ -142,12 +147,12 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
             lines.Add(item.Key, row.Line);
             (_items.ContainsKey(item.Key) ? changed : added).Add(item);
         }
-        // A new item must not inherit the properties of a removed item with the same key.
+        // A removed item with the same key may have left properties behind. Let the map extend each new item so that it clears those properties.
         if (!_isEmpty) added = [.. await Map!.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New(added), null, cancel).ConfigureAwait(false)];
         string last = "";
         foreach (var batch in ItemBatches.Of([.. changed, .. added]))
         {
-            // An item that spans several operations is counted only with the first operation.
+            // A large item can be split over several batches. Count such an item only in its first batch.
             string[] keys = [.. batch.Select(item => item.Key).Where(key => key != last)];
             last = batch[^1].Key;
             int old = keys.Count(_items.ContainsKey);
@@ -194,7 +199,8 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         return Literal.Map.FromPairs([.. latest.Where(p => p.Value is not null).Select(p => KeyValuePair.Create(p.Key, p.Value!))]);
     }
 
-    // Splits the batch in half if it is too large, because only the record knows how many fields the items need.
+    // Writes a batch of items. If the map refuses the batch as too large, each half is written separately.
+    // The size cannot be checked here, because only the map knows how many fields the items need.
     private async Task PutAsync(IReadOnlyList<StoredItem> items)
     {
         try
@@ -240,7 +246,8 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         return why.Length == 0;
     }
 
-    // Returns true for a new key that a spreadsheet has rounded. A key that is escaped as text or listed in the Text option is accepted as written.
+    // Returns true if the key is new and looks like a long number that a spreadsheet has rounded, such as 4.00638E+12.
+    // Returns false if the cell is escaped as text, or if ImportOptions.Text lists the key column.
     private bool IsRounded(string key, ImportRow row) =>
         RoundedCode.Is(key) && !_items.ContainsKey(key) && row.Texts?.Contains(key) == true && !Options.Text.Contains(_key, StringComparer.OrdinalIgnoreCase);
 
@@ -259,7 +266,8 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         return value.Equals(stored) || IsSameNumber(value, stored) || IsSameNumber(stored, value);
     }
 
-    // Apps store the decimal 1.10 as a string. See ItemJson.
+    // Returns true if `text` is a string with the same numeric value as `number`.
+    // This is needed because a C# decimal such as 1.10 is stored as a string, to keep its trailing zero. See ItemJson.
     private static bool IsSameNumber(Literal? number, Literal? text)
     {
         if (number is not Literal.Number { Value: var value } || text is not Literal.String { Value: var written }) return false;

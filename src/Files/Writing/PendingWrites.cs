@@ -5,7 +5,7 @@ internal sealed class PendingWrites
 {
     private readonly Queue<(Task Done, int Line, Action Stored)> _pending = [];
 
-    /// <summary>The number of the last line up to which all writes are stored.</summary>
+    /// <summary>The line number in the imported file up to which all writes have been stored.</summary>
     public int Line { get; private set; }
 
     /// <summary>Adds a write. If the queue is then full, waits for the oldest write.</summary>

@@ -7,7 +7,9 @@ namespace Hhs.Files.Writing;
 /// <summary>Matches the columns of a file to property names.</summary>
 /// <remarks>
 /// A column matches the property with its exact name, or else a property that differs only in case, spaces and punctuation.
-/// Symbols and accents can change the meaning, so "Tax %" is only similar to "Tax". Vowel signs, as in Hindi and Thai, count as letters.
+/// Names that also differ in symbols or accents, such as "Tax %" and "Tax", may mean different things.
+/// They count as similar instead of matching, and the caller decides about them.
+/// Vowel signs, as in Hindi and Thai, count as letters and not as accents.
 /// </remarks>
 internal sealed class PropertyNames
 {
@@ -15,6 +17,7 @@ internal sealed class PropertyNames
     private readonly Dictionary<string, string> _byNormalized = new(StringComparer.Ordinal), _byLetters = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _byColumn = new(StringComparer.Ordinal);
 
+    /// <summary>Creates a matcher from column names to the given properties.</summary>
     /// <param name="names">The existing property names.</param>
     public PropertyNames(params IEnumerable<string> names)
     {
@@ -37,8 +40,10 @@ internal sealed class PropertyNames
 
     /// <summary>Assigns a distinct property to each column of a file.</summary>
     /// <param name="columns">The column names.</param>
-    /// <param name="shouldUseSimilar">Returns true if a column should use a property whose name is only similar.</param>
-    /// <returns>A note for each column whose name is only similar to an unused property.</returns>
+    /// <param name="shouldUseSimilar">
+    /// Decides whether a column should use a property whose name differs in symbols or accents, such as "Tax" for "Tax %".
+    /// </param>
+    /// <returns>A message for the user about each column that has such a near match with a property that no other column uses.</returns>
     public List<string> Assign(IReadOnlyList<string> columns, Func<string, string, bool> shouldUseSimilar)
     {
         var taken = new HashSet<string>(StringComparer.Ordinal);
@@ -77,11 +82,11 @@ internal sealed class PropertyNames
     {
         var plain = new StringBuilder();
         bool followsSeparator = false;
-        // macOS writes an accented letter as two code points.
+        // Normalize the name's Unicode form first, because macOS writes an accented letter as two code points.
         foreach (var rune in NameNormalizer.Spellings(name)[^1].EnumerateRunes())
         {
             bool counts = IsLetter(rune) || IsAccent(rune) || Rune.IsSymbol(rune) || rune.Value is '%' or '‰' or '٪' or '％' or '#';
-            // Keep digit groups apart, because Q1.1 is not Q11.
+            // Keep a separator between two digits, so that the names Q1.1 and Q11 stay different.
             if (followsSeparator && Rune.IsDigit(rune) && plain.Length > 0 && char.IsDigit(plain[^1])) plain.Append('.');
             if (counts) plain.Append(Rune.ToUpperInvariant(rune).ToString());
             followsSeparator = !counts;

@@ -15,7 +15,7 @@ internal abstract class RowWriter(ImportOptions options)
     private readonly List<Literal> _preview = [];
     private int _added, _changed, _unchanged, _rejected, _respelled, _respelledLine;
 
-    /// <summary>The name of the single column in an export of this object type. Null for a map.</summary>
+    /// <summary>The column header of a one-column export of the target, such as "element" for a set. Null for a map.</summary>
     public abstract string? ValueName { get; }
 
     /// <summary>The writes in progress.</summary>
@@ -41,7 +41,7 @@ internal abstract class RowWriter(ImportOptions options)
         Notes = [.. source.Notes, .. Notes, .. ((string?[])[Respelled, Warning]).OfType<string>()],
     };
 
-    /// <summary>Decisions about the columns, a sentence each.</summary>
+    /// <summary>Messages for the user about how columns were matched to properties, one sentence each.</summary>
     protected List<string> Notes { get; } = [];
 
     /// <summary>Returns a file's column names. For JSON, returns the property names of the first object.</summary>
@@ -64,7 +64,7 @@ internal abstract class RowWriter(ImportOptions options)
     /// <summary>Counts a row that is already stored.</summary>
     protected void CountUnchanged() => _unchanged++;
 
-    /// <summary>Counts a row that is already stored in another spelling, such as a string instead of a number.</summary>
+    /// <summary>Counts a row that is already stored, but with other types, such as the string "12" instead of the number 12.</summary>
     protected void CountRespelled(int line)
     {
         if (_respelled++ == 0) _respelledLine = line;
@@ -90,7 +90,10 @@ internal abstract class RowWriter(ImportOptions options)
     /// <summary>Returns the reason why a value is too large to store, or null if it fits.</summary>
     protected static string? SizeError(Literal value) => PayloadValue.IsWithinLimit(value) ? null : $"it has more than {PayloadValue.BytesMax} bytes";
 
-    /// <summary>The number of operations in one request. Batching helps because a request costs more than an operation.</summary>
+    /// <summary>
+    /// The number of write operations that are sent to the object in one request.
+    /// They are batched because the overhead of a request exceeds the cost of one operation.
+    /// </summary>
     protected const int OperationsPerRequest = 128;
 
     private const int ProblemsMax = 100;

@@ -62,7 +62,8 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
         }
     }
 
-    // Loads the set's elements. This happens at the first missing row, and therefore before the first write.
+    // Loads the set's current elements. It is called when the first row is not found in the set.
+    // The import has written nothing at that point, so the result has only elements from before the import.
     private async Task<StoredRows> ElementsAsync(CancellationToken cancel)
     {
         var stored = new StoredRows(Options);

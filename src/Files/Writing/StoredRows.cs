@@ -6,11 +6,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Files.Writing;
 
-/// <summary>Index of the rows in a log or set. It recognizes a stored row even if the file's columns are now inferred as other types.</summary>
+/// <summary>
+/// Index of the rows that a log or set already stores. It recognizes a row of a file even if an earlier import gave the row's cells other types.
+/// </summary>
 /// <remarks>
-/// For example, the reference 4712 is a number in one bank statement, and text in the next because that column also has F-19.
+/// For example, the cell 4712 is imported as a number from one file. In the next file it is text, because its column also contains F-19.
 /// A later release may also parse more formats than the release that stored a row.
-/// So a cell matches a stored value if the cell's text can be read as that value.
+/// So a cell matches a stored value if the cell's text can be parsed as that value.
 /// </remarks>
 /// <param name="options">The import options.</param>
 internal sealed partial class StoredRows(ImportOptions options)
@@ -46,7 +48,8 @@ internal sealed partial class StoredRows(ImportOptions options)
     }
 
     /// <summary>
-    /// Returns true if a row is stored without a minus sign that earlier releases overlooked, as in –£5 and 5 €-. Each stored row matches only once.
+    /// Returns true if a row with a negative amount is already stored with that amount as a positive number.
+    /// Earlier releases overlooked the minus sign in cells such as –£5 and 5 €-. Each stored row matches only once.
     /// </summary>
     public bool TryMatchUnsigned(ImportRow row)
     {
@@ -57,7 +60,7 @@ internal sealed partial class StoredRows(ImportOptions options)
         return !unsigned.SequenceEqual(fields) && TryMatch(earlier, earlier.AsValue!);
     }
 
-    /// <summary>The reason for rejecting a row that is stored without its minus sign.</summary>
+    /// <summary>The error message for a row whose negative amount an earlier release has already imported as a positive number.</summary>
     public const string UnsignedReason = "it is stored without its minus, which earlier releases overlooked: correct the stored row";
 
     /// <summary>Returns the hashes that a stored row can have if it matches the given row of the file.</summary>
@@ -68,7 +71,9 @@ internal sealed partial class StoredRows(ImportOptions options)
         yield return fields.Count == 1 ? HashOf(texts[0]) : fields.Select((field, i) => HashOf(field.Key, texts[i])).Aggregate((sum, hash) => sum ^ hash);
     }
 
-    /// <summary>Returns a hash that is the same for all readings of a row.</summary>
+    /// <summary>
+    /// Returns a hash of a row that does not depend on how its cells were parsed. For example, the string "12" and the number 12 have the same hash.
+    /// </summary>
     public int HashOf(Literal row)
     {
         if (row is not Literal.Map map) return HashOf(row, _withUnits.Count > 0);
@@ -79,7 +84,8 @@ internal sealed partial class StoredRows(ImportOptions options)
 
     private int HashOf(string name, Literal value) => HashOf(value, HasUnits(name)) is not 0 and var hash ? HashCode.Combine(PlainOf(name), hash) : 0;
 
-    // The hash ignores the position of the decimal mark, the sign, and the order of day and month. It is 0 for a missing value.
+    // Hashes a cell's value so that all ways to parse the cell give the same hash.
+    // The hash therefore ignores the position of the decimal mark, the sign, and the order of day and month. It is 0 for a missing value.
     private static int HashOf(Literal value, bool hasUnits)
     {
         if (value is Literal.String text)
@@ -97,7 +103,8 @@ internal sealed partial class StoredRows(ImportOptions options)
 
     private bool IsSame(Literal stored, ImportRow row)
     {
-        if (row is not { Fields: { } fields, Texts: { } texts }) return false;   // JSON values have explicit types, so they have no other reading.
+        // A row from a JSON file has explicit types, so it cannot match a stored row with other types.
+        if (row is not { Fields: { } fields, Texts: { } texts }) return false;
         if (fields.Count == 1) return IsSame(stored, fields[0].Value, texts[0], HasUnits(fields[0].Key));
         if (stored is not Literal.Map map) return false;
         var unmatched = map.Entries.ToArray().ToDictionary(StringComparer.Ordinal);
@@ -114,20 +121,22 @@ internal sealed partial class StoredRows(ImportOptions options)
     {
         if (stored is null) return value is null || CellText.IsMissingValue(cell);
         if (stored.Equals(value) || stored.Equals((Literal)cell)) return true;
-        // An app's decimal 800.50 is stored as a text, and exported as a number.
+        // A number can match a stored string. A C# decimal such as 800.50 is stored as a string to keep its zero, but an export writes it as a number.
         if (value is Literal.Number number)
             return stored is Literal.String written && cell.EndsWith('0') && NumberSpelling.ParseStoredDecimal(written.Value) == number.Value;
         if (value is not Literal.String text) return false;
         if (stored is Literal.String old) return IsSame(old.Value, text.Value, cell);
         if (ValuesOf(cell).Contains(stored)) return true;
-        // Earlier releases took 12.50 DR for 12.5.
+        // Also match a stored number that is the cell's amount without the surrounding text.
+        // For example, earlier releases imported the debit "12.50 DR" as 12.5.
         return hasUnits && stored is Literal.Number storedNumber && Amount.Parse(cell) is { } amount
             && ValuesOf(amount.Number).Contains((Literal)Math.Abs(storedNumber.Value));
     }
 
     private static bool IsSame(string stored, string value, string cell)
     {
-        // Earlier releases read a quote behind a backslash as the end of the value.
+        // Compare without quotes and backslashes. Earlier releases did not understand \" as an escaped quote, so they stored such cells
+        // with different quotes and backslashes.
         if (stored.Contains('\\') && value.Contains('"') && Unquoted(stored) == Unquoted(value)) return true;
         return value == cell && (stored == DateSpelling.Read(cell, dayFirst: true) || stored == DateSpelling.Read(cell, dayFirst: false));
     }

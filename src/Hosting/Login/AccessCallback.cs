@@ -5,7 +5,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting;
 
-/// <summary>The callback of <c>MapHhs</c>. Its parameters are bound by their types, and services come from a new scope for each call.</summary>
+/// <summary>
+/// Wraps the callback that an app passes to <c>MapHhs</c> to decide a user's access to a collection.
+/// The callback's parameters are bound by their types, and services come from a new dependency injection scope for each call.
+/// </summary>
 internal sealed class AccessCallback
 {
     private readonly Delegate _callback;
@@ -32,7 +35,8 @@ internal sealed class AccessCallback
     private async Task<Access> CallAsync(ClaimsPrincipal user, string name, CancellationToken cancel)
     {
         await using var scope = _services.CreateAsyncScope();
-        var invoke = _callback.GetType().GetMethod(nameof(Action.Invoke))!;   // DynamicInvoke would wrap the app's exception.
+        // Call the delegate through its Invoke method, because DynamicInvoke would wrap the app's exception in a TargetInvocationException.
+        var invoke = _callback.GetType().GetMethod(nameof(Action.Invoke))!;
         object? result = invoke.Invoke(_callback, BindingFlags.DoNotWrapExceptions, null, [.. _callback.Method.GetParameters().Select(Bind)], null);
         if (result is ValueTask<Access> pending) return await pending.ConfigureAwait(false);
         return result as Access? ?? await ((Task<Access>)result!).ConfigureAwait(false);

@@ -7,23 +7,29 @@ using Hhs.Model.Json;
 
 namespace Hhs.Hosting;
 
-/// <summary>Decides which attachments one logged-in device may download. A file belongs to the readers of the first object that referred to it.</summary>
+/// <summary>
+/// Decides which attached files one logged-in device may download. A file is available to those who may read the first object that referred to it.
+/// </summary>
 /// <remarks>
-/// Any writer can copy a reference into another object. That object's readers get the file only if the writer could read it when the copy arrived.
-/// The logs are read only when a device asks, so <see cref="RightsHistory"/> supplies the rights of that earlier time.
+/// Any writer can copy a file reference into a second object.
+/// The readers of the second object get the file only if that writer had access to the file when the copy reached the server.
+/// This is checked later, when a device asks for the file. So <see cref="RightsHistory"/> supplies the rights that the writer had at the time.
 /// </remarks>
 internal sealed class AttachmentAccess(HhsNode node)
 {
     private readonly LoginRecords _records = new(node.Journal);
     private readonly RightsHistory _history = new(node.Journal);
     private readonly AttachmentRecords _attachments = new(node.Journal);
-    // For each file, the total size of its undecided objects at the last check. The check is repeated only if that size changes.
+    // Avoids repeating a permission check that cannot have a new result.
+    // For each file, it holds the total size, at the last check, of the objects that refer to the file but are not yet approved to share
+    // it. The check runs again only if that size changes.
     private readonly ConcurrentDictionary<ContentHash, long> _checkedSizes = new();
     private readonly ConcurrentQueue<ContentHash> _pending = new();
     private int _isScheduled;
 
     /// <summary>
-    /// Returns true if the device may download a file now. An undecided case returns false and starts a background check, and the device retries.
+    /// Returns true if the device may download a file now.
+    /// If the answer requires reading object logs, it returns false and starts that check in the background. The device asks again later.
     /// </summary>
     public bool MayDownload(ContentHash file, bool isVisited, IReadOnlySet<string> openObjects, Action<Func<Task>> schedule)
     {
@@ -43,7 +49,9 @@ internal sealed class AttachmentAccess(HhsNode node)
 
     private IEnumerable<ContentHash> UndecidedOf(AttachmentRecord record) => record.Referrers.Except(SourcesOf(record));
 
-    // A copy may be made from another copy, in an object that this device has not opened. So all objects that refer to the file are read.
+    // Decides for each queued file which of the objects that refer to it may share it with their readers.
+    // A reference can be copied from object A to B, and then from B to C.
+    // So all referring objects are examined, even those that this device has not opened.
     private async Task DecidePendingAsync()
     {
         Volatile.Write(ref _isScheduled, 0);
@@ -53,7 +61,7 @@ internal sealed class AttachmentAccess(HhsNode node)
         foreach (var id in objects.Where(id => node.Journal.Contains(id, id))) copies.AddRange(await CopiesInAsync(id).ConfigureAwait(false));
         while (copies.RemoveAll(TryAllow) > 0)
         {
-            // Each allowed copy is a new source for the others.
+            // Repeat until nothing changes, because approving one copied file reference can justify another reference that was copied from it.
         }
     }
 
@@ -73,7 +81,8 @@ internal sealed class AttachmentAccess(HhsNode node)
         var copies = new List<Copy>();
         foreach (var written in found.GroupBy(one => one.Author))
         {
-            // Read the current rights first, because a change of rights adds to the history before it takes effect.
+            // Read the author's current rights before their history.
+            // A change of rights is added to the history before it takes effect, so in this order a concurrent change cannot be missed.
             ContentHash[] currentlyReadable = _records.OwnerOf(written.Key) is { } user ? [.. _records.RightsOf(user).Select(right => right.Object)] : [];
             var history = _history.Of(id, written.Key);
             copies.AddRange(written.Select(one =>
@@ -90,7 +99,8 @@ internal sealed class AttachmentAccess(HhsNode node)
     }
 
     /// <summary>
-    /// A copied reference to another object's file. <c>Readable</c> lists the objects that its author could read when the reference arrived.
+    /// A file reference that <c>Author</c> wrote into the object <c>To</c>, although another object referred to the file first.
+    /// <c>Readable</c> lists the objects that the author could read when the server received the reference.
     /// </summary>
     private sealed record Copy(AttachmentRecord File, ContentHash To, KeyId Author, IReadOnlyList<ContentHash> Readable);
 }

@@ -7,7 +7,10 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Hosting;
 
-/// <summary>A family of collections whose names share a prefix. Each collection is cached, because its instance keeps unawaited calls in order.</summary>
+/// <summary>
+/// A group of collections whose names share a prefix.
+/// One instance is cached for each collection, because calls that the app does not await stay in order only within one instance.
+/// </summary>
 internal class CollectionFamily<TCollection>(string family, HostedNode host, Func<string, TCollection> create) : IReplicatedFamily
 {
     private readonly ConcurrentDictionary<string, TCollection> _collections = new(StringComparer.Ordinal);
@@ -17,7 +20,8 @@ internal class CollectionFamily<TCollection>(string family, HostedNode host, Fun
     public async Task<IReadOnlyList<string>> NamesAsync(CancellationToken cancel = default) =>
         [.. new LocalNames((await host.NodeAsync(cancel).ConfigureAwait(false)).Journal, $"{StoreKeys.Name}{family}/").All.Select(n => n.Name)];
 
-    // A key must be in Unicode normal form, because two spellings of one key would lead to the same collection.
+    // Returns the collection name for a key. The key must be in Unicode normal form (NFC).
+    // Otherwise two different key strings could name the same stored collection.
     private string NameOf(string key)
     {
         string name = $"{family}/{key}";

@@ -6,11 +6,12 @@ using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting;
 
-/// <summary>Makes each authentication cookie of the app keep the time of its sign-in. Source: SECURITY.md.</summary>
+/// <summary>Records the time of the original sign-in in each of the app's authentication cookies. Source: SECURITY.md.</summary>
 /// <remarks>
-/// A renewal overwrites <c>IssuedUtc</c> and can replace the claims, but it copies the ticket's other items. So the stamp is such an item.
-/// Tickets are stamped where they are written and read, because an app can replace the cookie's events.
-/// A ticket from an earlier version is stamped when it is read, before a renewal copies it.
+/// When ASP.NET Core renews a cookie, it overwrites <c>IssuedUtc</c> and can replace the claims, but it keeps the custom items of the
+/// authentication ticket. So the time is stored as such an item.
+/// The item is added by wrapping the code that writes and reads tickets. Cookie events are not used, because an app can replace them.
+/// A cookie from an earlier release gets the item when it is first read, before a renewal can overwrite its time.
 /// </remarks>
 internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOptions>
 {
@@ -18,7 +19,9 @@ internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOption
     public static DateTimeOffset? TimeOf(AuthenticationTicket ticket) =>
         DateTimeOffset.TryParseExact(ticket.Properties.GetString(Key), "r", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
 
-    // Validation is the only step that follows every PostConfigure, where the framework sets the format and apps set the store.
+    // Wraps the cookie's ticket format and session store, so that they record the sign-in time.
+    // The framework and apps set these two options in PostConfigure.
+    // Options validation is used as the hook, because it is the only step that runs after every PostConfigure.
     public ValidateOptionsResult Validate(string? name, CookieAuthenticationOptions options)
     {
         if (options.TicketDataFormat is { } format and not StampingFormat) options.TicketDataFormat = new StampingFormat(format);
@@ -26,7 +29,8 @@ internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOption
         return ValidateOptionsResult.Skip;
     }
 
-    // Returns a copy, because a session store can share one ticket between requests.
+    // Returns the ticket with its sign-in time added as an item.
+    // The ticket is copied instead of modified, because a session store can share one ticket between requests.
     private static AuthenticationTicket Stamp(AuthenticationTicket ticket)
     {
         if (ticket.Properties.Items.ContainsKey(Key) || ticket.Properties.IssuedUtc is not { } issued) return ticket;

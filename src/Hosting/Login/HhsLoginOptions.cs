@@ -10,11 +10,13 @@ public sealed class HhsLoginOptions
         user => user.FindFirstValue(ClaimTypes.NameIdentifier) ?? user.FindFirstValue("sub") ?? user.Identity?.Name;
 
     /// <summary>
-    /// Returns the time when a login began. <see cref="HhsUsers.RevokeAsync(string, CancellationToken)"/> needs it to refuse only earlier logins.
+    /// Returns the time when a login began. <see cref="HhsUsers.RevokeAsync(string, CancellationToken)"/> needs this time to refuse the
+    /// user's existing logins but accept later ones.
     /// </summary>
     /// <remarks>
-    /// If it is null or returns null, the time comes from the claim <c>auth_time</c>, then <c>iat</c>, then the authentication scheme.
-    /// A cookie is never newer than its sign-in. A revoked user's login without any time is refused.
+    /// If this function is null or returns null, the time comes from the claim <c>auth_time</c>, else from <c>iat</c>, else from the authentication scheme.
+    /// For a cookie, that time is never later than the original sign-in, even after a renewal.
+    /// Once a user has been revoked, a login without any time is refused.
     /// </remarks>
     public Func<ClaimsPrincipal, DateTimeOffset?>? LoginTime { get; set; }
 

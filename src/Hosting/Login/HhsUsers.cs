@@ -16,7 +16,7 @@ public sealed class HhsUsers
     private readonly HostedNode _host;
     private readonly ServedObjects _served;
     private readonly ConcurrentDictionary<LoginSocket, ContentHash> _sockets = new();
-    // Each user maps to one of these locks by hash.
+    // Locks that let only one change of a user's rights run at a time. The hash of the user's id selects the lock.
     private readonly SemaphoreSlim[] _userLocks = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];
     private int _isListening;
 
@@ -27,11 +27,13 @@ public sealed class HhsUsers
 
     internal TimeProvider Time { get; }
 
-    /// <summary>Calls the access callback again for all collections of a user, even for offline devices. Call it after you change a user's rights.</summary>
+    /// <summary>
+    /// Calls the app's access callback again for all collections of a user, even for offline devices. Call this method after you change a user's rights.
+    /// </summary>
     /// <remarks>
-    /// If the callback throws, this method throws the same exception, and you must call it again.
-    /// After restoring a backup, let the devices sync first, because a user who loses a right also loses the writes that the server lacks.
-    /// See docs/login-hosting.md.
+    /// If the callback throws, this method throws the same exception, and you must call this method again.
+    /// After restoring the server from a backup, let the devices sync before you call this method.
+    /// When a user loses the right to write, all writes by that user that the server has not received are discarded. See docs/login-hosting.md.
     /// </remarks>
     /// <param name="userId">The user's id. See <see cref="HhsLoginOptions.UserId"/>.</param>
     /// <param name="cancel">Cancels the wait, but the work continues.</param>
@@ -74,7 +76,9 @@ public sealed class HhsUsers
         }
     }
 
-    // Cookies and tokens have their time in whole seconds. So this waits for the next second, in which a new login counts as later than the revocation.
+    // Revokes the user's rights, and all logins that began before the next full second.
+    // Cookies and tokens record their time only in whole seconds.
+    // So the method waits for that next second before it returns, and a login made afterwards is accepted.
     private async Task RevokeAsync(ContentHash user)
     {
         var end = DateTimeOffset.FromUnixTimeSeconds(Time.GetUtcNow().ToUnixTimeSeconds() + 1);
@@ -85,7 +89,8 @@ public sealed class HhsUsers
         await secondOver.ConfigureAwait(false);
     }
 
-    // Notifies the sockets first, so that the user receives no more data while the revocations are written.
+    // Changes a user's rights. The user's open sockets recheck their access first, so that a user who loses access receives no more data
+    // while the change is being stored.
     private async Task ChangeAsync(ContentHash user, Func<UserRights, Task> change)
     {
         if (_served.Callback is null) throw new InvalidOperationException("the app has no users yet: call app.MapHhs first");
@@ -93,7 +98,8 @@ public sealed class HhsUsers
         await WithUserLockAsync(user, change).ConfigureAwait(false);
     }
 
-    // If the message to another cluster node is lost, that node finds the change at its next periodic check.
+    // Makes the user's sockets on all cluster nodes recheck their access.
+    // If the message to another node is lost, that node finds the change at its next periodic check.
     private Task NotifySocketsAsync(ContentHash user, HhsNode node)
     {
         node.NotifyOtherNodes(new UserChanged(user));

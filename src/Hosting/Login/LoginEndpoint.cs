@@ -26,8 +26,9 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         string? id = http.User.Identity?.IsAuthenticated == true ? users.Options.UserId(http.User) : null;
         var (node, now) = (await host.NodeAsync(http.RequestAborted).ConfigureAwait(false), users.Time.GetUtcNow());
         var user = HhsUsers.HashOf(id ?? "");
-        // The pass protects the socket against cross-site requests. Only a page that may read this endpoint's responses can know the pass:
-        // a page of this origin, or a page with a token that the app's CORS policy allows.
+        // `pass` is a secret that protects the WebSocket against cross-site requests: a page of another origin must present it to connect.
+        // A page learns the secret from this endpoint's HTTP response.
+        // Only pages of this origin can read that response, and pages that have a bearer token and are allowed by the app's CORS policy.
         bool hasToken = http.Request.Headers.Authorization.Count > 0;
         string pass = Base64Url.EncodeToString(Convert.FromBase64String(NodeActor.SeedOf(node.Identity, $"\tpass {user} {hasToken}")));
         string origin = $"{http.Request.Headers.Origin}";
@@ -57,7 +58,8 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         await http.Response.WriteAsJsonAsync(response, JsonSerializerOptions.Default).ConfigureAwait(false);
     }
 
-    // The app authenticates a socket only once, so the socket's lifetime is limited even if the login lasts longer.
+    // Accepts the WebSocket and syncs over it. Authentication happens only when a socket opens.
+    // So the socket is closed after SocketLifeMax even if the login lasts longer, which forces the device to authenticate again.
     private async Task SyncAsync(HttpContext http, HhsNode node, LoginDevice login, TimeSpan? remaining)
     {
         using var expiry = new CancellationTokenSource(remaining < SocketLifeMax ? remaining.Value : SocketLifeMax, users.Time);
@@ -65,7 +67,8 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         var accept = new WebSocketAcceptContext { SubProtocol = http.WebSockets.WebSocketRequestedProtocols.Contains("hhs") ? "hhs" : null };
         accept.KeepAliveInterval = node.Limits.KeepAlive;
         using var socket = await http.WebSockets.AcceptWebSocketAsync(accept).ConfigureAwait(false);
-        // Devices are often offline, so the server downloads attachments of any size, unless the app has set its own limit.
+        // Let the server download attached files of any size, unless the app has set its own limit.
+        // The device that has a file is often offline, so other devices must be able to get the file from the server.
         if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(PieceCodec.FileBytesMax);
         await new LoginSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users, served, log).RunAsync(end.Token).ConfigureAwait(false);
     }
@@ -75,8 +78,12 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
     private static readonly TimeSpan SocketLifeMax = TimeSpan.FromHours(1);
 }
 
-/// <summary>Moves the token of a page's WebSocket into the Authorization header, before the app authenticates.</summary>
-/// <remarks>A browser cannot set headers on a WebSocket, and a token in the URL would be logged. So the token is sent as a subprotocol.</remarks>
+/// <summary>
+/// Middleware that moves the bearer token of a browser's WebSocket request into the Authorization header, before the app authenticates the request.
+/// </summary>
+/// <remarks>
+/// A browser cannot set headers on a WebSocket, and a token in the URL would be logged. So the page sends the token as the name of a subprotocol.
+/// </remarks>
 internal sealed class TokenFilter : IStartupFilter
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use((http, nextMiddleware) =>
@@ -86,7 +93,9 @@ internal sealed class TokenFilter : IStartupFilter
         if (protocols[true].FirstOrDefault()?[Prefix.Length..] is not { } token || !Base64Url.IsValid(token)) return nextMiddleware(http);
         headers.Authorization = $"Bearer {Encoding.UTF8.GetString(Base64Url.DecodeFromChars(token))}";
         headers.SecWebSocketProtocol = string.Join(", ", protocols[false]);
-        headers.Remove("Cookie");   // Ignore the cookie, because any site could make the browser send it together with an invalid token.
+        // Remove the cookie, so that only the token can authenticate this request.
+        // Otherwise a foreign site could send an invalid token, and be authenticated by the cookie that the browser adds.
+        headers.Remove("Cookie");
         return nextMiddleware(http);
     }));
 

@@ -22,7 +22,8 @@ internal sealed class LoginRecords(IJournal journal)
 {
     public IReadOnlyList<LoginDevice> DevicesOf(ContentHash user) => [.. ReadAll($"device/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
 
-    // Token claims and the identity's bootstrap context are not stored, because they can contain the bearer token itself.
+    // Stores a device with the claims of its login.
+    // Claims whose type ends in "token" are left out, and so is ClaimsIdentity.BootstrapContext, because both can contain the bearer token itself.
     public void Put(LoginDevice device)
     {
         using var bytes = new MemoryStream();
@@ -62,7 +63,9 @@ internal sealed class LoginRecords(IJournal journal)
         Put($"right/{user}/{right.Name}\t{right.Device}", null);
     }
 
-    /// <summary>Counts a collection that a user makes the server create. Returns false if the user has reached the limit.</summary>
+    /// <summary>
+    /// Adds one to the number of collections that the server has created for a user. Returns false, and counts nothing, if the user has reached the limit.
+    /// </summary>
     public bool TryCountCreated(ContentHash user, int limit)
     {
         int count = (int)(ParseNumber(Get($"created/{user}")) ?? 0);
@@ -75,12 +78,17 @@ internal sealed class LoginRecords(IJournal journal)
 
     public void Revoke(ContentHash user, DateTimeOffset at) => Put($"revoked/{user}", $"{at.UtcTicks}");
 
-    /// <summary>Returns true if the readers of an object may download a file that another object referred to first.</summary>
+    /// <summary>
+    /// Returns true if the readers of the object <paramref name="to"/> may download a file, although the file was first attached to another
+    /// object. That is the case once the copying of the file's reference has been approved.
+    /// </summary>
     public bool IsCopied(ContentHash file, ContentHash to) => Get($"copied/{to}/{file}") is not null;
 
     public void SetCopied(ContentHash file, ContentHash to) => Put($"copied/{to}/{file}", "");
 
-    // Saves the user's current rights in the history. A collection without attachments needs none, because no copied reference involves it.
+    // Saves the user's current rights before `right` changes.
+    // The saved rights later show whether the user was allowed to copy a file reference.
+    // Nothing is saved if the collection of `right` has no attached files.
     private void SnapshotRights(ContentHash user, DeviceRight right)
     {
         if (ReferenceMarkers.Has(journal, right.Object)) new RightsHistory(journal).Snapshot(RightsOf(user));

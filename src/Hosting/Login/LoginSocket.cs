@@ -45,7 +45,8 @@ internal sealed partial class LoginSocket(
 {
     private readonly SemaphoreSlim _sendLock = new(1);
 
-    // The queue of requests and checks. It is first released when the device has been registered for its user.
+    // A lock in front of which the device's requests and the access checks queue, so that they run one at a time.
+    // It starts locked, and opens once the device has been registered for its user.
     private readonly SemaphoreSlim _queue = new(0);
     private readonly TokenBucket _rateLimit = TokenBucket.Allowing(users.Options.NamesMax, RequestInterval);
     private readonly long _started = Stopwatch.GetTimestamp();
@@ -54,12 +55,12 @@ internal sealed partial class LoginSocket(
     // The open collections by name, each with the device's request and the last response.
     private ImmutableDictionary<string, (LoginMessage.Open Request, LoginMessage.Opened Response)> _opened =
         ImmutableDictionary.Create<string, (LoginMessage.Open, LoginMessage.Opened)>(StringComparer.Ordinal);
-    private volatile ImmutableHashSet<string> _topics = [];   // The ids of the objects on the allow list.
+    private volatile ImmutableHashSet<string> _topics = [];   // The ids of the objects that the device may currently sync.
     private volatile bool _isClosed;
     private IActorRef _session = ActorRefs.Nobody;
     private PublicKey? _key;
     private int _queueLength;   // The number of requests and checks in the queue.
-    private bool _haveRightsChanged;   // True if the user's rights have changed since the last full check.
+    private bool _haveRightsChanged;   // True if the user's rights have changed, and the open collections have not been rechecked yet.
 
     /// <summary>The id of the device's key, or null until the handshake has authenticated it.</summary>
     public KeyId? Key => _key?.KeyId;
@@ -80,7 +81,8 @@ internal sealed partial class LoginSocket(
         // This wait has a timeout, because the connection never reports its end if the node has already stopped.
         await Ended.WaitAsync(RequestInterval * 500, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         users.Remove(this);
-        if (_key is null) _queue.Release();   // Without a handshake, nothing else would release the queued requests.
+        // If the device never authenticated its key, the queue is still locked. Unlock it, so that the waiting requests can finish.
+        if (_key is null) _queue.Release();
     }
 
     public void Identified(PublicKey key, IActorRef session)
@@ -98,13 +100,14 @@ internal sealed partial class LoginSocket(
     public bool Shares(ContentHash file, bool isVisited) =>
         _attachments.MayDownload(file, isVisited, _topics, check => _ = EnqueueAsync("", check));
 
-    /// <summary>Closes the socket if its login is revoked, and otherwise calls the access callback again for each open collection.</summary>
+    /// <summary>Closes the socket if its login is revoked. Otherwise asks the app's access callback again about each open collection.</summary>
     /// <param name="haveRightsChanged">
-    /// True if the user's rights have changed. The permissions are then checked even if the callback's result is the same.
+    /// True if the user's rights have changed. The stored write permissions are then updated even if the callback returns the same access as before.
     /// </param>
     public async Task CheckAsync(bool haveRightsChanged)
     {
-        // This check bypasses the queue, where it could wait behind a callback that hangs.
+        // Check for a revoked login immediately, without entering the request queue.
+        // In the queue, the check could wait behind a call of the app's access callback that hangs.
         await RunGuardedAsync("", () => CloseIfRevokedAsync(new(node, served, users.Options, login.User))).ConfigureAwait(false);
         if (_key is null || _isClosed) return;
         if (haveRightsChanged) Volatile.Write(ref _haveRightsChanged, true);
@@ -128,7 +131,8 @@ internal sealed partial class LoginSocket(
     protected override ValueTask WriteFrameAsync(ReadOnlyMemory<byte> frame, CancellationToken cancel) =>
         WriteAsync([LoginMessage.FrameMark, .. frame.Span], cancel);
 
-    // Repeats the request for each open collection. A periodic check stops early for a collection whose access is unchanged.
+    // Asks the app's access callback again about each open collection, and applies the result.
+    // Unless `haveRightsChanged` is true, nothing is done for a collection whose access is unchanged.
     private async Task RecheckAllAsync(bool haveRightsChanged)
     {
         foreach (var (name, (request, response)) in _opened)
@@ -138,8 +142,8 @@ internal sealed partial class LoginSocket(
         }
     }
 
-    // Applies the callback's result for one collection, and responds to the device.
-    // If the second parameter is set and the callback returns that same access, nothing is changed or sent.
+    // Asks the app's access callback about one collection, applies the result, and responds to the device.
+    // If the callback returns `previousAccess` again, nothing is changed or sent.
     private async Task OpenAsync(LoginMessage.Open open, Access? previousAccess)
     {
         string name = open.Name;
@@ -150,7 +154,8 @@ internal sealed partial class LoginSocket(
 
         var access = served.Find(name) is null ? Access.None : await GetAccessAsync(name).ConfigureAwait(false);
         if (access == previousAccess) return;
-        if (access == Access.None) SetOpenCollections(_opened.Remove(name));   // Stop syncing before the revocation is written.
+        // Stop syncing the collection at once, without waiting until the loss of access has been stored.
+        if (access == Access.None) SetOpenCollections(_opened.Remove(name));
 
         LoginMessage? response = null;
         await WithUserLockAsync(async rights =>
@@ -218,8 +223,8 @@ internal sealed partial class LoginSocket(
         _queue.Release();
     }
 
-    // Runs work and handles its failure, which closes the named collection, or the socket if the name is empty.
-    // A failure revokes no right, and the device retries its request.
+    // Runs `work`. If it fails, the device is told, and the collection `name` is closed, or the whole socket if `name` is empty.
+    // A failure does not revoke any right, so the device can retry its request.
     private async Task RunGuardedAsync(string name, Func<Task> work)
     {
         try
@@ -228,7 +233,8 @@ internal sealed partial class LoginSocket(
         }
         catch (Exception failure)
         {
-            // A refusal is meant for the device. Any other failure is logged with its exception, and its text stays on the server.
+            // If the request was deliberately refused, the device is told the reason.
+            // Any other exception is only logged, and the device gets a generic message.
             bool isRefusal = failure is HhsException { Why.Code: RejectCode.InvalidOperation };
             string? refusal = isRefusal ? failure.Message : null;
             LogTrouble(log, refusal is null ? failure : null, Reject.Excerpt(name), refusal ?? failure.Message);
@@ -239,7 +245,7 @@ internal sealed partial class LoginSocket(
         }
     }
 
-    // Replaces the open collections, and sends the session its new allow list.
+    // Replaces the set of open collections, and tells the sync session which objects the device may now sync.
     private void SetOpenCollections(ImmutableDictionary<string, (LoginMessage.Open Request, LoginMessage.Opened Response)> opened)
     {
         _opened = opened;
@@ -247,7 +253,8 @@ internal sealed partial class LoginSocket(
         if (!_isClosed) _session.Tell(new AllowList(_topics), ActorRefs.NoSender);
     }
 
-    // Empties the allow list before closing, because frames from the device can still arrive for a moment afterwards.
+    // Closes the socket. It first withdraws the device's access to all objects, because messages from the device can still arrive for a
+    // moment after the close.
     private void End(string why)
     {
         _isClosed = true;
@@ -255,7 +262,8 @@ internal sealed partial class LoginSocket(
         Close(why);
     }
 
-    // Sends a login message with a timeout, because a device that does not read must not delay a revocation.
+    // Sends a login message, and closes the socket if sending times out.
+    // Otherwise a device that stops reading from its socket could delay the revocation of its login.
     private async Task SendLoginMessageAsync(LoginMessage message)
     {
         using var timeout = new CancellationTokenSource(node.Limits.RequestTimeout);

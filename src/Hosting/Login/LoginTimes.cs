@@ -8,7 +8,7 @@ using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting;
 
-/// <summary>Finds the times of a request's login. Source: SECURITY.md.</summary>
+/// <summary>Determines when the login of an HTTP request began, and when its cookie or token was issued. Source: SECURITY.md.</summary>
 internal static class LoginTimes
 {
     /// <summary>Returns the time when the user authenticated, for comparison with the time of a revocation. Returns null if the time is unknown.</summary>
@@ -20,12 +20,15 @@ internal static class LoginTimes
         var times = new List<DateTimeOffset?>();
         foreach (var ticket in tickets) times.Add(await BeganAsync(http, ticket).ConfigureAwait(false));
 
-        // The oldest time counts, so that a new cookie cannot make a revoked token in the same request valid.
+        // If the request has several credentials, use the oldest login time. Otherwise a new cookie could make a revoked token in the same request valid.
         return times.Contains(null) ? null : times.Min();
     }
 
-    /// <summary>Returns the time when the cookie was signed in or the token was issued, or null if the time is unknown.</summary>
-    /// <remarks>It ignores <c>auth_time</c>, because a page must accept a silent login after <c>signOut</c> as a new one.</remarks>
+    /// <summary>Returns the time of the cookie's original sign-in, or the time when the token was issued. Returns null if the time is unknown.</summary>
+    /// <remarks>
+    /// A web page uses this time to recognize a new login after it has called <c>signOut</c>.
+    /// The claim <c>auth_time</c> is ignored, because an identity provider keeps its old value when it logs the user in again without a prompt.
+    /// </remarks>
     public static async Task<DateTimeOffset?> FindIssuedAsync(HttpContext http)
     {
         var times = new List<DateTimeOffset?>();
@@ -34,7 +37,9 @@ internal static class LoginTimes
         return times.Min();
     }
 
-    // A policy that names schemes merges their results into one ticket, which has their names but not their properties.
+    // Returns a separate authentication ticket for each scheme that authenticated the request.
+    // If an authorization policy lists schemes, ASP.NET Core merges their tickets into one, which loses properties such as the time of
+    // issue. So each scheme is asked again.
     private static async Task<List<AuthenticationTicket>> TicketsAsync(HttpContext http)
     {
         if (http.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Ticket is not { } merged) return [];
@@ -51,7 +56,8 @@ internal static class LoginTimes
     {
         var claimed = FromClaims(ticket.Principal);
 
-        // A renewal can replace a cookie's claims with those of a refreshed token.
+        // Use the earlier of the time in the claims and the cookie's original sign-in time.
+        // Renewing a cookie can replace its claims with those of a newer token, which must not make the login look newer.
         if (CookieStamps.TimeOf(ticket) is { } stamped) return claimed < stamped ? claimed : stamped;
         return claimed ?? await FromSchemeAsync(http, ticket).ConfigureAwait(false);
     }
@@ -60,14 +66,17 @@ internal static class LoginTimes
     {
         if (ticket.Properties.IssuedUtc is { } time) return time;
 
-        // AddBearerToken sets only ExpiresUtc, and adds a suffix to the scheme's name. Its handler is internal, so it is recognized by its assembly.
+        // Tokens from ASP.NET Core's AddBearerToken have no time of issue, so compute it from their expiry time and lifetime.
+        // Such a token is recognized by a suffix of its scheme name, and by the assembly of the scheme's handler, whose type is not public.
         if (!ticket.AuthenticationScheme.EndsWith(BearerSuffix, StringComparison.Ordinal)) return null;
         string name = ticket.AuthenticationScheme[..^BearerSuffix.Length];
         if ((await SchemeAsync(http, name).ConfigureAwait(false))?.HandlerType.Assembly != typeof(BearerTokenOptions).Assembly) return null;
         return ticket.Properties.ExpiresUtc - http.RequestServices.GetRequiredService<IOptionsMonitor<BearerTokenOptions>>().Get(name).BearerTokenExpiration;
     }
 
-    // auth_time comes first because a refreshed token keeps it. A JWT handler that maps claim names can rename it to AuthenticationInstant.
+    // Returns the login time from the user's claims, or null.
+    // The claim auth_time is preferred over iat, because auth_time stays the same when a token is refreshed.
+    // Some JWT handlers rename auth_time to AuthenticationInstant.
     private static DateTimeOffset? FromClaims(ClaimsPrincipal user) =>
         FromClaim(user, "auth_time") ?? FromClaim(user, ClaimTypes.AuthenticationInstant) ?? FromClaim(user, "iat");
 

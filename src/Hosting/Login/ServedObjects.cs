@@ -15,7 +15,8 @@ using Hhs.Protocols.Invitation;
 namespace Hhs.Hosting;
 
 /// <summary>
-/// A collection name that logged-in users can open, or the prefix of a family. <c>Kind</c> is the method by which a page opens it, such as "map".
+/// The name of a collection that logged-in users can open. If <c>IsFamily</c> is true, it is the shared prefix of many such names.
+/// <c>Kind</c> is the collection's type as web pages name it, such as "map".
 /// </summary>
 internal sealed record ServedName(string Name, string Kind, bool IsFamily)
 {
@@ -29,16 +30,21 @@ internal sealed record ServedName(string Name, string Kind, bool IsFamily)
     };
 }
 
-/// <summary>Opens and creates the objects of an app with a login. A new object is hidden from all peers, and every write needs a permission.</summary>
+/// <summary>
+/// Opens and creates the replicated objects that a server shares with its logged-in users.
+/// A new object is hidden from all peers, and every write needs a permission.
+/// </summary>
 /// <remarks>
-/// The ids are derived from the node's key and the name. So all nodes of a cluster create the same object, and so does a server that has lost its disk.
+/// An object's id is derived from the node's key and the collection's name. So all nodes of a cluster create the same object for a name.
+/// A server that has lost its data but kept its key also creates the same object again.
 /// </remarks>
 internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> names) : INamedObjects
 {
     /// <summary>The app's access callback, or null if the app has not called <c>MapHhs</c>.</summary>
     public AccessCallback? Callback { get; set; }
 
-    // Accepts only names in Unicode normal form, because another spelling would reach the same object and bypass the callback's check.
+    // Returns the registration that covers a collection name, or null. Only names in Unicode normal form are accepted.
+    // Another form of a name would open the same object, but the app's access callback might not recognize the name.
     public ServedName? Find(string name) =>
         LocalNames.WhyInvalid(name) is null && NameNormalizer.Composed(name) == name ? names.FirstOrDefault(served => served.Covers(name)) : null;
 
@@ -59,7 +65,10 @@ internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> nam
         return await host.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the id of an object's permissions object. Returns null if the object was created without a login, or was joined.</summary>
+    /// <summary>
+    /// Returns the id of the object that stores the write permissions for the collection <paramref name="id"/>.
+    /// Returns null if this server did not create the collection for logged-in users, for example because it came from an invitation.
+    /// </summary>
     public static ContentHash? PermissionsOf(HhsNode node, ContentHash id, string name, ServedName served) =>
         PayloadsOf(node, name, served.Create) is [var permissions, var governed] && IdOf(governed) == id ? IdOf(permissions) : null;
 

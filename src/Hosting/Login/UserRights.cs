@@ -9,11 +9,13 @@ using Hhs.Protocols.Login;
 namespace Hhs.Hosting;
 
 /// <summary>
-/// Turns the access callback's results for one user into grants and revocations. On each node, one instance at a time changes a user's rights.
+/// Grants and revokes write permissions for one user's devices, according to the results of the app's access callback.
+/// On each node, only one instance at a time changes a user's rights.
 /// </summary>
 /// <remarks>
-/// A revoked key is never granted again, because its writes from the time in between would then become valid.
-/// A right is stored before its grant, and deleted after its revocation. So the next result of the callback completes work that a crash interrupted.
+/// A revoked signing key never gets its permission back, because the writes that it made while revoked would then become valid.
+/// The server records a right before it grants the permission, and deletes that record only after it has revoked the permission.
+/// If a crash interrupts either change, the record remains, so the next access check can complete the change.
 /// </remarks>
 internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOptions options, ContentHash user)
 {
@@ -60,8 +62,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         }
     }
 
-    /// <summary>Gives a device the access that the callback has returned. Returns the response for the device.</summary>
-    /// <exception cref="HhsException">A limit is reached, or the object has no permissions and the user is a viewer.</exception>
+    /// <summary>Gives a device the access to a collection that the app's access callback has decided. Returns the response for the device.</summary>
+    /// <exception cref="HhsException">A limit is reached, or read-only access is requested for a collection that cannot restrict writing.</exception>
     public async Task<LoginMessage> ApplyAsync(LoginDevice device, string name, PublicKey writer, Access access)
     {
         var old = _records.RightsOf(user, name).FirstOrDefault(right => right.Device == device.Key);
@@ -85,20 +87,26 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         return new LoginMessage.Opened(name, access, type.Kind, [id, permissions.Id]);
     }
 
-    /// <summary>Calls the callback again for all rights of the user, with the claims of each device's latest login.</summary>
+    /// <summary>
+    /// Asks the app's access callback again about each collection that the user's devices have access to, and lowers the access where
+    /// needed. Each call uses the claims of that device's latest login.
+    /// </summary>
     public async Task RefreshAsync()
     {
         var devices = _records.DevicesOf(user).ToDictionary(device => device.Key);
         foreach (var right in _records.RightsOf(user))
         {
-            if (!devices.TryGetValue(right.Device, out var device)) continue;   // The device is missing if another node is retiring it right now.
+            // Skip a right whose device is no longer stored. That happens while another cluster node is removing the device.
+            if (!devices.TryGetValue(right.Device, out var device)) continue;
             var access = await served.Callback!.GetAccessAsync(device.Claims, right.Name).ConfigureAwait(false);
             if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
         }
     }
 
-    // Lowers a device's access, and revokes the writer keys of the user's devices, because a viewer could send entries signed with another device's key.
-    // So a newly lowered access also applies to all older logins, whatever their claims say.
+    // Lowers a device's access to read-only or none.
+    // The user's other devices can lose their write permission too, because this device could otherwise send entries signed with their
+    // keys. Another device keeps the permission only if the app's callback still allows it.
+    // If the access has only just been lowered, that device must also have a newer login than this one.
     private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old)
     {
         bool isNewlyLowered = access == Access.None ? old is not null : old is not { Writer: null };
@@ -134,7 +142,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         if (writer != right.Device) _records.SetOwner(writer, null);
     }
 
-    // Waits until the object has applied the new permissions. In a cluster, the object's node may receive them a moment later.
+    // Waits until the collection `id` reflects that `writer` has gained or lost the write permission.
+    // Permissions are stored in a separate object. In a cluster, the node that runs the collection may receive the change a moment later.
     private async Task AdvanceAsync(ContentHash id, KeyId writer, bool mayWrite)
     {
         var handle = await node.OpenAsync(id).ConfigureAwait(false);
@@ -150,7 +159,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         await permissions.Object.AskAsync<bool>(new WriterMessages.IsEnrolled(writer)).ConfigureAwait(false)
         && !await permissions.HasAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
 
-    // Also returns null if the app has dropped the object, or no longer serves the name.
+    // Opens the object that stores a collection's write permissions.
+    // Returns null if the collection has no such object, if the app has deleted the collection, or if the app no longer registers its name.
     private async Task<CapabilitiesHandle?> PermissionsAsync(ContentHash id, string name) =>
         node.Journal.Contains(id, id) && served.Find(name) is { } type && ServedObjects.PermissionsOf(node, id, name, type) is { } permissions
             ? new(await node.OpenAsync(permissions).ConfigureAwait(false)) : null;

@@ -18,24 +18,26 @@ internal static class WebFiles
         if (!Directory.Exists(root))
             endpoints.ServiceProvider.GetService<ILoggerFactory>()?.CreateLogger("Hhs").LogWarning(MissingFolderMessage + " ({Folder})", root);
         endpoints.MapMethods($"{pattern.TrimEnd('/')}/{{**file:file}}", ["GET", "HEAD"], http => Serve(http, root).ExecuteAsync(http)).AllowAnonymous()
-            .CacheOutput(policy => policy.NoCache());   // The output cache ignores Vary, and would serve Brotli to every client.
+            // Disable the output cache. It ignores the Vary header, and would serve a Brotli-compressed file even to clients that cannot decode it.
+            .CacheOutput(policy => policy.NoCache());
     }
 
     private static IResult Serve(HttpContext http, string root)
     {
         if (!Directory.Exists(root)) return Results.Text(MissingFolderMessage, statusCode: StatusCodes.Status404NotFound);
-        using var files = new PhysicalFileProvider(root);   // The provider finds no files outside its folder.
+        using var files = new PhysicalFileProvider(root);   // This provider refuses paths outside the root folder, which prevents path traversal.
         string name = (string)http.GetRouteValue("file")!;
         string? type = Path.GetExtension(name) switch { ".js" => "text/javascript", ".wasm" => "application/wasm", _ => null };
         if (type is null || files.GetFileInfo(name) is not { Exists: true, PhysicalPath: { } path }) return Results.NotFound();
         var (accepted, headers) = (http.Request.GetTypedHeaders().AcceptEncoding.Where(encoding => encoding.Quality != 0), http.Response.Headers);
         var compressed = Compressed.FirstOrDefault(copy => accepted.Any(encoding => encoding.Value == copy.Encoding) && File.Exists(path + copy.Ending));
         (headers.ContentEncoding, headers.Vary, path) = (compressed.Encoding, "Accept-Encoding", path + compressed.Ending);
-        // The service worker must control the app's pages, which are above this folder.
+        // By default a service worker controls only the pages under its own URL path. This header lets it control all of the app's pages.
         if (name == "offline.js") headers["Service-Worker-Allowed"] = "/";
         bool hasVersion = Regex.IsMatch(name, @"^_framework/.+\.\w{10}\.\w+$");
         headers.CacheControl = hasVersion ? "max-age=31536000, immutable" : "no-cache";
-        // The ETag is a content hash, because two releases of dotnet.js can have the same length and, in a reproducible image, the same time.
+        // The ETag is a hash of the file's content, because length and modification time are not enough.
+        // Two releases of dotnet.js can have the same length, and reproducible container images give all files the same time.
         return Results.File(path, type, entityTag: hasVersion ? null : new($"\"{Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))}\""));
     }
 

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types;
 
-/// <summary>The result of offering an entry to a replica. <see cref="Waiting"/> does not mean that the sender did anything wrong.</summary>
+/// <summary>The result of trying to add an entry to a replica's log. <see cref="Waiting"/> does not mean that the sender did anything wrong.</summary>
 public abstract record Judgement
 {
     private Judgement() { }   // The constructor is private, so that the nested records are the only cases.
@@ -11,7 +11,7 @@ public abstract record Judgement
     /// <summary>The entry is already in the log.</summary>
     public sealed record Known : Judgement;
 
-    /// <summary>The entry is permanently invalid. Entries that are based on it can never be admitted either.</summary>
+    /// <summary>The entry is permanently invalid. Entries that have it as an ancestor can never be added to the log either.</summary>
     public sealed record Refused(Reject Why) : Judgement;
 
     /// <summary>The entry cannot be validated until all listed dependencies have arrived. They are entries of the same object or of other objects.</summary>

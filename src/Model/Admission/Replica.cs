@@ -55,19 +55,25 @@ namespace Hhs.Model.Types;
     /// <summary>The log of validated entries.</summary>
     public DagLog Log { get; }
 
-    /// <summary>The object's id, which is the hash of its create entry. It also names the object's topic on a connection.</summary>
+    /// <summary>The object's id, which is the hash of its first entry. Messages between peers also identify the object by this id.</summary>
     public ContentHash Id => _scope.Id;
 
-    /// <summary>The object that interprets the log. Null until the create entry has been admitted.</summary>
+    /// <summary>The instance of the data type, such as a set, that computes values from the log. Null until the log has its first entry.</summary>
     public ReplicatedObject? Object { get; private set; }
 
-    /// <summary>The ids of the root objects that this object or its nested objects depend on. The list can grow when nested objects are added.</summary>
+    /// <summary>
+    /// The ids of the other top-level objects that this object depends on, such as the object that stores its permissions.
+    /// The dependencies of nested objects are included, so the list can grow when nested objects are added.
+    /// </summary>
     public IEnumerable<ContentHash> References => Log.TagValues(ReplicatedObject.ObservesKey).Select(tag => tag.ValueAsHash!.Value);
 
-    /// <summary>The rule set that the object currently follows.</summary>
+    /// <summary>The rules for hashing, signing and validating entries that the object currently follows.</summary>
     internal RuleSet Rules => _scope.Rules;
 
-    /// <summary>True if an entry or the caller has decided the rule set. False while the rule set is only assumed.</summary>
+    /// <summary>
+    /// True if it is certain which hashing and validation rules the object follows, because an entry has revealed them or the caller has
+    /// chosen them. False while the rules are only assumed.
+    /// </summary>
     internal bool IsRuleSetDecided => _scope.IsRuleSetDecided;
 
     /// <inheritdoc cref="RuleSetResolver.Chosen"/>
@@ -77,13 +83,22 @@ namespace Hhs.Model.Types;
         set => _rules.Chosen = value;
     }
 
-    /// <summary>The rule set's name for storing beside the object, followed by "?" if it is only assumed. Null for native types.</summary>
+    /// <summary>
+    /// The name of the object's hashing and validation rules, in the form in which it is stored.
+    /// A trailing "?" means that the rules are only assumed. Null for data types that are not shared with the TypeScript implementation.
+    /// </summary>
     internal string? StoredRuleSetName => Object is not null && RuleSet.IsTypeScriptType(Object.TypeId) ? _rules.StoredName : null;
 
-    /// <summary>The form of canonical JSON that payloads must be hashed in. Null for an unknown <c>hhs/*</c> type, which accepts both forms.</summary>
+    /// <summary>
+    /// Which of the two forms of canonical JSON this object's payloads must be hashed in.
+    /// Null if both forms are accepted, which is the case for an unknown data type of the TypeScript implementation (<c>hhs/*</c>).
+    /// </summary>
     internal Spelling? Spelling => Object is OpaqueObject && RuleSet.IsTypeScriptType(Object.TypeId) ? null : Rules.Spelling;
 
-    /// <summary>The ascending numbers of the entries whose payload hash matches only the RFC 8785 form of canonical JSON.</summary>
+    /// <summary>
+    /// The numbers, in ascending order, of the entries whose payload hash is valid only with RFC 8785 canonical JSON, and not with this
+    /// library's default form.
+    /// </summary>
     internal IReadOnlyList<int> Respelled => _respelled;
 
     /// <summary>Creates an empty replica for an object of which only the id is known.</summary>
@@ -139,7 +154,8 @@ namespace Hhs.Model.Types;
         if (replica.Log.Count == 0) return replica;
         var create = payloads.PayloadOf(id);
         string typeId = create.Text("type") ?? "";
-        // An object that was stored while its type was unknown stays uninterpreted, because the type's rules never validated its entries.
+        // If the object's data type was unknown when the object was stored, keep treating the object as opaque data, even if the type is
+        // known now. Its stored entries were never validated against the type's rules.
         IReplicatedType? type = replica.Log.TagsOf(0).Contains(OpaqueObject.MarkerTag) ? new OpaqueType(typeId) : null;
         if (type is null && !types.TryGet(typeId, out type))
             throw new ArgumentException("the type of the object is not known", nameof(types));
@@ -152,17 +168,20 @@ namespace Hhs.Model.Types;
         return replica;
     }
 
-    /// <summary>Opens a partial copy, which starts from a snapshot instead of the full history.</summary>
-    /// <remarks>Entries that descend from the snapshot's whole version are validated as usual. Entries that are concurrent with it keep waiting.</remarks>
-    /// <param name="create">The object's create entry.</param>
+    /// <summary>Opens a partial copy, which is a replica that starts from a snapshot instead of the full history.</summary>
+    /// <remarks>
+    /// A new entry is validated as usual if its history includes everything in the snapshot.
+    /// An entry that is concurrent with the snapshot cannot be validated, and keeps waiting.
+    /// </remarks>
+    /// <param name="create">The object's first entry.</param>
     /// <param name="tips">The version of the snapshot.</param>
     /// <param name="partialData">The ranges of the snapshot that are available locally.</param>
     /// <param name="payloads">The source of the entries' payloads.</param>
-    /// <param name="storePayload">Stores the create payload and the payloads of the synthetic entries with which the log begins.</param>
+    /// <param name="storePayload">Stores the first entry's payload, and the payloads of the generated entries that reproduce the snapshot's data.</param>
     /// <param name="types">The registered data types.</param>
     /// <param name="foreign">The other locally available objects, or null for none.</param>
     /// <param name="nonces">The random source for nonces, or null to add no nonces.</param>
-    /// <param name="rules">The object's rule set in the format of <see cref="StoredRuleSetName"/>, or null if it is unknown.</param>
+    /// <param name="rules">The name of the object's hashing and validation rules, as in <see cref="StoredRuleSetName"/>, or null if it is unknown.</param>
     /// <exception cref="InvalidDataException">The type is not registered, or the snapshot is invalid for the type.</exception>
     internal static Replica OpenPartialCopy(
         Entry create, Position tips, PartialCopyExtent partialData, IPayloadSource payloads, Action<ContentHash, Literal.Map> storePayload,
@@ -189,7 +208,9 @@ namespace Hhs.Model.Types;
     public Judgement Admit(Entry entry)
     {
         if (Log.Contains(entry.Hash)) return new Judgement.Known();
-        if (Rules != RuleSet.Native) _scope.ValidatingSpelling = entry.RevealedSpelling;   // Native types skip this, because it can cost another hash.
+        // Find out which form of canonical JSON the entry was hashed in.
+        // That can cost an extra hash, so skip it for this library's own data types, which allow only one form.
+        if (Rules != RuleSet.Native) _scope.ValidatingSpelling = entry.RevealedSpelling;
         try
         {
             return Validate(entry);
@@ -206,13 +227,16 @@ namespace Hhs.Model.Types;
     /// <inheritdoc cref="RuleSetResolver.Assume"/>
     internal void Assume(RuleSet rules, bool isExplicit = false) => _rules.Assume(rules, isExplicit);
 
-    /// <summary>Assumes the rule set of the object's permissions object, so that the first local write is signed in the same format.</summary>
+    /// <summary>
+    /// Assumes that this object follows the same hashing and signing rules as the object that stores its permissions.
+    /// The first local write is then signed in the same format as the permissions.
+    /// </summary>
     internal void AssumeRulesOfPermissions()
     {
         if (Object?.ObservedRules is { } rules) Assume(rules);
     }
 
-    /// <summary>Changes the rule set, and replaces <see cref="Object"/> with an instance that follows the new rules.</summary>
+    /// <summary>Switches to other hashing and validation rules, and replaces <see cref="Object"/> with an instance that follows them.</summary>
     internal void SwitchRules(RuleSet rules)
     {
         _scope.Rules = rules;
@@ -231,7 +255,8 @@ namespace Hhs.Model.Types;
         var why = CheckOperation(entry, at);
         if (decidesRules && _scope.PartialData is not null)
         {
-            // A partial copy must not decide the rule set from such an entry, because a full copy may already have decided otherwise.
+            // This replica starts from a snapshot, so it cannot tell whether an earlier entry has already decided which validation rules
+            // the object follows. If the result for this entry depends on those rules, the entry must wait.
             bool dependsOnRules = assumed != Rules
                 || entry.SpellingDifference != 0
                 || Object!.IsVersionSpecific((Literal.Map)entry.Payload);
@@ -239,7 +264,8 @@ namespace Hhs.Model.Types;
         }
         if (why is { } notAdmitted)
         {
-            if (assumed != Rules) SwitchRules(assumed);   // Only an admitted entry may change the rule set.
+            // Undo the switch to other validation rules, because only an accepted entry may change them.
+            if (assumed != Rules) SwitchRules(assumed);
             return notAdmitted;
         }
         var tags = Object!.Describe((Literal.Map)entry.Payload, entry.Hash);
@@ -251,13 +277,14 @@ namespace Hhs.Model.Types;
     private Judgement? CheckOperation(Entry entry, DagVersion at)
     {
         var verdict = Object!.CheckEntry(entry, at);
-        // Wait before checking the spelling, because the entry may still decide the rule set.
+        // If the entry has to wait for a dependency, do not check its form of canonical JSON yet.
+        // Once the dependency arrives, the entry may still change which form the object uses.
         if (verdict is Verdict.Waiting(var on)) return new Judgement.Waiting([on]);
         if (entry.CheckSpelling(Spelling) is { } wrongSpelling) return new Judgement.Refused(wrongSpelling);
         return verdict is Verdict.Refused(var why) ? new Judgement.Refused(why) : null;
     }
 
-    // Admits the first entry, which has no predecessors and whose hash must be the object's id.
+    // Validates and appends the object's first entry, which has no predecessors and whose hash must be the object's id.
     private Judgement AdmitCreate(Entry entry)
     {
         if (entry.Hash != Id)
@@ -279,7 +306,8 @@ namespace Hhs.Model.Types;
         if (CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
         if (type.CheckCreate(create, _types, null) is { } why) return new Judgement.Refused(why);
         Object = type.Open(_scope, create);
-        // An object with a permissions object must follow that object's rule set, so the caller's choice is not final.
+        // If this object's permissions are stored in another object, both must follow the same hashing and signing rules.
+        // So the rules that the caller chose remain only an assumption.
         if (isTypeScriptType && Object.References.Count > 0) _scope.IsRuleSetDecided = false;
         var tags = Object.TagsOfCreate();
         if (isTypeScriptType && registeredType is not null)
@@ -296,7 +324,7 @@ namespace Hhs.Model.Types;
 
     private Judgement.Admitted Append(Entry entry, IEnumerable<Tag> tags)
     {
-        // A partial copy indexes only the data that it holds.
+        // A replica that holds only part of the object's data keeps only the index tags for that part.
         if (_scope.PartialData is { } partialData) tags = tags.Where(partialData.Has);
         if (Rules.Spelling != Json.Spelling.Ours && entry.IsRespelled)
         {
@@ -307,6 +335,8 @@ namespace Hhs.Model.Types;
         return new(Log.Append(entry.Header, all), all);
     }
 
-    /// <summary>Marks entries whose payload is hashed in the RFC 8785 form, which earlier releases cannot verify.</summary>
+    /// <summary>
+    /// The index tag for entries whose payload hash is valid only with RFC 8785 canonical JSON. Earlier releases of this library cannot verify such entries.
+    /// </summary>
     private static readonly Tag RespelledTag = new("text", "rfc8785");
 }

@@ -4,28 +4,39 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Model.Types;
 
-/// <summary>Finds out which rule set a replica's object follows.</summary>
+/// <summary>
+/// Determines which rule set an object follows. A rule set is the way one release of the protocol's TypeScript implementation hashes, signs
+/// and validates entries.
+/// </summary>
 /// <remarks>
-/// The <c>hhs/*</c> types are shared with the TypeScript version, whose releases hash, sign and validate differently.
-/// The create payload does not name the release. So a replica assumes a rule set until an entry fits only one of them.
-/// That entry gets a tag with the rule set's name, from which the decision is restored when the object is loaded again.
+/// This matters for the data types <c>hhs/*</c>, which are shared with that implementation. An object's first entry does not say which release created it.
+/// So a replica assumes a rule set until it sees an entry that fits only one rule set.
+/// That entry is indexed with a tag that names the rule set, so the decision can be restored when the object is loaded again.
 /// Source: docs/protocol/rule-sets.md#which-one-an-object-follows.
 /// </remarks>
 internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRegistry types)
 {
-    private RuleSet? _assumed;   // Replaces the type registry's default assumption.
-    private bool _isExplicit;   // True if an invitation or the local user has named the assumed rule set.
+    private RuleSet? _assumed;   // The validation rules to assume until an entry reveals the real ones. Null to use the type registry's default.
+    private bool _isExplicit;   // True if the assumed validation rules were named by an invitation or by the local user, instead of being a guess.
 
-    /// <summary>The rule set that the caller has chosen for a new object. It has no effect on native types, or after the create entry.</summary>
+    /// <summary>
+    /// The hashing and validation rules that the caller has chosen for a new object. Set them before the first entry is added.
+    /// They affect only the data types that are shared with the TypeScript implementation.
+    /// </summary>
     public RuleSet? Chosen { get; set; }
 
-    /// <summary>The name of the current rule set, followed by "?" while the rule set is only assumed.</summary>
+    /// <summary>The name of the object's current hashing and validation rules. A trailing "?" means that the rules are only assumed so far.</summary>
     public string StoredName => scope.IsRuleSetDecided ? scope.Rules.Name : scope.Rules.Name + AssumedSuffix;
 
-    /// <summary>Returns true if this release has the rule set with the given <see cref="StoredName"/>.</summary>
+    /// <summary>
+    /// Returns true if this release implements the hashing and validation rules with the given name. The name has the format of <see cref="StoredName"/>.
+    /// </summary>
     public static bool IsSupported(string storedName) => RuleSet.Find(storedName.TrimEnd(AssumedSuffix[0])) is not null;
 
-    /// <summary>Returns the <see cref="StoredName"/> that an object's tags record, or null if they record none. The tags must be in log order.</summary>
+    /// <summary>
+    /// Returns the name of the validation rules that the index tags of an object's entries record, in the format of
+    /// <see cref="StoredName"/>. Returns null if they record none. The tags must be in log order.
+    /// </summary>
     public static string? FindInTags(IEnumerable<Tag> tags)
     {
         string? found = null;
@@ -36,8 +47,11 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
         return found;
     }
 
-    /// <summary>Starts an empty replica with the rule set that another copy has recorded as its <see cref="StoredName"/>. Null is ignored.</summary>
-    /// <exception cref="InvalidDataException">This release does not have the rule set.</exception>
+    /// <summary>
+    /// Makes an empty replica use the same hashing and validation rules as another copy of the object.
+    /// Pass that copy's <see cref="StoredName"/>. Null is ignored.
+    /// </summary>
+    /// <exception cref="InvalidDataException">This release does not implement those rules.</exception>
     public void Import(string? storedName)
     {
         if (storedName is null) return;
@@ -45,10 +59,10 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
         if (!IsAssumed(storedName)) Chosen = _assumed;
     }
 
-    /// <summary>Assumes another rule set, unless the object's rule set is already decided.</summary>
-    /// <param name="rules">The rule set to assume.</param>
+    /// <summary>Assumes that the object follows the given hashing and validation rules. It does not change rules that are already certain.</summary>
+    /// <param name="rules">The rules to assume.</param>
     /// <param name="isExplicit">
-    /// True if an invitation or the user has named the rule set. Then only an entry signed by a creator of the object can select another rule set.
+    /// True if an invitation or the user has named the rules. Then only an entry signed by a creator of the object can select other rules.
     /// </param>
     public void Assume(RuleSet rules, bool isExplicit)
     {
@@ -57,15 +71,21 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
         else if (!scope.IsRuleSetDecided && rules != scope.Rules) replica.SwitchRules(rules);
     }
 
-    /// <summary>Sets the first rule set from the create entry, the caller's choice and the assumption.</summary>
+    /// <summary>
+    /// Sets the object's initial hashing and validation rules.
+    /// They are the rules that its first entry reveals, or else those that the caller has chosen, or else the assumed rules.
+    /// </summary>
     public void Initialize(Entry create, bool isDecided)
     {
         scope.Rules = types.RulesRevealedBy(create, Chosen ?? _assumed);
         scope.IsRuleSetDecided = isDecided || Chosen is not null;
     }
 
-    /// <summary>Restores the rule set of a stored <c>hhs/*</c> object from the tags in its log.</summary>
-    /// <exception cref="InvalidDataException">This release does not have the rule set.</exception>
+    /// <summary>
+    /// Restores the hashing and validation rules of a stored object from the index tags in its log.
+    /// It is used for the data types that are shared with the TypeScript implementation.
+    /// </summary>
+    /// <exception cref="InvalidDataException">This release does not implement those rules.</exception>
     public void RestoreFromLog(bool isTypeKnown)
     {
         if (!isTypeKnown)
@@ -74,7 +94,8 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
             return;
         }
         string first = FindInTags(scope.Log.TagsOf(0)) ?? RuleSet.D3c0937.Name;
-        // Search for each rule set's tag separately, because a query by tag key would build the whole tag index.
+        // If the rules were only assumed at the first entry, look for a later entry whose index tag names the final rules.
+        // Query each possible tag separately, because one query for all tags with this key would force the log to build its whole index.
         var decided = IsAssumed(first)
             ? RuleSet.TypeScriptVersions.FirstOrDefault(rules => scope.Log.EntriesWith(new(TagKey, rules.Name)).Count > 0)
             : null;
@@ -83,24 +104,32 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
         scope.Rules = RuleSet.Find(name) ?? throw Unsupported(name);
     }
 
-    /// <summary>Returns true if the entry decides a rule set that was only assumed, and switches the replica to that rule set.</summary>
-    /// <remarks>Switching is safe, because all earlier entries of the log are valid under both rule sets.</remarks>
+    /// <summary>
+    /// Returns true if the entry settles which validation rules the object follows, while those rules were only assumed.
+    /// If they differ from the assumed rules, the replica switches to them.
+    /// </summary>
+    /// <remarks>Switching is safe, because all earlier entries of the log are valid under both the old and the new rules.</remarks>
     public bool TryDecide(Entry entry)
     {
         if (scope.IsRuleSetDecided || entry.Payload is not Literal.Map payload) return false;
         var difference = entry.SpellingDifference;
-        // Anybody can write such an unsigned operation. An attacker could use it to split the replicas, so it never overrides a named rule set.
+        // True for an unsigned operation that reveals which validation rules its writer used.
+        // Anybody can write one, so an attacker could use it to make replicas choose different rules.
+        // It therefore never overrides rules that an invitation or the user has named.
         bool isByAnybody = replica.Object!.IsVersionSpecific(payload);
         var decided = isByAnybody && _isExplicit ? null : replica.Object.RulesRevealedBy(payload, entry.Header.PrevEntryHashes);
-        // Elements are indexed by the hash of their canonical JSON, so the object must follow the form that the element's writer used.
+        // The payload has control characters, which the two forms of canonical JSON escape differently.
+        // Adopt the form that the entry's writer used, because a set identifies its elements by the hash of their canonical JSON.
         if (difference.HasFlag(TextDifference.Escapes) && isByAnybody && !_isExplicit) decided ??= RulesByHash(entry);
         if (decided is not null && decided != scope.Rules) replica.SwitchRules(decided);
-        // An array of over ten items makes the assumption final, because the same hash would mean a different payload under the other rules.
+        // A payload with an array of over ten items also makes the assumed rules final.
+        // The two forms of canonical JSON order such an array differently, so under the other rules the same hash would stand for a
+        // different payload.
         return decided is not null || difference == TextDifference.Order;
     }
 
-    /// <summary>Returns true if the elements in a partial copy's snapshot show that the assumed form of canonical JSON is wrong.</summary>
-    /// <remarks>The key of a set element is the hash of its canonical JSON, so the keys reveal which form the object uses.</remarks>
+    /// <summary>Returns true if a snapshot of a set shows that the set uses the other of the two forms of canonical JSON than was assumed.</summary>
+    /// <remarks>A snapshot stores each element under the hash of its canonical JSON, so these hashes reveal which form the set uses.</remarks>
     public bool SnapshotUsesOtherSpelling(PartialCopyExtent held)
     {
         if (scope.IsRuleSetDecided || replica.Object is not ReplicatedSet { Create.ContentType: null } set) return false;
@@ -118,9 +147,12 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
     private static InvalidDataException Unsupported(string rules) =>
         new($"the object follows the rules of TypeScript version {Reject.Excerpt(rules)}, which this release does not support: install a newer release");
 
-    /// <summary>The key of the tag that records the rule set, on the create entry and on the deciding entry.</summary>
+    /// <summary>
+    /// The key of the index tag that records which validation rules an object follows.
+    /// The tag is on the object's first entry, and on the later entry, if any, that made the rules certain.
+    /// </summary>
     public const string TagKey = "rules";
 
-    // Follows the name of a rule set that no entry has decided yet.
+    // Appended to the stored name of an object's validation rules while those rules are only assumed.
     private const string AssumedSuffix = "?";
 }

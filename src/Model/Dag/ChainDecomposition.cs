@@ -10,7 +10,9 @@ namespace Hhs.Model.Dag;
 internal sealed class ChainDecomposition
 {
     private Chain[] _chains = new Chain[4];
-    private readonly List<int> _idle = [];   // Chains whose last entry was merged into another chain. They are the candidates for reuse.
+    // The chains (linear sequences of entries) that a new entry may reuse.
+    // A chain becomes idle when an entry of another chain has its last entry as a predecessor.
+    private readonly List<int> _idle = [];
 
     private struct Chain
     {
@@ -32,7 +34,10 @@ internal sealed class ChainDecomposition
     /// </summary>
     public ref readonly IntList JunctionsOf(int chain) => ref _chains[chain].Junctions;
 
-    /// <summary>Returns an idle chain that lies completely within the given history, or else a new chain.</summary>
+    /// <summary>
+    /// Chooses the chain (a linear sequence of entries) for a new entry that cannot extend a predecessor's chain.
+    /// It reuses an idle chain whose entries are all in <paramref name="history"/>, the new entry's ancestors. Otherwise it starts a new chain.
+    /// </summary>
     public int ChooseChain(HistoryClock history)
     {
         int last = Math.Max(0, _idle.Count - IdleProbesMax);
@@ -60,13 +65,16 @@ internal sealed class ChainDecomposition
     /// <summary>Appends consecutively numbered entries, each of which has the previous entry as its only predecessor.</summary>
     public void AppendRun(int chain, int first, int count) => _chains[chain].Entries.AddRun(first, 1, count);
 
-    /// <summary>Marks a chain as reusable, because its last entry was merged into another chain.</summary>
+    /// <summary>
+    /// Marks a chain (a linear sequence of entries) as available for reuse.
+    /// Call it when an entry of another chain has this chain's last entry as a predecessor.
+    /// </summary>
     public void MarkIdle(int chain)
     {
         if (_chains[chain].Idle) return;
         if (_idle.Count == IdleCapacity)
         {
-            // Drop the oldest half, which is the least likely to be reused.
+            // The list of reusable chains is full. Forget its older half, which is the least likely to be reused.
             for (int i = 0; i < IdleCapacity / 2; i++) _chains[_idle[i]].Idle = false;
             _idle.RemoveRange(0, IdleCapacity / 2);
         }

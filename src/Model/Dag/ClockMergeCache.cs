@@ -3,16 +3,18 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>A cache of merged clock subtries, so that merging the same two subtries again allocates nothing.</summary>
+/// <summary>Caches the results of merging vector clocks. A clock is a trie, and merging the same two subtries again then allocates nothing.</summary>
 /// <remarks>
-/// Without the cache, each entry that merges two large, different histories would allocate a new trie. A hostile peer could then
-/// consume kilobytes of memory with each small entry. With the cache, an entry costs only the nodes that its own predecessors changed.
-/// The cache is direct-mapped, so a newer merge evicts an older merge.
-/// One attack remains: merging m and n entries with large, different histories in all m*n ways costs a trie each. It needs thousands of valid entries.
+/// Without the cache, each log entry that merges two large, different histories would allocate a new trie.
+/// A hostile peer could then consume kilobytes of memory with each small entry.
+/// With the cache, an entry allocates only the trie nodes that its own predecessors changed.
+/// Each pair of subtries maps to one slot, so a newer result can evict an older one.
+/// One attack remains. A peer can write two groups of entries with large, different histories, and merge each pair from the two groups.
+/// Each pair costs a new trie, but the attack needs thousands of valid entries.
 /// </remarks>
 internal sealed class ClockMergeCache
 {
-    private Slot[]? _slots;   // The table is allocated only when a clock has more than one node.
+    private Slot[]? _slots;   // The cache's table. It is allocated on first use, because the small clocks of most logs never need it.
 
     public bool TryGet(object a, object b, [NotNullWhen(true)] out object? merged)
     {

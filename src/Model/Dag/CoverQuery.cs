@@ -1,21 +1,27 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Finds a cover: the latest entries in a history that match a tag filter and a predicate.</summary>
+/// <summary>
+/// Finds a cover: the latest entries in a history that match a tag filter and a predicate. "Latest" means that no other matching entry descends from them.
+/// </summary>
 /// <remarks>
-/// The specification defines a cover by a walk. The walk goes back from the version along every path, and stops at the first matching entry.
-/// The cover is the set of stops, minus those that are ancestors of other stops. This equals the set of maximal matching entries:
+/// The specification defines a cover by walking back from the version's heads along every path, and stopping at the first matching entry.
+/// It then drops the stops that are ancestors of other stops. That gives the same result as the definition above:
 /// <list type="bullet">
-/// <item>A maximal matching entry m is a stop, because no entry between a head and m matches. For the same reason no stop is a descendant of m.</item>
-/// <item>A stop that is not maximal has a maximal matching descendant. That descendant is a stop too, so the first stop is left out.</item>
+/// <item>The walk stops at each latest match, because no entry between a head and that match matches.
+/// For the same reason, no other stop descends from it.</item>
+/// <item>Any other stop is an ancestor of a latest match. That match is a stop too, so the other stop is dropped.</item>
 /// </list>
-/// A concurrent cover also requires matching entries to be concurrent with a second version.
-/// The search visits the candidates of all chains in descending order of entry number, so it sees descendants before their ancestors.
-/// When an entry matches, or is an ancestor of a match, the rest of its chain is skipped, because that rest consists of ancestors.
+/// The search can also be limited to entries that are concurrent with a second version.
+/// It visits candidates in descending order of entry number, so it sees descendants before their ancestors.
+/// The log is split into chains, in which each entry is an ancestor of the next.
+/// Once an entry matches or is an ancestor of a match, the earlier entries of its chain are skipped.
 /// </remarks>
 internal readonly ref struct CoverQuery
 {
     private readonly DagLog _log;
-    private readonly Postings[] _terms;   // The search iterates over the shortest posting list, and looks up each candidate in the others.
+    // For each tag or tag key in the filter, the list of entries that have it, shortest list first.
+    // The search iterates over the first list, and looks up each candidate in the others.
+    private readonly Postings[] _terms;
     private readonly DagVersion _concurrentTo;
     private readonly bool _lackingAnyTip;
 
@@ -28,7 +34,8 @@ internal readonly ref struct CoverQuery
         if (!log.TryFindPostings(filter, out var terms)) return [];
         if (terms is [{ ChainCount: 1 } only] && concurrentTo.Tips.Length == 0)
         {
-            // Fast path: most tags occur in only one chain, where the last matching entry is a descendant of all other matches.
+            // Fast path for the common case that all entries with the tag lie in one chain (a linear sequence of entries).
+            // The last match in that chain descends from all other matches, so it is the only result.
             int chain = only.Chain(0);
             for (int at = only.CountBelow(0, from.Clock.Get(chain)) - 1; at >= 0; at--)
             {
@@ -96,8 +103,9 @@ internal readonly ref struct CoverQuery
         return cursors;
     }
 
-    // Narrows the cursor to the entries that are concurrent with _concurrentTo. That version's history is a prefix of the chain,
-    // which Low already excludes. Its descendants are a suffix of the chain, which a binary search finds.
+    // Adds a cursor that covers only those entries of one chain (a linear sequence of entries) that are concurrent with _concurrentTo.
+    // The entries in that version's history come first in the chain, and cursor.Low already excludes them.
+    // The entries that descend from that version come last, and a binary search finds where they begin.
     private void AddConcurrent(List<Cursor> cursors, Cursor cursor)
     {
         int low = cursor.Low, end = cursor.At + 1;
@@ -116,7 +124,10 @@ internal readonly ref struct CoverQuery
         _log.Chains.EntryAt(cursor.Chain, _terms.Length > 0 ? _terms[0].Position(cursor.Nth, cursor.At) : cursor.At);
 
     /// <summary>
-    /// The search position among one chain's candidates. These are the first term's postings in its n-th chain, or the whole chain if there is no term.
+    /// The state of a backward search through one chain (a linear sequence of entries).
+    /// The candidates are the chain's entries that have the filter's rarest tag, or all its entries if the filter is empty.
+    /// <c>At</c> is the index of the current candidate, and <c>Low</c> is the last index to visit.
+    /// <c>Nth</c> is the chain's index in that tag's list of chains.
     /// </summary>
     private readonly record struct Cursor(int Chain, int Nth, int Low, int At);
 }

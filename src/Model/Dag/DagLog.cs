@@ -34,13 +34,16 @@ public sealed class DagLog
 {
     private readonly InternTable<ContentHash> _hashes;
     private readonly List<ContentHash> _payloadHashes = [];
-    private readonly EntryClocks _clocks = new();   // A stored clock is not current for the entry's own chain, whose count is the entry's position + 1.
+    // The vector clock of each entry. Consecutive entries of a chain share one clock, so its count for their own chain can be out of date.
+    // ClockOf corrects that count.
+    private readonly EntryClocks _clocks = new();
     private readonly ClockMergeCache _merges = new();
     private readonly ChainDecomposition _chains = new();
     private readonly TagIndex _tags = new();
     private RunLengthList _chainOf, _positionOf;
 
-    // For each entry with exactly one predecessor, that predecessor's number. Otherwise ~offset into _prevPool, which holds a count and then the numbers.
+    // The predecessors of each entry. For an entry with exactly one predecessor, the value is that predecessor's number.
+    // Otherwise the value is the bitwise complement of an offset into _prevPool, which holds a count and then the predecessors' numbers.
     private IntList _prev;
     private IntList _prevPool;
 
@@ -49,13 +52,16 @@ public sealed class DagLog
     private HistoryClock _clockOfAll = HistoryClock.Empty;
     private int _clockedCount;          // The number of entries that _clockOfAll includes.
 
-    private readonly int _restoredCount;   // The number of entries that were loaded from a store, whose payload hashes are computed on demand.
+    // The number of entries that were loaded from a store. Their payload hashes are not in memory, and are computed on demand.
+    private readonly int _restoredCount;
     private readonly Func<ContentHash, Position, ContentHash> _payloadHashOf =
         (_, _) => throw new InvalidOperationException("no entry was restored");
     private UnindexedTags? _unindexed = new([]);
 
-    private SnapshotBase? _base;   // Null unless the log belongs to a partial copy.
-    private int _baseEntry = -1;   // The highest entry number for which IsOfBase is true.
+    // Maps between hashes and entry numbers if the log starts from a snapshot instead of the full history. Otherwise null.
+    private SnapshotBase? _base;
+    // The number of the last entry that was generated locally, for example to reproduce a snapshot, or -1 if there is none.
+    private int _baseEntry = -1;
 
     /// <summary>Creates an empty log.</summary>
     public DagLog() => _hashes = new();
@@ -143,12 +149,16 @@ public sealed class DagLog
     /// <summary>Returns the entry's tags.</summary>
     public IReadOnlyList<Tag> TagsOf(int entry) => Unindexed?.TagsOf(entry) ?? Index.TagsOf(entry);
 
-    /// <summary>Returns all distinct tags with the key, in order of first appearance. For a set, these are all elements that were ever added.</summary>
+    /// <summary>
+    /// Returns all distinct index tags with the key, in order of first appearance.
+    /// For example, a set tags each added element, so this yields all elements that were ever added.
+    /// </summary>
     public IEnumerable<Tag> TagValues(string key) => Unindexed?.MayHave(key) == false ? [] : Index.TagsUnder(key);
 
     /// <summary>
-    /// Returns the tags with the key that occur on exactly one entry, if that entry is in the version and passes the predicate.
-    /// That entry is the tag's whole cover.
+    /// Returns the values of the index tags with the given key that occur on exactly one entry of the log, each with that entry.
+    /// Only entries that are in <paramref name="from"/> and pass the predicate are included.
+    /// For such a tag, no search for its latest entry is needed.
     /// </summary>
     internal IEnumerable<(string Value, int Entry)> SingleEntryTags(string key, DagVersion from, Func<int, bool>? predicate) =>
         Index.SingleEntryTagsUnder(key)
@@ -175,7 +185,7 @@ public sealed class DagLog
         }
 
         int entry = _hashes.Add(header.Hash, out bool isNew);
-        // Refuse a duplicate, because appending it would make the entry a head again.
+        // Refuse a duplicate. Appending the entry again would wrongly make it one of the log's heads (its entries without successors).
         if (!isNew) throw new ArgumentException($"entry {header.Hash.Short} is in the log already", nameof(header));
         _payloadHashes.Add(header.PayloadHash);
         int chain = Place(entry, prev);
@@ -187,7 +197,7 @@ public sealed class DagLog
         return entry;
     }
 
-    /// <summary>Returns the hashes of a position that are not in the log. The result is empty if none is missing.</summary>
+    /// <summary>Returns those hashes in <paramref name="position"/> whose entries are not in the log. The result is empty if none is missing.</summary>
     public Position MissingOf(Position position)
     {
         if (_base is not null) return _base.MissingOf(position);
@@ -199,7 +209,10 @@ public sealed class DagLog
         return Position.Of(CollectionsMarshal.AsSpan(missing));
     }
 
-    /// <summary>Converts a position to a version of this log. Returns false if an entry is missing, which <see cref="MissingOf"/> can identify.</summary>
+    /// <summary>
+    /// Converts a version given by entry hashes to a version given by this log's entry numbers.
+    /// Returns false if an entry is not in the log. <see cref="MissingOf"/> tells which.
+    /// </summary>
     public bool TryVersion(Position position, [NotNullWhen(true)] out DagVersion? version)
     {
         version = null;
@@ -220,10 +233,15 @@ public sealed class DagLog
     /// <summary>Returns the version whose only head is the entry.</summary>
     public DagVersion VersionOf(int entry) => new([entry], ClockOf(entry));
 
-    /// <summary>Returns the number of entries in the entry's history, including the entry itself. The cost is proportional to the number of chains.</summary>
+    /// <summary>
+    /// Returns the number of entries in the entry's history, including the entry itself.
+    /// The cost is proportional to the number of chains (linear sequences of entries) in the log.
+    /// </summary>
     public long HistorySizeOf(int entry) => SizeOf(ClockOf(entry));
 
-    /// <summary>Returns the number of entries in the version's history. The cost is proportional to the number of chains.</summary>
+    /// <summary>
+    /// Returns the number of entries in the version's history. The cost is proportional to the number of chains (linear sequences of entries) in the log.
+    /// </summary>
     internal long HistorySizeOf(DagVersion version) => SizeOf(version.Clock);
 
     /// <summary>Returns the version whose heads are the given entries. Their order and any duplicates do not matter.</summary>
@@ -280,7 +298,7 @@ public sealed class DagLog
 
     /// <summary>
     /// Returns the entries that are in <paramref name="upTo"/> but not in <paramref name="after"/>, each after its predecessors.
-    /// The cost depends only on the difference.
+    /// The cost depends on how much the versions differ, and not on the size of the log.
     /// </summary>
     public IReadOnlyList<int> EntriesBetween(DagVersion after, DagVersion upTo)
     {
@@ -295,7 +313,7 @@ public sealed class DagLog
 
     /// <summary>
     /// Returns the entries that match the filter, and are in <paramref name="upTo"/> but not in <paramref name="after"/>.
-    /// It needs a binary search per chain instead of a scan.
+    /// It uses binary searches in the tag index instead of scanning the entries.
     /// </summary>
     public IReadOnlyList<int> EntriesBetween(DagVersion after, DagVersion upTo, TagFilter filter)
     {
@@ -326,8 +344,11 @@ public sealed class DagLog
         return tips.Length == version.Tips.Length ? version : new(tips, version.Clock);
     }
 
-    /// <summary>Caches the last revision bound that was computed for two versions, because every nested object asks for the same bound.</summary>
-    // An array of at most one item, so that other threads see the tuple replaced atomically.
+    /// <summary>
+    /// Caches the last result of <c>ObjectDelta.BoundOf</c>, which tells how far back in the history a comparison of two versions must
+    /// look. All objects that are nested in this log ask for the same result.
+    /// </summary>
+    // The array has at most one item. An array is used so that other threads see the whole tuple replaced atomically.
     internal (DagVersion Start, DagVersion End, DagVersion Answer)[] LastRevisionBound { get; set; } = [];
 
     /// <summary>Finds where the histories of two versions diverge.</summary>
@@ -339,7 +360,8 @@ public sealed class DagLog
     {
         if (versions.Length == 0) throw new ArgumentException("at least one version is required", nameof(versions));
         var meet = MinimalCover(versions[0]);
-        // With many concurrent versions, the first two usually give the result, so the others need only a cheap inclusion test.
+        // Intersect with each further version only if it does not already contain the result so far.
+        // With many concurrent versions, the first two usually give the final result, so the others need only this cheap test.
         foreach (var version in versions[1..])
         {
             if (!Includes(version, meet)) meet = ForkQuery.CommonFrontier(this, meet, version);
@@ -348,7 +370,8 @@ public sealed class DagLog
     }
 
     /// <summary>
-    /// Returns the part of a version's history that the entry's predecessors also contain. Returns the version itself if they contain all of it.
+    /// Returns the intersection of a version's history with the ancestors of <paramref name="entry"/>.
+    /// Returns <paramref name="version"/> itself if all its entries are such ancestors.
     /// </summary>
     internal DagVersion SharedHistory(DagVersion version, int entry)
     {
@@ -356,7 +379,10 @@ public sealed class DagLog
         return Includes(ancestors, version) ? version : Meet(version, ancestors);
     }
 
-    /// <summary>Returns a cover: the latest entries in the version's history that match the filter and the predicate, sorted by hash.</summary>
+    /// <summary>
+    /// Returns the latest entries in the version's history that match the filter and the predicate, sorted by hash.
+    /// "Latest" means that no other match descends from them.
+    /// </summary>
     /// <remarks>
     /// The search continues past entries that do not match. The predicate is called in descending order of entry number,
     /// and is not called for ancestors of a match. Source: docs/protocol/entries.md#covers.
@@ -365,18 +391,24 @@ public sealed class DagLog
         CoverQuery.Run(this, from, DagVersion.Empty, filter, predicate);
 
     /// <summary>
-    /// Returns the latest matching entries in the history of <paramref name="from"/> that are concurrent with every head of <paramref name="to"/>.
+    /// Returns the latest entries in the history of <paramref name="from"/> that match the filter and the predicate, and are concurrent
+    /// with every head of <paramref name="to"/>.
     /// </summary>
     /// <remarks>
-    /// The search skips those heads, their ancestors and their descendants, and continues past them. Source: docs/protocol/entries.md#covers.
+    /// An entry is concurrent with a head if it is not that head, its ancestor or its descendant. The search continues past other entries.
+    /// Source: docs/protocol/entries.md#covers.
     /// </remarks>
     public IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate = null) =>
         CoverQuery.Run(this, from, to, filter, predicate);
 
-    /// <summary>Returns the latest matching entries that are concurrent with a version, under either definition of concurrency.</summary>
+    /// <summary>
+    /// Returns the latest entries in the history of <paramref name="from"/> that match the filter and the predicate, and are concurrent
+    /// with <paramref name="to"/>.
+    /// </summary>
     /// <remarks>
-    /// If <paramref name="lackingAnyTip"/> is true, an entry that descends from only some heads is concurrent too, and no entry is concurrent
-    /// with the empty version.
+    /// Normally, a concurrent entry is outside the history of <paramref name="to"/> and descends from none of its heads.
+    /// If <paramref name="lackingAnyTip"/> is true, the entry may descend from some of those heads, but not from all.
+    /// No entry is then concurrent with the empty version.
     /// </remarks>
     internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate, bool lackingAnyTip)
     {
@@ -386,8 +418,8 @@ public sealed class DagLog
     }
 
     /// <summary>
-    /// Returns true if the entry is outside the version's history and descends from none of its heads.
-    /// If <paramref name="lackingAnyTip"/> is true, lacking one head is enough.
+    /// Returns true if the entry is concurrent with the version: it is outside the version's history, and descends from none of the
+    /// version's heads. If <paramref name="lackingAnyTip"/> is true, the entry may descend from some heads, but not from all.
     /// </summary>
     internal bool IsConcurrent(DagVersion version, int entry, bool lackingAnyTip) =>
         !Includes(version, entry) && !DescendsFrom(entry, version, ofAllTips: lackingAnyTip);
@@ -402,7 +434,10 @@ public sealed class DagLog
         return ofAllTips;
     }
 
-    /// <summary>Returns the largest version whose history contains none of the given entries. It costs one binary search per chain.</summary>
+    /// <summary>
+    /// Returns the largest version that contains neither the given entries nor their descendants.
+    /// It costs one binary search for each chain (linear sequence of entries) in the log.
+    /// </summary>
     /// <param name="entries">The entries to exclude. Hashes that are not in the log are ignored.</param>
     /// <param name="count">The result contains only entries whose numbers are below this count.</param>
     internal DagVersion VersionWithout(IEnumerable<ContentHash> entries, int count)
@@ -412,7 +447,8 @@ public sealed class DagLog
         var ends = new List<int>();
         for (int chain = 0; chain < _chains.Count; chain++)
         {
-            // Each entry of a chain descends from the previous entry, so the included entries are a prefix of the chain.
+            // Find by binary search how many entries of this chain belong to the result.
+            // Each entry of a chain descends from the previous one, so once an entry is excluded, all later entries are too.
             int taken = 0, left = _chains.LengthOf(chain);
             while (taken < left)
             {
@@ -428,18 +464,24 @@ public sealed class DagLog
     /// <summary>Returns the ascending numbers of all entries that have the tag.</summary>
     internal IReadOnlyList<int> EntriesWith(Tag tag) => EntriesBetween(DagVersion.Empty, FrontierVersion, TagFilter.Of(tag));
 
-    /// <summary>Returns true if the entry is synthetic, such as an entry that reproduces a partial copy's snapshot.</summary>
+    /// <summary>
+    /// Returns true if the entry was generated locally from trusted data, for example to reproduce the snapshot from which this log starts.
+    /// </summary>
     /// <remarks>Such entries take effect regardless of their author's permissions, because their data was already validated.</remarks>
     internal bool IsOfBase(int entry) => entry <= _baseEntry;
 
-    /// <summary>Makes all present and future entries take effect regardless of permissions. Use it for a synthetic log of already validated data.</summary>
+    /// <summary>
+    /// Makes all present and future entries take effect without checking their authors' permissions.
+    /// Use it for a log that is generated locally from data that was already validated.
+    /// </summary>
     internal void TrustAllEntries() => _baseEntry = int.MaxValue;
 
-    /// <summary>True if all entries take effect regardless of permissions.</summary>
+    /// <summary>True if all entries of this log take effect without a check of their authors' permissions.</summary>
     internal bool TrustsAllEntries => _baseEntry == int.MaxValue;
 
     /// <summary>
-    /// Finishes the synthetic start of a partial copy's log. It declares that the entries so far reproduce the snapshot at the given version.
+    /// Marks the end of the generated entries that reproduce a snapshot, in a log that starts from that snapshot.
+    /// It appends one entry that stands for the snapshot's <paramref name="version"/>, so that real entries based on that version can follow.
     /// </summary>
     internal void FinishSnapshotBase(Position version)
     {
@@ -448,7 +490,10 @@ public sealed class DagLog
         (_base, _baseEntry) = (new(version, entry, _hashes), entry);
     }
 
-    /// <summary>Finds the posting list of each term in the filter, shortest first. Returns false if any term is on no entry.</summary>
+    /// <summary>
+    /// Finds, for each tag and tag key in the filter, the list of entries that have it. The lists are sorted by length.
+    /// Returns false if any list would be empty.
+    /// </summary>
     internal bool TryFindPostings(TagFilter filter, out Postings[] terms)
     {
         terms = [];
@@ -472,10 +517,12 @@ public sealed class DagLog
 
     internal bool Includes(HistoryClock clock, int entry) => clock.Get(_chainOf[entry]) > _positionOf[entry];
 
-    /// <summary>Returns the clock of the entry's history, including the entry itself.</summary>
+    /// <summary>Returns the vector clock of the entry's history, including the entry itself.</summary>
     internal HistoryClock ClockOf(int entry) => _clocks[entry].With(_chainOf[entry], _positionOf[entry] + 1);
 
-    /// <summary>Returns the clock of the union of a history and the entry's history.</summary>
+    /// <summary>
+    /// Returns the vector clock of the combined history of <paramref name="clock"/> and <paramref name="entry"/>, including the entry itself.
+    /// </summary>
     internal HistoryClock UnionClock(HistoryClock clock, int entry) =>
         HistoryClock.Max(clock, _clocks[entry]).With(_chainOf[entry], _positionOf[entry] + 1);
 
@@ -514,7 +561,8 @@ public sealed class DagLog
 
     private static long SizeOf(HistoryClock clock) => HistoryClock.Differences(HistoryClock.Empty, clock).Sum(part => (long)part.Right);
 
-    // Records a new entry's predecessors, clock, chain and position. Returns the chain.
+    // Records a new entry's predecessors and vector clock, and appends the entry to a chain (a sequence in which each entry is an ancestor
+    // of the next). Returns the chain's number.
     private int Place(int entry, ReadOnlySpan<int> prev)
     {
         int chain = -1;
@@ -562,7 +610,8 @@ public sealed class DagLog
         return chain;
     }
 
-    // Returns the clock of the whole log. It is updated lazily, so that a bulk load updates it once per chain instead of once per entry.
+    // Returns the vector clock of the whole log. The clock is updated only when it is read, so that appending many entries does not create
+    // a new clock for each of them.
     private HistoryClock ClockOfAll()
     {
         for (; _clockedCount < Count; _clockedCount++)
@@ -574,14 +623,16 @@ public sealed class DagLog
 
     private bool IsChainEnd(int entry) => _positionOf[entry] == _chains.LengthOf(_chainOf[entry]) - 1;
 
-    // Counts the leading entries whose only predecessor is the previous entry. Each such entry is encoded as the two bytes 1, 1.
+    // Counts how many entries at the start of an encoded list of predecessors have the previous entry as their only predecessor.
+    // Each such entry is encoded as the two bytes 1, 1: one predecessor, at distance one.
     private static int RunLength(ReadOnlySpan<byte> numbers)
     {
         int other = numbers.IndexOfAnyExcept((byte)1);
         return (other < 0 ? numbers.Length : other) / 2;
     }
 
-    // A fast equivalent of calling Place for a run of entries that each follow the previous entry. The run extends the chain of the last added entry.
+    // Does the same as calling Place for `count` consecutive entries, but faster.
+    // Each entry's only predecessor must be the entry before it, so all of them join the same chain as entry `first` - 1.
     private void PlaceRun(int first, int count)
     {
         int chain = _chainOf[first - 1];
@@ -604,7 +655,8 @@ public sealed class DagLog
         return true;
     }
 
-    // The tags that are not indexed yet, or null once the index exists. The getter builds the index when scanning has become too expensive.
+    // The entries' tags in their unindexed form, which queries must scan, or null once the tag index exists.
+    // The getter builds the index when the scans have become too expensive.
     private UnindexedTags? Unindexed
     {
         get

@@ -4,7 +4,8 @@ using System.Text.Json.Serialization;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>
-/// Prevents serializing a <see cref="DagVersion"/>, whose entry numbers are valid for only one log. Serialize a <see cref="Position"/> instead.
+/// A JSON converter that always throws, to prevent serializing a <see cref="DagVersion"/>.
+/// A version's entry numbers are valid for only one local log. Serialize a <see cref="Position"/> instead.
 /// </summary>
 [EditorBrowsable(Never)] public sealed class DagVersionConverter : JsonConverter<DagVersion>
 {

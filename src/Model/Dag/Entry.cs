@@ -36,14 +36,18 @@ public sealed class Entry
     /// <summary>The header, with the hashes of the payload and the predecessors.</summary>
     public Header Header { get; }
 
-    /// <summary>The operation or create payload. One form of its canonical JSON hashes to <see cref="Header.PayloadHash"/>.</summary>
+    /// <summary>
+    /// The JSON value that describes the operation, or the new object for a first entry.
+    /// Its canonical JSON hashes to <see cref="Header.PayloadHash"/>, in at least one of the two supported canonical forms.
+    /// </summary>
     public Literal Payload { get; }
 
     /// <summary>The entry's id, which is the hash of its header.</summary>
     public ContentHash Hash => Header.Hash;
 
     /// <summary>
-    /// The reasons why the payload's canonical JSON depends on the spelling. The value is cached, because validation reads it several times.
+    /// The features of the payload, such as control characters, that the two supported forms of canonical JSON write differently.
+    /// The value is cached, because validation reads it several times.
     /// </summary>
     internal TextDifference SpellingDifference =>
         _difference == Unknown ? _difference = SpellingDifferences.Of(Payload) : _difference;
@@ -56,7 +60,8 @@ public sealed class Entry
         new(new Header(CanonicalJson.Hash(payload, spelling), prevEntryHashes), payload);
 
     /// <summary>
-    /// Rebuilds an entry without predecessors, using the form of canonical JSON that gives the expected hash. Returns null if neither form does.
+    /// Rebuilds an object's first entry from its payload and its hash.
+    /// It tries both supported forms of canonical JSON, and returns null if neither gives that hash.
     /// </summary>
     internal static Entry? RebuildFirst(Literal payload, ContentHash hash) =>
         new[] { Spelling.Ours, Spelling.Rfc8785 }
@@ -66,13 +71,16 @@ public sealed class Entry
     /// <summary>
     /// Joins a header and a payload that arrived separately. Returns false with <see cref="RejectCode.HashMismatch"/> if they do not match.
     /// </summary>
-    /// <remarks>Both forms of canonical JSON are accepted. The replica checks later that the form is right for the object.</remarks>
+    /// <remarks>
+    /// The payload may be hashed in either of the two supported forms of canonical JSON. The replica checks later that the object allows that form.
+    /// </remarks>
     public static bool TryMake(Header header, Literal payload, [NotNullWhen(true)] out Entry? entry, out Reject why) =>
         TryMake(header, payload, null, out entry, out why);
 
     /// <summary>
-    /// Joins a header and a payload, and requires the given form of canonical JSON unless it is null.
-    /// It can also fail with <see cref="RejectCode.OtherVersion"/>.
+    /// Joins a header and a payload to an entry, and returns false if the payload's hash does not match.
+    /// If <paramref name="spelling"/> is not null, the payload must be hashed in that form of canonical JSON.
+    /// The wrong form can give the error <see cref="RejectCode.OtherVersion"/>.
     /// </summary>
     internal static bool TryMake(Header header, Literal payload, Spelling? spelling, [NotNullWhen(true)] out Entry? entry, out Reject why)
     {
@@ -92,10 +100,13 @@ public sealed class Entry
         return true;
     }
 
-    /// <summary>True if the payload's hash matches only the RFC 8785 form of canonical JSON.</summary>
+    /// <summary>True if the payload's hash is valid only with RFC 8785 canonical JSON, and not with this library's default form of canonical JSON.</summary>
     internal bool IsRespelled => SpellingDifference != TextDifference.None && CanonicalJson.Hash(Payload) != Header.PayloadHash;
 
-    /// <summary>The form of canonical JSON that a control character in the payload reveals, or null if the payload has no such character.</summary>
+    /// <summary>
+    /// The form of canonical JSON in which the payload was hashed, if the payload contains a control character.
+    /// The two supported forms escape such characters differently, so the hash reveals the form. Null for other payloads.
+    /// </summary>
     internal Spelling? RevealedSpelling
     {
         get
@@ -105,8 +116,13 @@ public sealed class Entry
         }
     }
 
-    /// <summary>Returns the reason why an object that uses the given form of canonical JSON refuses the payload, or null if it accepts the payload.</summary>
-    /// <remarks>In that form, the same hash can belong to a different payload, which another peer may hold. See <see cref="TextDifference.Order"/>.</remarks>
+    /// <summary>
+    /// Checks that the payload was hashed in the given form of canonical JSON. Returns the error, or null if the form is right or none is required.
+    /// </summary>
+    /// <remarks>
+    /// Accepting both forms would be unsafe. A hash can stand for one payload in one form and for a different payload in the other, so
+    /// peers could hold different payloads for one entry. See <see cref="TextDifference.Order"/>.
+    /// </remarks>
     internal Reject? CheckSpelling(Spelling? spelling)
     {
         if (spelling is null || SpellingDifference == TextDifference.None) return null;

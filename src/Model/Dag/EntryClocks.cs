@@ -1,6 +1,9 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>The vector clock of each entry in a log. Most entries share the previous entry's clock, so each entry stores only an index.</summary>
+/// <summary>
+/// The vector clock of each entry in a log. Most entries share the previous entry's clock, so the clocks are kept in a list and each entry
+/// stores only an index into it.
+/// </summary>
 internal sealed class EntryClocks
 {
     private readonly List<HistoryClock> _distinct = [];

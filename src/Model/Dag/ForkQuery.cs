@@ -1,11 +1,13 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>Computes the <see cref="ForkPosition"/> of two versions. It visits only the chains in which their clocks differ.</summary>
+/// <summary>Computes where the histories of two versions diverge, as a <see cref="ForkPosition"/>.</summary>
 /// <remarks>
-/// An entry that only one version has belongs to the fork if it has no predecessor, or a predecessor in the shared history.
-/// Within a chain, such unshared entries form one range after the shared entries. An entry whose only predecessor is the chain's
-/// previous entry can qualify only if it is the first of that range. So the query checks the first entry and the junctions (all other entries).
-/// The cost is proportional to the number of differing chains plus the junctions in their ranges.
+/// A version's branch starts at the entries that only this version has, and that have a shared predecessor or no predecessor.
+/// The log is split into chains, in which each entry is an ancestor of the next.
+/// So in each chain, the unshared entries form one range after the shared entries.
+/// Most entries in that range have only the previous, unshared entry as their predecessor, and cannot start a branch.
+/// The query therefore checks only the range's first entry, and the entries that have other predecessors (junctions).
+/// The cost is proportional to the number of chains in which the versions differ, plus the junctions in those ranges.
 /// </remarks>
 internal static class ForkQuery
 {
@@ -56,8 +58,9 @@ internal static class ForkQuery
         return fork;
     }
 
-    // A head of the shared history is either a tip of A, or all its successors in A's history are unshared. In the second case,
-    // it is a shared predecessor of A's fork. So the candidates from A's side are enough.
+    // Returns the heads of the history that versions `a` and `b` share.
+    // Such a head is either a head of `a`, or a predecessor of an entry that only `a` has.
+    // `commonOfA` holds those predecessors, so no candidates from the side of `b` are needed.
     private static DagVersion Frontier(DagLog log, DagVersion a, DagVersion b, HashSet<int> commonOfA)
     {
         var candidates = new SortedSet<int>(commonOfA);

@@ -23,7 +23,8 @@ public sealed class Header
         (PayloadHash, PrevEntryHashes, Hash) = (payloadHash, prevEntryHashes, hash);
 
     /// <summary>
-    /// Recomputes the payload hash for a store that has only the entry's hash. Uses the form of canonical JSON that reproduces the entry's hash.
+    /// Recomputes an entry's payload hash, for stores that keep only the entry's own hash.
+    /// Of the two supported forms of canonical JSON, it uses the one that reproduces the entry's hash.
     /// </summary>
     internal static ContentHash PayloadHashOf(Literal payload, Position prevEntryHashes, ContentHash hash)
     {
@@ -43,8 +44,8 @@ public sealed class Header
 
     /// <summary>Parses a header that a peer sent. Returns false and the reason if the header is invalid.</summary>
     /// <remarks>
-    /// Extra fields are refused. The TypeScript version hashes extra fields at this stage but drops them later,
-    /// so it can never append such a header under its original hash either.
+    /// A header with extra fields is refused. This loses no compatibility with the protocol's TypeScript implementation.
+    /// That implementation includes extra fields in the hash at first, but drops them later, so it cannot store such a header under its original hash either.
     /// Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.
     /// </remarks>
     public static bool TryRead(Literal? literal, [NotNullWhen(true)] out Header? header, out Reject why)
@@ -83,7 +84,8 @@ public sealed class Header
         Opening.Length + ContentHash.TextLength + Middle.Length + Closing.Length
         + (prev.Count * (ContentHash.TextLength + HashSuffix.Length + 1)) + Math.Max(0, prev.Count - 1);
 
-    // Writes the canonical JSON directly, because hashes need no escaping and are already sorted.
+    // Writes a header's canonical JSON and returns its length.
+    // No general JSON writer is needed, because hashes need no escaping and the predecessors are already sorted.
     private static int Format(ContentHash payloadHash, Position prev, Span<byte> text)
     {
         int at = 0;

@@ -2,7 +2,11 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>The vector clock of a history. For each chain of the log, it counts how many entries the history contains.</summary>
+/// <summary>
+/// The vector clock of a history (a set of log entries with all their ancestors).
+/// The log is split into chains, in which each entry is an ancestor of the next.
+/// The clock counts how many entries of each chain the history contains.
+/// </summary>
 /// <remarks>
 /// A history that contains an entry also contains all earlier entries of that chain, so one count per chain describes the history fully.
 /// The clock is an immutable radix trie with 16 slots per node, and clocks share equal subtries.
@@ -11,8 +15,8 @@ namespace Hhs.Model.Dag;
 /// </remarks>
 public sealed class HistoryClock
 {
-    // A node is an int[] of counts at height 0, and an object?[] of subtries above. Each array ends after its last used slot,
-    // so a clock takes only a few bytes in the common case of few chains.
+    // The root of the trie that holds the clock's counts. A leaf is an int[] of counts, and an inner node is an object?[] of children.
+    // Each array ends after its last used slot, so the usual clock with few counts takes only a few bytes.
     private readonly object _root;
     private readonly int _height;
 
@@ -51,7 +55,10 @@ public sealed class HistoryClock
     /// <summary>Returns the clock of the union of two histories. If one history contains the other, returns that clock without copying.</summary>
     public static HistoryClock Max(HistoryClock a, HistoryClock b) => Max(a, b, null);
 
-    /// <summary>Returns the clock of the union of two histories, and reuses subtries that the memo has from earlier merges.</summary>
+    /// <summary>
+    /// Returns the vector clock of the union of two histories.
+    /// Parts of the result are taken from the cache <paramref name="memo"/> if an earlier merge has computed them.
+    /// </summary>
     internal static HistoryClock Max(HistoryClock a, HistoryClock b, ClockMergeCache? memo)
     {
         if (a._height < b._height) (a, b) = (b, a);
@@ -126,7 +133,7 @@ public sealed class HistoryClock
 
     private static object?[] MergeChildren(object?[] a, object?[] b, int height, ClockMergeCache? memo)
     {
-        // Collect the children on the stack to avoid an allocation, because the result usually equals one of the inputs.
+        // Collect the merged child nodes in a stack buffer. The result usually equals one of the two input nodes, and then no array has to be allocated.
         var merged = default(SlotBuffer);
         int length = Math.Max(a.Length, b.Length);
         bool aHasAll = true, bHasAll = true;

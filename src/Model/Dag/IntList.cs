@@ -11,7 +11,10 @@ internal struct IntList
 
     public readonly ReadOnlySpan<int> Span => _items.AsSpan(0, Count);
 
-    /// <summary>Returns a range of the list. Another thread may add values meanwhile, if it has already published the values in the range.</summary>
+    /// <summary>
+    /// Returns a range of the list. This is safe while another thread appends, provided that the values in the range are already visible to
+    /// the calling thread.
+    /// </summary>
     public readonly ReadOnlySpan<int> Slice(int start, int length) => _items.AsSpan(start, length);
 
     public void Add(int value)

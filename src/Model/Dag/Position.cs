@@ -19,7 +19,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
 
     private Position(ContentHash[] sorted) => _hashes = sorted;
 
-    /// <summary>The position before any entry.</summary>
+    /// <summary>The empty set of heads, which stands for the version before any entry.</summary>
     public static readonly Position Empty = new([]);
 
     /// <summary>Creates a position from hashes in any order. Duplicates are removed.</summary>
@@ -27,7 +27,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
     {
         if (hashes.Length == 0) return Empty;
         var sorted = hashes.ToArray();
-        if (IsAscending(sorted)) return new(sorted);   // Peers send hashes already sorted.
+        if (IsAscending(sorted)) return new(sorted);   // Skip sorting if possible. Hashes that come from peers are already sorted.
         Array.Sort(sorted);
         int distinct = 1;
         for (int i = 1; i < sorted.Length; i++)
@@ -76,7 +76,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
             if (value is not Literal.String { Value: "" } || !ContentHash.TryParse(key, out hashes[i]))
                 return Reject.Refuse(RejectCode.Malformed, "a set of hashes maps each hash to the empty string", out why);
         }
-        position = new(hashes);   // A map's keys are already distinct and sorted.
+        position = new(hashes);   // No sorting is needed, because the hashes are the keys of a JSON map, which are already distinct and sorted.
         return true;
     }
 

@@ -1,29 +1,41 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>The posting list of one tag or tag key: the entries that have it, as ascending positions within each chain.</summary>
+/// <summary>
+/// The list of log entries that have one index tag, or one tag key.
+/// The log is split into chains (linear sequences of entries), and the list holds the entries' ascending positions within each chain.
+/// </summary>
 /// <remarks>Entries must be added in arrival order, which keeps each chain's positions sorted. Adding the same entry twice has no effect.</remarks>
 internal struct Postings
 {
-    private ChainLists? _lists;    // Null while there is at most one posting, which is then held in _chain and _position.
+    private ChainLists? _lists;    // Null while the list has at most one entry, which is then held in _chain and _position.
     private int _chain, _position;
 
     /// <summary>The number of entries in the list.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The number of chains that have at least one posting.</summary>
+    /// <summary>The number of chains (linear sequences of log entries) that contain at least one entry of this list.</summary>
     public readonly int ChainCount => _lists?.Chains.Count ?? Count;
 
-    /// <summary>Returns the number of the n-th chain that has a posting, in ascending order.</summary>
+    /// <summary>
+    /// Returns the id of the <paramref name="n"/>-th chain (linear sequence of log entries) among those that contain entries of this list.
+    /// The ids are in ascending order.
+    /// </summary>
     public readonly int Chain(int n) => _lists is null ? _chain : _lists.Chains[n];
 
-    /// <summary>Returns how many postings in the n-th chain come before the given position.</summary>
+    /// <summary>
+    /// Returns how many of this list's entries in one chain (a linear sequence of log entries) come before the given position.
+    /// <paramref name="n"/> is the chain's index within this list.
+    /// </summary>
     public readonly int CountBelow(int n, int position)
     {
         if (_lists is not null) return _lists.Positions[n].CountBelow(position);
         return _position < position ? 1 : 0;
     }
 
-    /// <summary>Returns the position of the k-th posting in the n-th chain.</summary>
+    /// <summary>
+    /// Returns where this list's <paramref name="k"/>-th entry in one chain (a linear sequence of log entries) lies within that chain.
+    /// <paramref name="n"/> is the chain's index within this list.
+    /// </summary>
     public readonly int Position(int n, int k) => _lists is null ? _position : _lists.Positions[n][k];
 
     /// <summary>Returns true if the list contains the entry at this position of the chain.</summary>

@@ -1,7 +1,9 @@
 namespace Hhs.Model.Dag;
 
 /// <summary>A compressed list of integers. A block of values that are equal, or rise by a constant step, is stored as just its start and step.</summary>
-/// <remarks>A single author's entries produce such runs, because each entry extends the same chain. The list is not thread-safe.</remarks>
+/// <remarks>
+/// The log uses it for numbers that it keeps for each entry, which form such regular sequences while there is a single writer. The list is not thread-safe.
+/// </remarks>
 internal struct RunLengthList
 {
     private Part[]? _parts;   // Each block holds PartLength values.

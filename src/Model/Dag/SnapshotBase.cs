@@ -2,19 +2,19 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>Translates between hashes and entry numbers in the log of a partial copy, which starts from a snapshot.</summary>
+/// <summary>Translates between hashes and entry numbers in a log that starts from a snapshot, and lacks the history before that snapshot.</summary>
 /// <remarks>
-/// Such a log lacks the history before the snapshot. It begins with synthetic entries that reproduce the snapshot's data,
-/// followed by one base entry that represents all heads of the snapshot's version. An entry that names all of these heads
-/// as predecessors is attached to the base entry. An entry that names only some of them is concurrent with the snapshot,
-/// so its predecessors stay missing.
+/// Such a log begins with generated entries that reproduce the snapshot's data.
+/// They are followed by one base entry, which stands for all heads of the snapshot's version.
+/// If a new entry names all those heads as predecessors, the base entry becomes its predecessor.
+/// If it names only some of them, it is concurrent with the snapshot, and its predecessors count as missing.
 /// </remarks>
 /// <param name="version">The heads of the snapshot's version.</param>
 /// <param name="baseEntry">The number of the base entry.</param>
 /// <param name="hashes">The hashes of the log's entries.</param>
 internal sealed class SnapshotBase(Position version, int baseEntry, InternTable<ContentHash> hashes)
 {
-    /// <summary>Finds the entry numbers of a position. Returns false if an entry is missing.</summary>
+    /// <summary>Converts the entry hashes in <paramref name="position"/> to entry numbers of this log. Returns false if an entry is missing.</summary>
     public bool TryResolve(Position position, [NotNullWhen(true)] out int[]? numbers)
     {
         numbers = null;
@@ -31,8 +31,11 @@ internal sealed class SnapshotBase(Position version, int baseEntry, InternTable<
         return true;
     }
 
-    /// <summary>Returns the hashes of a position that cannot be resolved.</summary>
-    /// <remarks>An entry without predecessors is concurrent with the snapshot, so the empty position lacks all of the snapshot's heads.</remarks>
+    /// <summary>Returns those hashes in <paramref name="position"/> that this log, which starts from a snapshot, cannot convert to entry numbers.</summary>
+    /// <remarks>
+    /// For an empty position, all heads of the snapshot are returned.
+    /// An entry without predecessors is concurrent with the snapshot, and so must not be accepted.
+    /// </remarks>
     public Position MissingOf(Position position)
     {
         if (position.Count == 0) return version;
@@ -40,10 +43,14 @@ internal sealed class SnapshotBase(Position version, int baseEntry, InternTable<
         return Position.Of([.. position.Where(hash => !(hasBase && version.Contains(hash)) && !TryFindAfterBase(hash, out _))]);
     }
 
-    /// <summary>Returns the hashes of entries that include the base entry, which is replaced by the snapshot's heads.</summary>
+    /// <summary>
+    /// Converts entry numbers to hashes. One of the entries must be the base entry, which is a placeholder for the snapshot that the log
+    /// starts from. It is replaced by the hashes of the snapshot's heads.
+    /// </summary>
     public Position PositionOf(ReadOnlySpan<int> entries) =>
         Position.Of([.. version, .. entries.ToArray().Where(entry => entry != baseEntry).Select(entry => hashes[entry])]);
 
-    // Synthetic entries can have the hashes of real entries, but not their real histories, so they must not be found as predecessors.
+    // Finds an entry by its hash, but ignores the generated entries that reproduce the log's initial snapshot.
+    // Those can have the hashes of real entries without having their histories, so they must not be used as predecessors.
     private bool TryFindAfterBase(ContentHash hash, out int number) => hashes.TryFind(hash, out number) && number > baseEntry;
 }

@@ -17,7 +17,7 @@ public readonly record struct Tag
         if (!ContentHash.TryParse(value, out _hash)) _text = value;
     }
 
-    /// <summary>The tag's key, such as <c>elmts</c>.</summary>
+    /// <summary>The key that says what kind of index tag this is, such as <c>elmts</c> for the elements of a set.</summary>
     public string Key { get; }
 
     /// <summary>The value as text.</summary>

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>Encodes an entry's tags for the store, so that an object can be loaded without reading its payloads.</summary>
+/// <summary>Encodes an entry's index tags as bytes for the store, so that an object can be loaded without reading its payloads.</summary>
 /// <remarks>
-/// Each tag is a 16-bit key length and the key. Then follows either 0xFF and a 32-byte hash, or a 16-bit length below 0xFF00 and the text.
-/// Lengths are big-endian.
+/// Each tag starts with the 16-bit length of its key, and the key. A hash value follows as the byte 0xFF and 32 bytes.
+/// A text value follows as a 16-bit length below 0xFF00, and the text. Lengths are big-endian.
 /// </remarks>
 [EditorBrowsable(Never)] public static class TagCode
 {
@@ -43,7 +43,9 @@ namespace Hhs.Model.Dag;
     internal static bool CanEncode(Tag tag) =>
         Encoding.UTF8.GetByteCount(tag.Key) <= ushort.MaxValue && (tag.ValueAsHash is not null || Encoding.UTF8.GetByteCount(tag.Value) < HashMarker << 8);
 
-    /// <summary>Decodes one tag and advances the span. Returns false at the end, and also for corrupt data, in which case the span is not empty.</summary>
+    /// <summary>
+    /// Decodes one tag and advances the span. Returns false if the span is empty or corrupt. The caller can tell these cases apart by whether bytes remain.
+    /// </summary>
     internal static bool TryReadTag(ref ReadOnlySpan<byte> bytes, KeyPool keys, out Tag tag)
     {
         tag = default;

@@ -12,10 +12,14 @@ public sealed class TagFilter
     /// <summary>The filter that matches every entry.</summary>
     public static readonly TagFilter Any = new([], []);
 
-    /// <summary>Returns a filter for entries that have all the tags. The TypeScript version calls this <c>containsValues</c>.</summary>
+    /// <summary>
+    /// Returns a filter for entries that have all the given index tags. The protocol's TypeScript implementation calls this <c>containsValues</c>.
+    /// </summary>
     public static TagFilter Of(params ReadOnlySpan<Tag> tags) => new(tags.ToArray(), []);
 
-    /// <summary>Returns a filter for entries that have a tag with each of the keys. The TypeScript version calls this <c>containsKeys</c>.</summary>
+    /// <summary>
+    /// Returns a filter for entries that have an index tag with each of the keys. The protocol's TypeScript implementation calls this <c>containsKeys</c>.
+    /// </summary>
     public static TagFilter OfKeys(params ReadOnlySpan<string> keys) => new([], keys.ToArray());
 
     /// <summary>Returns a copy of this filter that also requires a tag with the key.</summary>

@@ -2,23 +2,26 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>The inverted index of a log. It maps each tag, and each tag key, to the entries that have it.</summary>
+/// <summary>The inverted index of a log. It maps each tag (a key and value that describe an entry), and each tag key, to the entries that have it.</summary>
 /// <remarks>
-/// A term is a tag or a tag key. A term's postings are its entries' positions in each chain, in ascending order.
-/// So one binary search per chain finds the term's latest entry in a history. A set with a million elements has a million terms,
-/// so terms must be small. Most terms have only one posting, such as an element that was added once, and then need no list.
+/// The log is split into chains (linear sequences of entries). For each tag, the index lists the ascending positions of its entries in each chain.
+/// So one binary search per chain finds the latest entry with that tag in a history.
+/// A set with a million elements has a million tags, so each tag must take little memory.
+/// Most tags are on only one entry, such as the tag of an element that was added once, and are stored without a list.
 /// </remarks>
 internal sealed class TagIndex
 {
     private readonly InternTable<Term> _tags = new();
     private readonly InternTable<string> _keys = new(), _texts = new();
     private IntList[] _tagsOfKey = [];
-    // For each tag, the chain and position of its only entry. A negative chain ~n means that the tag's postings are in _lists[n].
+    // For each tag that is on only one entry, that entry's location in the log: its chain and its position in the chain.
+    // For other tags, _chainOfTag is negative, and its bitwise complement is the index of the tag's entry list in _lists.
     private IntList _chainOfTag, _positionOfTag;
     private readonly List<Postings> _lists = [];
     private Postings[] _byKey = new Postings[4];
 
-    // For each entry with exactly one tag, that tag's number. Otherwise ~offset into _pool, which holds a count and then the tag numbers.
+    // The tags of each entry. For an entry with exactly one tag, the value is that tag's number.
+    // Otherwise the value is the bitwise complement of an offset into _pool, which holds a count and then the tag numbers.
     private IntList _tagsOfEntry;
     private IntList _pool;
     private readonly List<int> _posted = [];   // A reused buffer for the tag numbers of the entry that is being added.
@@ -38,7 +41,8 @@ internal sealed class TagIndex
     }
 
     /// <summary>
-    /// Reserves capacity for <paramref name="all"/> entries, estimated from the tags of the <paramref name="soFar"/> entries already added.
+    /// Reserves capacity for the tags of <paramref name="all"/> entries.
+    /// The number of tags is extrapolated from the <paramref name="soFar"/> entries that were already added.
     /// </summary>
     public void Reserve(int soFar, int all)
     {
@@ -83,7 +87,10 @@ internal sealed class TagIndex
         for (int i = 0; i < _tagsOfKey[number].Count; i++) yield return TagAt(_tagsOfKey[number][i]);
     }
 
-    /// <summary>Returns the tags with the key that occur on exactly one entry, each with that entry's chain and position.</summary>
+    /// <summary>
+    /// Returns the values of those tags with the given key that occur on exactly one log entry.
+    /// Each value comes with that entry's location: its chain (a linear sequence of entries) and its position in the chain.
+    /// </summary>
     public IEnumerable<(string Value, int Chain, int Position)> SingleEntryTagsUnder(string key)
     {
         if (!_keys.TryFind(key, out int number)) yield break;
@@ -91,7 +98,10 @@ internal sealed class TagIndex
             if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] >= 0) yield return (TagAt(tag).Value, _chainOfTag[tag], _positionOfTag[tag]);
     }
 
-    /// <summary>Finds the posting list of each term in the filter, shortest first. Returns false if any term is on no entry.</summary>
+    /// <summary>
+    /// Finds, for each tag and tag key in the filter, the list of entries that have it. The lists are sorted by length.
+    /// Returns false if any list would be empty.
+    /// </summary>
     public bool TryFind(TagFilter filter, out Postings[] terms)
     {
         terms = new Postings[filter.Tags.Length + filter.Keys.Length];
@@ -173,7 +183,7 @@ internal sealed class TagIndex
     /// <param name="Text">The number of the tag's string value plus 1, or 0 if the value is a hash.</param>
     private readonly record struct Term(ContentHash Hash, int Key, int Text)
     {
-        // A hostile writer controls both Text and Key, so they go through a seeded hash.
+        // A hostile writer can choose both Text and Key to cause hash collisions. HashCode.Combine prevents that, because it uses a random seed.
         public override int GetHashCode() => Text == 0 ? Hash.GetHashCode() ^ Key : HashCode.Combine(Text, Key);
     }
 }

@@ -1,7 +1,8 @@
 namespace Hhs.Model.Dag;
 
 /// <summary>
-/// The heads (tips) of a growing log, by entry number and by hash. Both forms stay sorted, because there can be tens of thousands of heads.
+/// The heads of a growing log, which are its entries without successors, both as entry numbers and as hashes.
+/// Both lists are kept sorted incrementally, because sorting tens of thousands of heads after each change would be slow.
 /// </summary>
 internal sealed class TipSet
 {
@@ -12,7 +13,7 @@ internal sealed class TipSet
     /// <summary>A copy of the heads' entry numbers, in ascending order.</summary>
     public int[] Entries => [.. _entries];
 
-    /// <summary>The heads' hashes. They are correct only if every call of <see cref="Add"/> was given the log.</summary>
+    /// <summary>The hashes of the log's heads. They are correct only if no call of <see cref="Add"/> has passed null as its <c>log</c> argument.</summary>
     public Position Position
     {
         get

@@ -4,11 +4,15 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>The tags of a loaded log before its index is built: the encoded blocks from the store, plus the tags of entries appended since.</summary>
+/// <summary>
+/// Holds the index tags of a loaded log until the log builds its tag index.
+/// These are the encoded blocks from the store, plus the tags of entries appended since.
+/// </summary>
 /// <remarks>
-/// An object that is only synced never queries its tags, and an object that is opened for one read queries only a few. Such queries
-/// scan the encoded bytes, which costs about a hundredth of building the index. When the scans together have cost about
-/// as much as the index would, <see cref="ShouldBuildIndex"/> becomes true, and the log builds the index.
+/// Building the index is often unnecessary. An object that is only synced never queries its tags, and an object that is opened for one read
+/// queries only a few.
+/// So queries first scan the encoded bytes, and one scan costs about a hundredth of building the index.
+/// When the scans together have cost about as much as the index would, <see cref="ShouldBuildIndex"/> becomes true, and the log builds the index.
 /// </remarks>
 internal sealed class UnindexedTags
 {
@@ -28,7 +32,10 @@ internal sealed class UnindexedTags
         _bytes = _blocks.Sum(tags => (long)tags.Length);
     }
 
-    /// <summary>True if the log should now build its index, because the scans have cost about as much, or because there are no stored blocks.</summary>
+    /// <summary>
+    /// True if the log should now build its tag index.
+    /// That is the case once the linear scans so far have cost about as much as building the index would, or if no tags were loaded from the store.
+    /// </summary>
     public bool ShouldBuildIndex => _blocks.Length == 0 || _scanCost > (_bytes + (_appended.Count * AppendedEntryCost)) * SearchesMax;
 
     /// <summary>Adds the tags of a newly appended entry.</summary>
@@ -48,14 +55,14 @@ internal sealed class UnindexedTags
         return TagCode.TryDecode(encoded, _keys, out var tags) ? tags : throw Damaged();
     }
 
-    /// <summary>Returns false if no tag has the key. True can be a false positive.</summary>
+    /// <summary>Returns false if it is certain that no tag has the key. Returns true if a tag has it, and sometimes even if none does.</summary>
     public bool MayHave(string key) => IsStored(key) || _appended.Exists(tags => tags.Any(tag => tag.Key == key));
 
-    /// <summary>Finds the posting list of each term in the filter, shortest first.</summary>
-    /// <param name="filter">The terms to find.</param>
-    /// <param name="locate">Returns an entry's chain and position.</param>
-    /// <param name="terms">The posting lists, if the result is true.</param>
-    /// <returns>False if any term is on no entry. Null if the filter has tag keys that only the index can look up.</returns>
+    /// <summary>Finds, for each tag in the filter, the list of entries that have it. It scans the stored tags instead of using an index.</summary>
+    /// <param name="filter">The tags and tag keys to find.</param>
+    /// <param name="locate">Returns an entry's location in the log: its chain and its position in the chain.</param>
+    /// <param name="terms">The lists, shortest first, if the result is true.</param>
+    /// <returns>False if no entry has one of the tags or keys. Null if the filter has tag keys, which only the index can look up.</returns>
     /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
     public bool? TryFind(TagFilter filter, Func<int, (int Chain, int Position)> locate, out Postings[] terms)
     {
@@ -164,10 +171,12 @@ internal sealed class UnindexedTags
     private const int SampleEntries = 1 << 14;
     private const int CachedKeysMax = 64;
 
+    // The tag index is built once searches without it have cost as much as this many full scans.
     // Measurements show that building the index costs at least a hundred scans, and that decoding a byte costs as much as scanning ten bytes.
     private const int SearchesMax = 64;
     private const int DecodeCostFactor = 10;
-    private const int AppendedEntryCost = 64;   // The cost of checking one appended entry, in bytes searched.
+    // The estimated cost of searching the tags of one entry in memory, expressed as the equivalent number of stored bytes to scan.
+    private const int AppendedEntryCost = 64;
 
     private static InvalidDataException Damaged() => new("the index keys of the object are unreadable, so the store is damaged");
 }

@@ -3,7 +3,9 @@ using Hhs.Model.Types.Opaque;
 namespace Hhs.Model.Types.Attachments;
 
 /// <summary>
-/// The log of one attachment. Its create entry lists the hash of every piece, so each replica holds a prefix of the same chain. Piece k is entry k + 1.
+/// The log that stores one attached file, split into encrypted pieces.
+/// The first entry lists the hash of every piece, and piece k is entry k + 1.
+/// So the log cannot fork, and replicas differ only in how many pieces they have.
 /// </summary>
 /// <remarks>Source: docs/protocol/attachments.md#the-object.</remarks>
 internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : ReplicatedObject(scope)
@@ -16,13 +18,16 @@ internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : 
     /// <summary>The number of pieces in the complete attachment.</summary>
     public int PieceCount => _hashes.Length / ContentHash.SizeBytes;
 
-    /// <summary>Returns the payload hash of a piece. Any thread may call it.</summary>
+    /// <summary>Returns the hash of the payload that holds the given piece of the attached file. Any thread may call this method.</summary>
     public ContentHash HashOf(int piece) => ContentHash.FromDigest(_hashes.AsSpan(piece * ContentHash.SizeBytes, ContentHash.SizeBytes));
 
     /// <inheritdoc/>
     public override Verdict Check(Literal payload, DagVersion at) => Check(payload, CanonicalJson.Hash(payload), at.Tips.Length, at);
 
-    /// <summary>Returns only counts of entries, because the pieces cannot be read without the key.</summary>
+    /// <summary>
+    /// Describes the difference between two versions only by the numbers of added and removed entries.
+    /// The entries hold encrypted pieces of a file, which cannot be read without the file's key.
+    /// </summary>
     public override OpaqueDelta Delta(DagVersion start, DagVersion end) => new(
         Scope.Log.EntriesBetween(start, end).Count, Scope.Log.EntriesBetween(end, start).Count, ObjectDelta.BoundOf(Scope.Log, start, end));
 

@@ -4,11 +4,14 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Types.Attachments;
 
-/// <summary>Builds and parses an attachment's payloads: the create payload with the pieces' hashes, and the pieces themselves.</summary>
+/// <summary>
+/// Builds and parses the payloads in an attached file's log.
+/// The first payload lists the hashes of the file's pieces, and each later payload holds one encrypted piece.
+/// </summary>
 /// <remarks>Source: docs/protocol/attachments.md#the-object.</remarks>
 internal static class AttachmentPayloads
 {
-    /// <summary>Returns the create payload.</summary>
+    /// <summary>Returns the payload of an attachment's first entry, which lists the hashes of the file's pieces.</summary>
     /// <param name="hashes">The concatenated payload hashes of all pieces.</param>
     public static Literal.Map Create(ReadOnlySpan<byte> hashes) =>
         Literal.Map.Of(("action", "create"), ("pieces", Convert.ToBase64String(hashes)), ("type", AttachmentType.Id));
@@ -16,7 +19,10 @@ internal static class AttachmentPayloads
     /// <summary>Returns the payload for an encrypted piece. The array is not copied, so do not change it afterwards.</summary>
     public static Literal.Map Piece(byte[] ciphertext) => Literal.Map.Of(("action", "piece"), ("bytes", new Literal.String(ciphertext)));
 
-    /// <summary>Returns the number of pieces in a create payload, or null if it is not a valid create payload of an attachment.</summary>
+    /// <summary>
+    /// Returns the number of file pieces that the payload of an attachment's first entry lists.
+    /// Returns null if the value is not a valid payload of that kind.
+    /// </summary>
     public static int? PieceCountOf(Literal create)
     {
         if (create is not Literal.Map { Count: 3 } map || map.Text("action") != "create" || map.Text("type") != AttachmentType.Id) return null;
@@ -24,7 +30,7 @@ internal static class AttachmentPayloads
         return bytes / ContentHash.SizeBytes is var count and <= PieceCodec.CountMax ? count : null;
     }
 
-    /// <summary>Returns true if the payload has the format of a piece.</summary>
+    /// <summary>Returns true if the payload has the format of one encrypted piece of an attached file.</summary>
     public static bool IsPiece(Literal payload) =>
         BytesOf(payload) is { } text && (text.Bytes?.Length ?? DecodedLength(text.Value)) is > 0 and <= PieceCodec.EncryptedBytes;
 
@@ -32,7 +38,10 @@ internal static class AttachmentPayloads
     public static bool IsAttachmentJson(ReadOnlyMemory<byte> json) =>
         PieceJson.CiphertextOf(json) is not null || json.Span.StartsWith(PieceJson.Opening) || json.Span.StartsWith(CreateOpening);
 
-    /// <summary>Extracts the encrypted piece from stored JSON. Returns false unless <see cref="PieceJson"/> would reproduce exactly the same text.</summary>
+    /// <summary>
+    /// Extracts the encrypted bytes from the JSON payload of one piece of an attached file.
+    /// Returns false unless <see cref="PieceJson"/> can rebuild exactly the same JSON from those bytes.
+    /// </summary>
     public static bool TryReadPiece(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out byte[]? ciphertext)
     {
         ciphertext = PieceJson.CiphertextOf(json) is { Length: > 0 and <= PieceCodec.EncryptedBytes } existing ? existing : null;
@@ -47,12 +56,16 @@ internal static class AttachmentPayloads
         return ciphertext is not null;
     }
 
-    /// <summary>Returns the JSON of any payload. For a payload from <see cref="Piece"/>, the text is a lazily written <see cref="PieceJson"/>.</summary>
+    /// <summary>
+    /// Returns the JSON text of any payload. For a piece of an attached file that <see cref="Piece"/> has built, the text is generated only
+    /// when it is read. See <see cref="PieceJson"/>.
+    /// </summary>
     public static ReadOnlyMemory<byte> TextOf(Literal payload) =>
         BytesOf(payload)?.Bytes is { } ciphertext ? PieceJson.Of(ciphertext) : JsonText.Write(payload);
 
     /// <summary>
-    /// Returns the decoded length of Base64 text, or null if the text is not canonical. A store can replace canonical text with its bytes without loss.
+    /// Returns the decoded length of Base64 text, or null unless the text is exactly what an encoder would write.
+    /// Such text can be rebuilt from its bytes, so a store can keep only the bytes.
     /// </summary>
     public static int? DecodedLength(string? text) =>
         text is not null && Base64.IsValid(text, out int bytes) && Base64.GetMaxEncodedToUtf8Length(bytes) == text.Length ? bytes : null;

@@ -7,13 +7,15 @@ internal sealed class AttachmentType : IReplicatedType
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/attachment_v1";
 
-    /// <summary>The tag on the create entry that identifies an attachment without reading its long create payload.</summary>
+    /// <summary>
+    /// The index tag on an attachment's first entry. It shows that an object is an attachment, without the need to read that entry's long payload.
+    /// </summary>
     public static readonly Tag MarkerTag = new("attachment", "t");
 
     /// <inheritdoc/>
     public string TypeId => Id;
 
-    /// <summary>Always false, because each attachment is downloaded and deleted separately.</summary>
+    /// <summary>Always false. An attachment cannot be nested in another object's log, because each attachment is downloaded and deleted separately.</summary>
     public bool CanBeNested => false;
 
     /// <inheritdoc/>

@@ -17,7 +17,10 @@ internal static class PieceCodec
         return (size + step - 1) / step * step;
     }
 
-    /// <summary>Returns the number of pieces for a file size. The last pieces of a large file can consist entirely of padding.</summary>
+    /// <summary>
+    /// Returns the number of pieces that a file of this size is split into.
+    /// The file is padded to hide its size, so the last pieces of a large file can consist entirely of padding.
+    /// </summary>
     public static int CountOf(long size) => (int)((PaddedLength(size) + Bytes - 1) / Bytes);
 
     /// <summary>Returns the length of a piece before encryption, including padding.</summary>
@@ -63,6 +66,6 @@ internal static class PieceCodec
     /// <summary>The maximum file size, in bytes. A larger file is refused as <see cref="RejectCode.OverLimit"/>.</summary>
     public const long FileBytesMax = (long)CountMax * Bytes;
 
-    // A fixed nonce is safe, because each derived key encrypts only one piece.
+    // A fixed nonce is safe, because every piece of a file is encrypted with its own derived key.
     private static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 }

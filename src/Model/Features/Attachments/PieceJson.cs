@@ -4,10 +4,11 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Model.Json;
 
-/// <summary>The JSON text of an attachment piece, which is generated only when it is read.</summary>
+/// <summary>The JSON payload of one encrypted piece of an attached file. The JSON text is generated only when somebody reads it.</summary>
 /// <remarks>
-/// Messages and stores need only the encrypted bytes, and the text is long enough for the large object heap. As a <c>ReadOnlyMemory</c>, it can be passed
-/// like any other payload, and its length is known without generating it. Reading <c>Span</c> generates the text, so try <see cref="CiphertextOf"/> first.
+/// Messages and stores need only the encrypted bytes, and the text is so long that it would be allocated on the large object heap.
+/// This class backs a <c>ReadOnlyMemory</c>, so it can be passed like any other payload, and its length is known without generating the text.
+/// Reading <c>Span</c> generates the text, so try <see cref="CiphertextOf"/> first.
 /// </remarks>
 internal sealed class PieceJson(byte[] ciphertext) : MemoryManager<byte>
 {
@@ -21,14 +22,20 @@ internal sealed class PieceJson(byte[] ciphertext) : MemoryManager<byte>
 
     private byte[] Text => field ??= JsonText.Write(Literal.Map.Of(("action", "piece"), ("bytes", new Literal.String(_ciphertext))));
 
-    /// <summary>Returns the lazy JSON of an encrypted piece. The array is not copied, so do not change it afterwards.</summary>
+    /// <summary>
+    /// Returns the JSON payload for one encrypted piece of an attached file. The text is generated only when it is read.
+    /// The array is not copied, so do not change it afterwards.
+    /// </summary>
     public static ReadOnlyMemory<byte> Of(byte[] ciphertext)
     {
         var json = new PieceJson(ciphertext);
         return json.CreateMemory(json.Length);
     }
 
-    /// <summary>Returns the encrypted piece if the memory is an unsliced result of <see cref="Of"/>, and otherwise null.</summary>
+    /// <summary>
+    /// Returns the encrypted bytes that were passed to <see cref="Of"/>, without generating the JSON text.
+    /// Returns null if the memory did not come from that method, or is only a slice of its result.
+    /// </summary>
     public static byte[]? CiphertextOf(ReadOnlyMemory<byte> json) =>
         MemoryMarshal.TryGetMemoryManager(json, out PieceJson? piece) && json.Length == piece.Length ? piece._ciphertext : null;
 
@@ -36,7 +43,7 @@ internal sealed class PieceJson(byte[] ciphertext) : MemoryManager<byte>
 
     public override MemoryHandle Pin(int elementIndex = 0) => Text.AsMemory(elementIndex).Pin();
 
-    public override void Unpin() { }   // The handle from Pin unpins the array itself.
+    public override void Unpin() { }   // Nothing to do: the handle that Pin returns unpins the array when it is disposed.
 
     protected override void Dispose(bool disposing) { }
 }

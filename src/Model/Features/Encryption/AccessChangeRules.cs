@@ -1,7 +1,10 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Validates a new entry of a private object against the rights at the version that the entry is based on.</summary>
-/// <remarks>Only the history counts: the changes in the entry itself have no effect yet. Source: docs/protocol/private.md#payloads.</remarks>
+/// <summary>Checks that the author of a new entry in an end-to-end encrypted object has the rights that the entry needs.</summary>
+/// <remarks>
+/// The rights are those at the version that the entry is based on. Changes of rights in the entry itself do not count yet.
+/// Source: docs/protocol/private.md#payloads.
+/// </remarks>
 internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
 {
     private readonly RightsJudge _judge = obj.JudgeFrom(at);
@@ -15,15 +18,16 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
         if (entry.Content is not null && entry.Changes.Count > 0) return "an entry that changes rights cannot also have content";
         if (entry.Content is not null && right < Right.Write) return "the author may not write";
         bool revokesItself = entry.Changes.Any(change => change is Change.Strikes(var strike) && strike.Device == entry.Author);
-        // The revocation would make the other changes void.
+        // Revoking a device also cancels the changes that it makes in the revoking entry, so any other change there could never take effect.
         if (revokesItself && entry.Changes.Count > 1) return "a device that revokes itself cannot make other changes in the same entry";
-        // A person's own key may only add and revoke devices.
+        // The author is either a device key or a member's personal key, which comes from the recovery phrase. A personal key may only add and revoke devices.
         var device = _judge.DeviceOf(entry.Author, at);
         string person = device?.Person ?? entry.Author;
         bool isByPersonKey = right == Right.None && entry is { Keys: null, Needs.Count: 0, Changes.Count: > 0 }
             && entry.Changes.All(change => change is Change.AddDevice or Change.Strikes);
         if (_judge.OfPerson(person, at) < Right.Read || (right == Right.None && !isByPersonKey)) return "the author may not read";
-        // A device that joined by a link may be stolen. So it may not add cards, which would give it all the rights of its person.
+        // A device that joined through an invitation link may not add devices for its own member.
+        // It may have been stolen, and a device that is added this way gets all of the member's rights instead of only the link's right.
         string? ownPerson = device is (_, < Right.Manage) ? null : person;
         var subjects = new HashSet<string>(StringComparer.Ordinal);
         for (int i = 0; i < entry.Changes.Count; i++)
@@ -42,9 +46,11 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
         Change.GrantRight(var person, var changedRight) => ValidateRightChange(person, changedRight, right),
         Change.OpenLink opens => ValidateOpenLink(opens, right),
         Change.Strikes(var strike) => HasTag(SealedTags.RevokedDevice, SealedTags.RevokedDeviceValue(strike.Device, strike.Person.KeyId.ToString()))
-            ? "the device is already revoked" : null,   // An unknown device can be revoked too, because its card may arrive later.
+            // A device that is not known yet can be revoked too, because the entry that adds it may arrive later.
+            ? "the device is already revoked" : null,
         Change.UndoEntry(var undone) => ValidateUndo(undone, right),
-        // A right can also be taken from a person who already lacks it, because the entry that took it first may become void.
+        // A right can be removed from a member who has already lost it.
+        // That is useful because the first removal may be cancelled later, for example if its author is revoked.
         Change.Takes(var person, var changedRight) => ValidateRightChange(person, (Right)Math.Max((int)changedRight, (int)_judge.OfPerson(person, at)), right),
         _ => "an entry that joins by a link cannot do anything else",
     };
@@ -64,7 +70,8 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
         return isBefore ? null : "there is no such entry before this one";
     }
 
-    // Only owners give or take the right to manage, and only they change a manager's rights. Managers decide about all other people.
+    // Returns the reason why an author with `right` may not give or remove `changedRight` for `person`, or null if that is allowed.
+    // Only owners may appoint a manager or change a manager's rights. Managers may change the rights of all other members, except owners.
     private string? ValidateRightChange(string person, Right changedRight, Right right)
     {
         if (obj.Owners.ContainsKey(person)) return "an owner has every right";
@@ -100,7 +107,8 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
             : "the link has not signed this";
     }
 
-    // A key has only one role in an object: owner, person, device or link.
+    // Returns true if the key is already used in this object, as the key of an owner, a member, a device or an invitation link.
+    // A key may have only one of these roles.
     private bool IsKeyUsed(string key) => obj.Owners.ContainsKey(key)
         || new[] { SealedTags.Device, SealedTags.Guest, SealedTags.Link, SealedTags.Person }.Any(tag => HasTag(tag, key));
 

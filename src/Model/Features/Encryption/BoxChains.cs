@@ -1,18 +1,25 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Follows chains of key boxes, to find the readers that can really derive an epoch's key.</summary>
+/// <summary>
+/// Finds the readers of an encrypted object that can really obtain one of its encryption keys.
+/// Each key belongs to one period (an epoch), and is sent to each reader in an encrypted envelope (a box).
+/// </summary>
 /// <remarks>
-/// A short box opens only with the key of an earlier epoch, so short boxes form a chain back to a long box, which needs no earlier key.
-/// One false box breaks the chain permanently. A device can then request the key, but a recovery phrase on paper cannot.
-/// So a chain counts only while the authors of all its boxes still have read access. Source: docs/protocol/private.md#whose-key.
+/// A long box opens with the reader's private key alone. A short box also needs the key of an earlier epoch, so short boxes form a chain back to a long box.
+/// One box with false content breaks the chain permanently.
+/// A device can then ask for the key again, but a reader that exists only as a recovery phrase on paper cannot.
+/// So a chain is trusted only while the authors of all its boxes still have read access. Source: docs/protocol/private.md#whose-key.
 /// </remarks>
-/// <param name="obj">The private object.</param>
+/// <param name="obj">The encrypted object.</param>
 /// <param name="keys">The epoch keys that this device has.</param>
 /// <param name="trusted">The key ids of the authors that still have read access.</param>
 internal sealed class BoxChains(SealedObject obj, Keyring keys, IReadOnlySet<ContentHash> trusted)
 {
-    /// <summary>Returns the readers that have an unbroken chain of boxes to one of the given epochs.</summary>
-    /// <param name="epochs">An epoch, and the newer epochs that carry its seed.</param>
+    /// <summary>
+    /// Returns the readers that can obtain an encryption key using only key messages from trusted authors.
+    /// Opening such a message can require an earlier key, so the whole sequence of messages must be trusted.
+    /// </summary>
+    /// <param name="epochs">The id of the key, and the ids of newer keys from which it can be recovered.</param>
     /// <param name="readers">The readers to which trusted authors have sent the key.</param>
     /// <param name="at">The version whose entries are searched.</param>
     public HashSet<ContentHash> ReadersWithIntactChain(IEnumerable<ContentHash> epochs, HashSet<ContentHash> readers, DagVersion at)
@@ -21,7 +28,8 @@ internal sealed class BoxChains(SealedObject obj, Keyring keys, IReadOnlySet<Con
         int[] trustedEntries = [.. all.Where(entry => trusted.Contains(AuthorOf(entry)))];
         if (trustedEntries.Length == all.Count) return readers;
         var unbroken = new HashSet<ContentHash>();
-        // Maps each epoch to the readers whose chains lead to it.
+        // For each encryption key (epoch), the readers for which it remains to be shown that a trusted author sent them that key.
+        // The search goes from newer keys to the older keys that they depend on.
         var pendingByEpoch = epochs.Distinct().ToDictionary(epoch => epoch, _ => readers.ToHashSet());
         for (int i = trustedEntries.Length - 1; i >= 0 && unbroken.Count < readers.Count; i--) FollowEntry(trustedEntries[i], pendingByEpoch, unbroken);
         return unbroken;

@@ -3,7 +3,10 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>The public keys, X25519 and X-Wing, with which epoch seeds are encrypted for one reader.</summary>
+/// <summary>
+/// The two public keys of one reader of an encrypted object: an X25519 key and a post-quantum X-Wing key.
+/// Others use them to send the object's encryption keys to that reader.
+/// </summary>
 internal sealed class BoxKeys(byte[] bytes)
 {
     /// <summary>The X25519 key, followed by the X-Wing key.</summary>
@@ -15,7 +18,10 @@ internal sealed class BoxKeys(byte[] bytes)
 
     public override string ToString() => Convert.ToBase64String(bytes);
 
-    /// <summary>Parses keys that a peer sent, or returns null if they are malformed. An unusable key is only detected when a box is made for it.</summary>
+    /// <summary>
+    /// Parses a reader's public keys that a peer sent, or returns null if the text is malformed.
+    /// A well-formed but unusable key is detected only later, when something is encrypted for it.
+    /// </summary>
     public static BoxKeys? Read(string? text)
     {
         var read = new byte[X25519.SizeBytes + XWing.PublicKeyBytes];

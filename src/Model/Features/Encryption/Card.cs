@@ -2,7 +2,9 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>A device certificate, or card: names the device's person, and the public keys with which the device receives epoch keys.</summary>
+/// <summary>
+/// A device certificate, called a card. It names the person who owns the device, and the public keys with which others send encryption keys to the device.
+/// </summary>
 /// <remarks>Both the person and the device sign the card, so nobody else can forge it.</remarks>
 internal sealed class Card
 {
@@ -25,7 +27,7 @@ internal sealed class Card
         return new(signed, person.Signing.PublicKey, device.Signing.PublicKey, device.Boxes);
     }
 
-    /// <summary>Parses a signed statement that a peer sent. Returns null if it is malformed or a signature is invalid.</summary>
+    /// <summary>Parses a signed certificate that a peer sent. Returns null if it is malformed or a signature is invalid.</summary>
     /// <param name="literal">The received value.</param>
     /// <param name="isVerified">True if the value is already in the log, so that its signatures need no second check.</param>
     public static Card? Read(Literal? literal, bool isVerified = false)
@@ -48,7 +50,9 @@ internal sealed class Card
 }
 
 /// <summary>
-/// An owner of a private object, as listed in the create entry. The owner's own key is a reader, so the recovery phrase alone can decrypt everything.
+/// An owner of an end-to-end encrypted object, as listed in the object's first entry.
+/// The object's encryption keys are also sent to the owner's personal key, which comes from a recovery phrase.
+/// So that phrase alone can decrypt everything.
 /// </summary>
 internal sealed record Owner(PublicKey Person, BoxKeys Boxes)
 {

@@ -2,37 +2,37 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>A change to the members, devices, invitation links or rights of a private object.</summary>
+/// <summary>A change to the members, devices, invitation links or rights of an end-to-end encrypted object.</summary>
 /// <remarks>Source: docs/protocol/private.md#payloads.</remarks>
 internal abstract record Change
 {
     private Change() { }   // The constructor is private, so the nested records are the only cases.
 
-    /// <summary>Adds a device by its card.</summary>
+    /// <summary>Adds a member's device, which is described by its signed certificate (its card).</summary>
     public sealed record AddDevice(Card Card) : Change;
 
-    /// <summary>Closes an invitation link.</summary>
+    /// <summary>Disables an invitation link, so that nobody else can join through it.</summary>
     public sealed record Closes(string Link) : Change;
 
-    /// <summary>Gives a person a right, and all lower rights.</summary>
+    /// <summary>Gives a member a right, such as the right to write. This includes all lower rights, such as the right to read.</summary>
     public sealed record GrantRight(string Person, Right Right) : Change;
 
     /// <summary>Adds a person who has no access yet, through an invitation link.</summary>
     public sealed record Joins(string Link, Card Card, string ByLink, Right Right) : Change;
 
-    /// <summary>Opens an invitation link, through which other people can join.</summary>
+    /// <summary>Creates an invitation link, through which other people can join.</summary>
     public sealed record OpenLink(PublicKey Link, BoxKeys Boxes, Right Right, int Uses, string ByLink) : Change
     {
         public string Id { get; } = Link.KeyId.ToString();
     }
 
-    /// <summary>Revokes a device, so that it no longer acts for its person.</summary>
+    /// <summary>Revokes a device, so that it can no longer act for the member who owns it.</summary>
     public sealed record Strikes(DeviceRevocation Strike) : Change;
 
-    /// <summary>Takes a right, and all higher rights, from a person.</summary>
+    /// <summary>Removes a right from a member, such as the right to write. The member also loses all higher rights, such as the right to manage.</summary>
     public sealed record Takes(string Person, Right Right) : Change;
 
-    /// <summary>Cancels the changes that an earlier entry made to rights and links.</summary>
+    /// <summary>Cancels the changes that an earlier entry made to members' rights and to invitation links.</summary>
     public sealed record UndoEntry(ContentHash Entry) : Change;
 
     /// <summary>Parses a change that a peer sent. Returns null if it is invalid.</summary>
@@ -89,24 +89,32 @@ internal abstract record Change
     };
 
     /// <summary>
-    /// Returns the statement that a link's key signs when the link is opened. The signature prevents opening a link with somebody else's key.
+    /// Returns the data that is signed with an invitation link's key when the link is created.
+    /// The signature proves that the creator holds that key, so nobody can register somebody else's key as a link.
     /// </summary>
     public static Literal.Map OpeningStatement(ContentHash objectId, Right right, int uses) =>
         Literal.Map.Of(("object", objectId.ToString()), ("right", NameOf(right)), ("uses", uses));
 
-    /// <summary>Name of the protocol under which a link signs <see cref="OpeningStatement"/>.</summary>
+    /// <summary>
+    /// The context string for signatures of <see cref="OpeningStatement"/>, which are made when an invitation link is created.
+    /// It keeps them from being valid for another purpose.
+    /// </summary>
     public const string OpeningProtocol = "hhs-actors/link/v1";
 
     /// <summary>
-    /// Returns the statement that a link's key signs for a joining device. The signature is valid only for that device, object and position.
+    /// Returns the data that a joining device signs with the key from its invitation link.
+    /// The signature is valid only for that device, that object and those predecessor entries.
     /// </summary>
     public static Literal.Map JoinStatement(string device, ContentHash objectId, Position prevEntryHashes) =>
         Literal.Map.Of(("device", device), ("object", objectId.ToString()), ("prevEntryHashes", prevEntryHashes.ToLiteral()));
 
-    /// <summary>Name of the protocol under which a link signs <see cref="JoinStatement"/>.</summary>
+    /// <summary>
+    /// The context string for signatures of <see cref="JoinStatement"/>, which are made when a device joins through an invitation link.
+    /// It keeps them from being valid for another purpose.
+    /// </summary>
     public const string JoinProtocol = "hhs-actors/join/v1";
 
-    /// <summary>The maximum number of joins through one link.</summary>
+    /// <summary>The maximum number of times that one invitation link can be used to join.</summary>
     public const int UsesMax = 1_000;
 
     internal static string NameOf(Right right) => Names[(int)right - 1];

@@ -9,10 +9,10 @@ namespace Hhs.Model.Types.Sealed;
 /// <remarks>Contents are padded to a few size classes, so that their lengths reveal little. Source: docs/protocol/private.md#keys.</remarks>
 internal static class ContentCipher
 {
-    /// <summary>Encrypts a content, and returns the ciphertext in Base64.</summary>
+    /// <summary>Encrypts the content of a log entry, and returns the ciphertext in Base64.</summary>
     /// <param name="text">The content, as JSON in the format in which payloads are sent.</param>
-    /// <param name="seed">The epoch's seed.</param>
-    /// <param name="objectId">The object's id, or all zeros for the create entry.</param>
+    /// <param name="seed">The secret, shared by the object's current readers, from which the encryption key is derived.</param>
+    /// <param name="objectId">The object's id, or all zeros for the object's first entry.</param>
     /// <param name="author">The key id of the entry's author.</param>
     /// <param name="salt">The entry's salt.</param>
     public static string Encrypt(ReadOnlySpan<byte> text, byte[] seed, ContentHash objectId, string author, ContentHash salt)
@@ -27,7 +27,10 @@ internal static class ContentCipher
         return Convert.ToBase64String(box);
     }
 
-    /// <summary>Decrypts a content. A ciphertext that is invalid under the epoch's verified key is invalid for every reader.</summary>
+    /// <summary>
+    /// Decrypts the content of a log entry. All readers have verified that they hold the same <paramref name="seed"/>, so a ciphertext that
+    /// is invalid here is invalid for every reader.
+    /// </summary>
     public static DecryptResult Decrypt(string ciphertext, byte[] seed, ContentHash objectId, string author,
         ContentHash salt, [NotNullWhen(true)] out Literal.Map? content)
     {
@@ -49,7 +52,8 @@ internal static class ContentCipher
     }
 
     /// <summary>
-    /// Returns the padded length: the smallest multiple of 32 that has at most four significant binary digits and is at least the given length.
+    /// Rounds a length up to its size class, so that a ciphertext reveals little about the exact length.
+    /// The result is the next multiple of 32 that has at most four significant binary digits.
     /// </summary>
     internal static int PaddedLength(int bytes)
     {
@@ -61,16 +65,18 @@ internal static class ContentCipher
     private static byte[] KeyFor(byte[] seed, ContentHash objectId, string author, ContentHash salt) =>
         KeyDerivation.Derive(Keyring.KeyOf(seed), "entry", objectId.ToBytes(), ContentHash.Parse(author).ToBytes(), salt.ToBytes());
 
-    /// <summary>The maximum length of a content that fits into an entry, in bytes.</summary>
+    /// <summary>The maximum length of an entry's content before encryption, in bytes. Longer content would not fit into an entry.</summary>
     public const int TextBytesMax = 720_896 - HeaderBytes;
 
-    private const byte Version = 1;   // A later release raises the version if an inner type accepts more operations than now.
+    // The format version of the encrypted content. Raise it whenever a data type starts to accept new operations.
+    // Older releases then treat such entries as not yet readable, instead of ignoring them as invalid.
+    private const byte Version = 1;
     private const int HeaderBytes = 5;
     // A constant nonce is safe, because each key encrypts only one message.
     private static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 }
 
-/// <summary>The result of decrypting a content.</summary>
+/// <summary>The result of decrypting the content of a log entry.</summary>
 internal enum DecryptResult
 {
     /// <summary>The ciphertext holds no valid content, so every reader ignores the entry.</summary>

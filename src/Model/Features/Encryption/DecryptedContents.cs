@@ -1,26 +1,33 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>
-/// The decrypted contents of a private object: an inner object of its own type, on an inner log of the entries that this device can decrypt.
+/// The decrypted view of an end-to-end encrypted object.
+/// From the encrypted (outer) log, it builds an inner log of the entries that this device can decrypt.
+/// An ordinary data type, such as a set, runs on that inner log.
 /// </summary>
 /// <remarks>
-/// An entry has the same hash in the inner log as in the outer, encrypted log. Entries without a readable operation are left out.
+/// An entry has the same hash in both logs. Entries without a readable operation are left out of the inner log.
 /// An entry that cannot be decrypted yet waits, together with all entries based on it, so nobody sees a wrong state.
-/// Entries that take rights away are in the inner log too, each based on the earlier ones. So an inner version shows which losses of rights were known.
+/// Entries that revoke rights are copied to the inner log too, each with the earlier revocations as its predecessors.
+/// So a version of the inner log also shows which revocations were known at that version.
 /// Source: docs/protocol/private.md#reading.
 /// </remarks>
 internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 {
     private readonly SealedObject _sealed;
     private readonly Keyring _keys;
-    private readonly List<int> _outerNumbers = [];   // Maps an inner entry number to its outer entry number.
-    private readonly List<int[]> _innerHeads = [];   // Maps an outer entry number to the latest inner entries in its history, including the entry itself.
+    private readonly List<int> _outerNumbers = [];   // For each entry of the decrypted (inner) log, its number in the encrypted (outer) log.
+    // For each entry of the encrypted (outer) log, the heads of the decrypted (inner) log at that point.
+    // These are the latest decrypted entries among the entry and its ancestors.
+    private readonly List<int[]> _innerHeads = [];
     private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<ContentHash> _missingEpochs = [];   // The epochs whose keys were missing when an entry needed them.
-    // Maps the author and outer entry number of each "moved" note to the object that the note names.
+    // The ids of the encryption keys (epochs) that this device lacked when it tried to decrypt an entry.
+    private readonly HashSet<ContentHash> _missingEpochs = [];
+    // The entries that announce that this object continues as another object.
+    // They are grouped by author, and map each entry's number in the encrypted log to the id of the new object.
     private readonly Dictionary<string, Dictionary<int, ContentHash>> _moveNotes = [];
     private List<int> _waiting = [];
-    private int _lastKeyCount;   // The number of epoch keys at the previous update.
+    private int _lastKeyCount;   // The number of encryption keys that this device had at the previous call of CatchUp.
 
     public DecryptedContents(SealedObject obj, Keyring keys)
     {
@@ -28,25 +35,30 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         CatchUp();
     }
 
-    /// <summary>The inner object. Null if its type is unknown, or until the key of its create entry arrives.</summary>
+    /// <summary>
+    /// The decrypted object, such as a set or a text. Null if its data type is unknown, or while this device lacks the key to decrypt the first entry.
+    /// </summary>
     public ReplicatedObject? Object { get; private set; }
 
-    /// <summary>The inner log, which holds the decrypted entries.</summary>
+    /// <summary>The log of the decrypted entries, which is built from the object's encrypted log.</summary>
     public DagLog Log { get; } = new();
 
     /// <summary>The number of entries that wait for a key, or that only a newer release can read.</summary>
     public int Waiting => _waiting.Count;
 
     /// <summary>
-    /// The number of decrypted operations that may refer to an attachment. They are counted during decryption, so that no entry is decrypted twice.
+    /// The number of decrypted operations that may refer to an attached file.
+    /// They are counted during decryption, so that no entry has to be decrypted again just to look for attachments.
     /// </summary>
     public int AttachmentMentions { get; private set; }
 
-    /// <summary>The epochs whose keys are missing while entries wait for them.</summary>
+    /// <summary>The ids of the encryption keys (epochs) that this device lacks and needs to decrypt its waiting entries.</summary>
     public IReadOnlyList<ContentHash> MissingEpochs => Waiting == 0 ? [] : [.. _missingEpochs.Where(epoch => _keys.SeedOf(epoch) is null)];
 
-    /// <summary>The objects that this object has moved to, each with the device that wrote the "moved" note.</summary>
-    /// <remarks>A note counts only while its author is an owner's device. So revoking a stolen device also cancels the thief's note.</remarks>
+    /// <summary>The objects that have been announced as replacements for this object, each with the device that wrote the announcement.</summary>
+    /// <remarks>
+    /// An announcement counts only while its author is a device of an owner. So revoking a stolen device also cancels an announcement by the thief.
+    /// </remarks>
     public IReadOnlyList<(ContentHash To, string Author)> Moves
     {
         get
@@ -54,7 +66,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
             if (_moveNotes.Count == 0) return [];
             var known = _sealed.Scope.Log.FrontierVersion;
             var judge = _sealed.JudgeFrom(known);
-            // Check the rights once for each author, because every write reads this property and a removed member can keep writing notes.
+            // Keep only the announcements of a replacement object that an owner wrote.
+            // Check the rights once per author instead of once per announcement.
+            // Every write reads this property, and a removed member could slow it down by writing many announcements.
             var notes = _moveNotes.Where(of => judge.Of(of.Key, known) == Right.Own).SelectMany(of => of.Value).OrderBy(note => note.Key);
             return [.. notes.DistinctBy(note => note.Value).Select(note => (note.Value, _sealed.AuthorOf(note.Key)))];
         }
@@ -64,7 +78,8 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public void CatchUp()
     {
         _keys.CatchUp();
-        bool hasNewKeys = _keys.Count > _lastKeyCount;   // Compare the counts, because another caller may have updated the keyring since the last call.
+        // Detect new keys by their count, because other code may already have loaded them into the shared keyring since the last call.
+        bool hasNewKeys = _keys.Count > _lastKeyCount;
         _lastKeyCount = _keys.Count;
         int known = _innerHeads.Count, from = hasNewKeys && _waiting.Count > 0 ? _waiting[0] : known;
         var wasWaiting = _waiting.ToHashSet();
@@ -79,11 +94,14 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         }
     }
 
-    /// <summary>Returns the inner version that corresponds to an outer version. Waiting entries are left out.</summary>
+    /// <summary>
+    /// Converts a version of the encrypted log to the matching version of the decrypted log. Entries that cannot be decrypted yet are left out.
+    /// </summary>
     public DagVersion At(DagVersion version) => Log.VersionOf(HeadsOf([.. version.Tips.ToArray().SelectMany(tip => _innerHeads[tip])]));
 
     /// <summary>
-    /// Returns true if no entry of the outer version is waiting. A writer then need not list the inner entries that its operation is based on.
+    /// Returns true if no entry in this version of the encrypted log still waits to be decrypted.
+    /// Otherwise a new operation on that version must list the decrypted entries that it is based on.
     /// </summary>
     public bool IsFullyDecrypted(DagVersion version) => !_waiting.Exists(entry => _sealed.Scope.Log.Includes(version, entry));
 
@@ -103,7 +121,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         return areRightsSame ? ObjectDelta.BoundOf(Log, start, end) : ObjectDelta.StableBoundOf(Log, start, end);
     }
 
-    // Returns a predicate that is true for the outer entry numbers whose contents are not void, or null if nothing can be void.
+    // Returns a predicate that tells whether an entry of the encrypted log still takes effect, given the revocations known at version
+    // `from`. An entry takes effect only if its author had the right to write.
+    // Returns null if there are no revocations, so that all entries take effect.
     private Func<int, bool>? CountsFrom(DagVersion from)
     {
         var judge = _sealed.JudgeFrom(from);
@@ -126,7 +146,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 
     private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
 
-    // Base the entry only on earlier entries that take rights away. A writer that could not decrypt every content has still received this entry.
+    // Copies an entry that revokes rights into the decrypted log.
+    // Its predecessors there are only the earlier revocations, and no content entries.
+    // A writer that could not decrypt all earlier content has still seen this revocation, so it must be able to build on the revocation alone.
     private void AppendRevocation(int entry)
     {
         var hash = _sealed.Scope.Log.HashOf(entry);
@@ -139,7 +161,8 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 
     private int[] RevocationsIn(int[] heads) => [.. Log.Cover(Log.VersionOf(heads), TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey))];
 
-    // Returns false if the entry has to wait. Returns true if it was appended to the inner log, or is skipped permanently.
+    // Decrypts an entry and appends it to the decrypted log. Returns false if the entry has to wait, for example for a key.
+    // Returns true if the entry was appended, or is skipped permanently.
     private bool TryAppend(int entry)
     {
         var result = Decrypt(entry, out var content);
@@ -185,7 +208,8 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 
     private Dictionary<int, ContentHash> NotesBy(string author) => _moveNotes.TryGetValue(author, out var notes) ? notes : _moveNotes[author] = [];
 
-    // Returns null if the inner type refuses the operation. Every reader then ignores the operation.
+    // Validates a decrypted operation, and returns its index tags. Returns null if the object's data type refuses the operation.
+    // Every reader then ignores the operation.
     private Tag[]? TagsOf(Literal.Map operation, ContentHash entry, DagVersion at, int outer)
     {
         if (outer == 0) return OpenInnerObject(operation);
@@ -207,7 +231,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         return [.. Object.TagsOfCreate()];
     }
 
-    // Returns the person instead of the device, because users think of authors as people.
+    // Returns the id of the member who wrote an entry, instead of the id of the signing device, because users think of authors as people.
     private string? AuthorOf(int entry)
     {
         string author = _sealed.AuthorOf(_outerNumbers[entry]);
