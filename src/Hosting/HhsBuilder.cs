@@ -122,14 +122,12 @@ public sealed class HhsBuilder
     /// Registers a family of lists, which is any number of lists whose names share a prefix. It is injected as <see cref="IReplicatedLists{T}"/>.
     /// </summary>
     /// <inheritdoc cref="AddMaps"/>
-    /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLists<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLists<T>>(
         family, "list", (host, objects) => new ListFamily<T>(family, host, name => new ReplicatedList<T>(name, objects, new(ItemOptions.ForWeb(type)))));
 
     /// <summary>
     /// Registers a family of logs, which is any number of logs whose names share a prefix. It is injected as <see cref="IReplicatedLogs{T}"/>.
     /// </summary>
-    /// <inheritdoc cref="AddMaps"/>
     /// <inheritdoc cref="AddMaps"/>
     public HhsBuilder AddLogs<T>(string family, JsonTypeInfo<T>? type = null) where T : notnull => AddFamily<IReplicatedLogs<T>>(
         family, "log", (host, objects) => new LogFamily<T>(family, host, name => new ReplicatedLog<T>(name, objects, new(ItemOptions.ForWeb(type)))));

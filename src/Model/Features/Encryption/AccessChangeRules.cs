@@ -18,7 +18,7 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
         if (entry.Content is not null && entry.Changes.Count > 0) return "an entry that changes rights cannot also have content";
         if (entry.Content is not null && right < Right.Write) return "the author may not write";
         bool revokesItself = entry.Changes.Any(change => change is Change.Strikes(var strike) && strike.Device == entry.Author);
-        // Revoking a device also cancels the changes that it makes in the revoking entry, so any other change there could never take effect.
+        // The revocation would cancel the other changes in the same entry, because their author is the revoked device.
         if (revokesItself && entry.Changes.Count > 1) return "a device that revokes itself cannot make other changes in the same entry";
         // The author is either a device key or a member's personal key, which comes from the recovery phrase. A personal key may only add and revoke devices.
         var device = _judge.DeviceOf(entry.Author, at);
@@ -50,7 +50,7 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
             ? "the device is already revoked" : null,
         Change.UndoEntry(var undone) => ValidateUndo(undone, right),
         // A right can be removed from a member who has already lost it.
-        // That is useful because the first removal may be cancelled later, for example if its author is revoked.
+        // That is useful because the first removal may be cancelled later, for example if its author turns out to have lacked the right to make it.
         Change.Takes(var person, var changedRight) => ValidateRightChange(person, (Right)Math.Max((int)changedRight, (int)_judge.OfPerson(person, at)), right),
         _ => "an entry that joins by a link cannot do anything else",
     };
