@@ -4,7 +4,7 @@ using Hhs.Node.Commands;
 
 namespace Hhs.Node;
 
-/// <summary>A parsed command line, together with the information on where its command can run.</summary>
+/// <summary>A parsed command line. It also tells whether the command can be forwarded to a running node.</summary>
 internal sealed class CommandCall
 {
     private CommandCall(string[] arguments, ParseResult parsed)
@@ -31,9 +31,10 @@ internal sealed class CommandCall
     public static CommandCall Of(string[] arguments) => Parse(Root.Value, InputText.NormalizeArguments(arguments));
 
     /// <summary>
-    /// Parses the arguments of this process, and builds only the command that they name, because building all commands takes longer than most commands run.
+    /// Parses the arguments of this process. To start quickly, it builds only the command that the arguments name.
+    /// Building all commands would take longer than most commands run.
     /// </summary>
-    /// <remarks>Parse errors, help and directives such as [suggest] fall back to the complete command tree.</remarks>
+    /// <remarks>The complete command tree is still used for parse errors, help, and directives such as [suggest].</remarks>
     public static CommandCall OfProcess(string[] arguments)
     {
         bool mayNameCommand = arguments is [[not '[', ..], ..];
@@ -46,7 +47,10 @@ internal sealed class CommandCall
         return isNamedCommand && parsed.GetResult(HelpOptionStub) is null ? new(plain, parsed) : Of(arguments);
     }
 
-    /// <summary>Returns the call for the arguments that a <see cref="PreparedCommand"/> has completed. Unchanged arguments are not parsed again.</summary>
+    /// <summary>
+    /// Parses the arguments again after a <see cref="PreparedCommand"/> has added to them, for example a file's contents.
+    /// Returns this instance if the arguments are unchanged.
+    /// </summary>
     public CommandCall With(string[] prepared) => ReferenceEquals(prepared, Arguments) ? this : Parse(Parsed.RootCommandResult.Command, prepared);
 
     private static CommandCall Parse(Command root, string[] arguments) => new(arguments, root.Parse(arguments, NoResponseFiles));
@@ -82,12 +86,18 @@ internal sealed class CommandCall
         return root;
     }
 
-    /// <summary>The complete command tree. It is built once per process, because an option holds a reference to every command that it was added to.</summary>
+    /// <summary>
+    /// The complete command tree, built once per process.
+    /// Static options keep a reference to every command that they are added to, so building the tree repeatedly would leak memory.
+    /// </summary>
     public static readonly Lazy<RootCommand> Root = new(BuildRoot);
 
-    /// <summary>A replacement for the parser's built-in help option, which would load its text resources at startup.</summary>
+    /// <summary>
+    /// A stand-in for the parser's built-in help option, which only detects a request for help.
+    /// The built-in option would slow down startup by loading its text resources.
+    /// </summary>
     public static readonly Option<string> HelpOptionStub = new("--help", "-h", "/h", "-?", "/?") { Arity = ArgumentArity.Zero, Recursive = true };
 
-    // Response files are disabled, because a value such as a set element may start with '@'.
+    // Disables the parser's response files (@FILE arguments), because a value such as a set element may start with '@'.
     private static readonly ParserConfiguration NoResponseFiles = new() { ResponseFileTokenReplacer = null };
 }

@@ -3,18 +3,23 @@ namespace Hhs.Node;
 /// <summary>Specifies how a command accesses the store while another process has the store open.</summary>
 internal enum StoreUse
 {
-    /// <summary>The command always runs in its own process. It starts its own node, or needs no store.</summary>
+    /// <summary>The command is never forwarded to a running node. It runs in its own process, and either opens the store itself or needs no store.</summary>
     Own,
 
-    /// <summary>The running node executes the command, and requests the caller's standard input when the command reads it.</summary>
+    /// <summary>
+    /// The command is forwarded to the running node that has the store open. When the command reads input, the node requests it from the calling process.
+    /// </summary>
     Served,
 
-    /// <summary>Like <see cref="Served"/>, but the command only reads. If the other process accepts no commands, a copy of the store is read.</summary>
+    /// <summary>
+    /// The command only reads, and is forwarded as with <see cref="Served"/>.
+    /// If the process that has the store open accepts no commands, the command runs on a temporary copy of the store.
+    /// </summary>
     ServedOrCopy,
 }
 
 /// <summary>
-/// The section of <c>hhs --help</c> that lists a command. <c>hhs help</c> accepts the groups after <c>Basics</c> by their lower-case names.
+/// The section of <c>hhs --help</c> that lists a command. Each section declared after <c>Basics</c> also has its own help page, such as <c>hhs help edit</c>.
 /// </summary>
 internal enum HelpGroup
 {
@@ -44,8 +49,8 @@ internal sealed record CommandKind(Func<Command> Make, StoreUse Store, HelpGroup
     public Func<ParseResult, bool> CanForward { get; init; } = _ => true;
 
     /// <summary>
-    /// Returns whether the command draws a live display with the given options.
-    /// Such a command stays in the caller's process, and queries the node from there.
+    /// Returns whether the command, with the given options, draws a continuously updated display, as <c>hhs top</c> does.
+    /// Such a command is not forwarded to the running node. It stays in the process that has the terminal, and polls the node.
     /// </summary>
     public Func<ParseResult, bool> DrawsLocally { get; init; } = _ => false;
 

@@ -105,7 +105,10 @@ internal static class HelpScreens
         _ => throw new System.Diagnostics.UnreachableException($"{group}"),
     };
 
-    /// <summary>The action of <c>--help</c>. It prints the first screen, or for a command the parser's help followed by the exit codes.</summary>
+    /// <summary>
+    /// The action of <c>--help</c>. Without a command, it prints an overview with examples.
+    /// With a command, it prints that command's usage and the exit codes.
+    /// </summary>
     public sealed class OptionAction(HelpAction commandHelp) : SynchronousCommandLineAction
     {
         public override bool ClearsParseErrors => true;

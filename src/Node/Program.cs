@@ -27,7 +27,8 @@ internal static class Program
         ExecuteAsync(CommandCall.Of(args), lockTimeout, cancel);
 
     /// <summary>
-    /// Implements <see cref="StoreCommands"/>: returns a function that runs the command, or null if a node cannot run it for another process.
+    /// Resolves a command line that another process has forwarded to this node.
+    /// Returns a function that runs the command, or null if the command cannot be forwarded. Implements <see cref="StoreCommands"/>.
     /// </summary>
     public static Func<CancellationToken, Task<int>>? ResolveForwarded(string[] args)
     {
@@ -40,7 +41,7 @@ internal static class Program
         if (call.Parsed.Action is ParseErrorAction) return ReportParseErrors(call);
         try
         {
-            // The caller's process has already prepared the arguments.
+            // This is a command that another process forwarded to this node. That process has already done the preparation below.
             if (CommandIo.Current is not null) return await DispatchAsync(call, lockTimeout, cancel);
             InputText.RequireUtf8(call.Arguments);
             using var watchdog = call.ForwardableKind is { HandlesCancellation: false } ? new ShutdownWatchdog(call.IsJson, cancel) : null;
@@ -55,8 +56,9 @@ internal static class Program
         }
     }
 
-    // A starting node locks the store before it accepts commands, and a stopping node holds the lock after it has stopped accepting them.
-    // So the loop tries both again: forwarding the command, and running it in this process.
+    // Forwards the command to a running node, or else runs it in this process.
+    // A node that is starting or stopping holds the store's lock but accepts no commands, so for a moment neither way works.
+    // The loop then tries again.
     private static async Task<int> DispatchAsync(CommandCall call, TimeSpan lockTimeout, CancellationToken cancel)
     {
         bool canCopy = CommandIo.Current is null && call.ForwardableKind?.Store == StoreUse.ServedOrCopy;
@@ -98,7 +100,8 @@ internal static class Program
         return ExitCode.BadInput;
     }
 
-    // The limit on open files is checked first. Later steps open files too, and would report the failure as a missing file or as a bug.
+    // Reports that the limit on open files is too low, and returns the exit code.
+    // Main checks the limit first, because a later failure to open a file would be misreported as a missing file or as a bug.
     private static int ReportTooFewFiles()
     {
         Failure.Write(Console.Error, json: false, ExitCode.Store, FileDescriptorLimit.TooLowMessage(FileDescriptorLimit.MinForCommands));

@@ -92,7 +92,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (!environment.IsOffline) StartAttachments();
         _objects.Refused += error => _connections.Pause(error);
         if (environment.IsOffline) return;
-        // Create the login client now, because it chooses the signing key, and a write may precede the login.
+        // If a login to an app's server is stored, create the login client now.
+        // It chooses the key that signs writes, and the app may write before it logs in again.
         if (journal.Settings(StoreKeys.Login).Count > 0) _ = Login;
         Names.DialStoredPeers();
         Loop.Post(_objects.OpenUnfinished);
@@ -106,7 +107,10 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     public IJournal Journal { get; }
 
-    /// <summary>Maintains the keys of private objects that are not open, and closes their invitations.</summary>
+    /// <summary>
+    /// The background service that maintains private objects while the app does not have them open.
+    /// It updates their encryption keys, and revokes invitations that have run out.
+    /// </summary>
     public KeyMaintenance KeyUpkeep => Device.Maintenance;
 
     /// <summary>The data types that this peer knows.</summary>
@@ -115,13 +119,16 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <summary>Transfers attachments to and from the connected peers.</summary>
     public IAttachmentPeers AttachmentPeers { get; }
 
-    /// <summary>The local names of a page's objects, and the stored addresses of its peers.</summary>
+    /// <summary>The names that a web page has given to its objects, and the stored addresses of the peers to connect to.</summary>
     public PageNames Names { get; }
 
     /// <summary>The client for the login at an app's server, created on first use. Use it on the event loop.</summary>
     public LoginClient Login => _login ??= new(_objects, _connections, Device);
 
-    /// <summary>The version that each page last wrote in a text or list, keyed by the id that the page chose. The most recent writer is last.</summary>
+    /// <summary>
+    /// For each web page that shares this peer, the version after that page's last write to a text or list.
+    /// The key is an id that the page chose. The page that wrote most recently is last.
+    /// </summary>
     public OrderedDictionary<string, Position> LastWriteByPage { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The key of this peer, which signs its writes.</summary>
@@ -152,7 +159,10 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <summary>Keeps the index of the user's private objects up to date.</summary>
     public PrivateIndexSync PrivateIndex => Device.PrivateIndex;
 
-    /// <summary>The error message for an invitation that names no reachable peer; null for the default message, which is written for pages.</summary>
+    /// <summary>
+    /// The error message for creating an invitation when no reachable peer has the object.
+    /// Null selects the default message, which refers to the JavaScript API.
+    /// </summary>
     public string? NoPeerMessage { get; init; }
 
     /// <summary>Cancelled when the disposal begins.</summary>
@@ -172,7 +182,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (!_objects.IsOffline) SetOnline(false);
         Loop.End(() =>
         {
-            if (!_objects.IsOffline) SetOnline(false);   // A sync on another thread may have gone online again.
+            if (!_objects.IsOffline) SetOnline(false);   // Check again, because a sync on another thread may have put the peer back online.
             _objects.Commit();
             _calls.End();
             _objects.End(CallRunner.StoreClosed);
@@ -210,7 +220,10 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
     }
 
-    /// <summary>Returns this peer's addresses at blind relays, after waiting until each address is known to be reachable or not.</summary>
+    /// <summary>
+    /// Returns this peer's addresses at blind relays (servers that only forward encrypted connections).
+    /// It first waits until each registration at a relay has succeeded or failed.
+    /// </summary>
     public async Task<IReadOnlyList<BlindRelayState>> GetBlindRelaysAsync()
     {
         for (bool areOpening = false; ; await Task.Delay(RelayTimeout / 50).ConfigureAwait(false))
@@ -220,7 +233,10 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
     }
 
-    /// <summary>Registers at a blind relay and stays connected to it, so that other peers can reach this peer through the relay.</summary>
+    /// <summary>
+    /// Registers at a blind relay (a server that only forwards encrypted connections), and stays connected to it.
+    /// Other peers can then reach this peer through the relay.
+    /// </summary>
     public void AddBlindRelay(PeerAddress relay) => RunOnLoop(() => _blindRelays.Add(relay));
 
     public void AddPeer(PeerAddress address) => RunOnLoop(() => _connections.Add(address));
@@ -295,7 +311,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public Task DeleteAsync(ContentHash id) => Loop.InvokeAsync(() =>
     {
         if (_objects.Drop(id) is { } error) throw new HhsException(error);
-        _connections.OnObjectChanged(id);   // The sessions see that the object is gone, and leave its topic.
+        _connections.OnObjectChanged(id);   // Notify the sessions, so that they stop syncing the deleted object.
     });
 
     /// <inheritdoc/>
@@ -311,7 +327,9 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public Task<T> RunAndCommitAsync<T>(Func<Task<T>> work) => RunAndCommitAsync(work, null);
 
     /// <summary>
-    /// Runs a function like the other overload, with a page's own author name and time settings, because the pages of one site share a peer.
+    /// Runs a function on the event loop, and completes when the entries that it wrote or read are stored.
+    /// <paramref name="stamps"/> sets the writer name and time recorded in those writes.
+    /// It is given per call, because several web pages can share one peer.
     /// </summary>
     public Task<T> RunAndCommitAsync<T>(Func<Task<T>> work, StampSettings? stamps) => _calls.RunAsync(work, stamps);
 
@@ -363,18 +381,19 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the given entries that this peer has recently written, since it started.</summary>
-    /// <remarks>Most entries are not signed, so the entries themselves do not show their author.</remarks>
+    /// <summary>Returns those of the given entries that this peer wrote itself. It knows only its recent writes since it started.</summary>
+    /// <remarks>The peer has to remember its writes, because most entries are not signed and so do not show their author.</remarks>
     public Task<IReadOnlySet<ContentHash>> FilterOwnEntriesAsync(IEnumerable<ContentHash> entries) =>
         Loop.GetAsync<IReadOnlySet<ContentHash>>(() => entries.Where(_objects.OwnEntries.Contains).ToHashSet());
 
     // Attachments. Source: docs/attachments.md, docs/attachments-storage.md.
 
-    /// <summary>Fetches, offers and deletes attachments in the background.</summary>
+    /// <summary>The background service that downloads attachments, sends them to peers, and deletes them.</summary>
     public AttachmentManager Attachments => Device.Attachments;
 
     /// <summary>
-    /// Adds attachments. Use it outside <see cref="RunAndCommitAsync{T}(Func{Task{T}})"/>, which would hold all pieces in memory for one commit.
+    /// The writer that stores new attachments. Do not use it inside <see cref="RunAndCommitAsync{T}(Func{Task{T}})"/>, because the whole
+    /// file would then stay in memory until the single commit at the end.
     /// </summary>
     public AttachmentWriter AttachmentWriter => field ??= new(this, _objects.Random);
 
@@ -390,10 +409,13 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     // Presence
 
-    /// <summary>The presence of each listening page, keyed by the id of the page's first presence session. Use it on the event loop.</summary>
+    /// <summary>
+    /// For each web page that listens to presence (who has an object open, and their cursors), its presence handle.
+    /// The key is the id of the page's first presence session. Use it on the event loop.
+    /// </summary>
     public Dictionary<string, ObjectPresence> PresenceByPage => field ??= new(StringComparer.Ordinal);
 
-    // The peer has no name of its own, because each page sets its own name.
+    // Presence shows no default name for this peer, because each web page that shares the peer sets its own name.
     string? IPresenceHost.OwnName => null;
 
     CancellationToken[] IPresenceHost.PresenceStopTokens => [_closing.Token];
@@ -416,7 +438,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     Task<bool> IPersonHost.IsConnectedAsync() => Loop.GetAsync(() => Sessions.Count > 0);
 
-    // There is nothing to do, because this peer keeps requesting an object for as long as it runs.
+    // This does nothing, because this peer cannot withdraw a request for an object. It keeps asking other peers until it stops.
     void IPersonHost.Unfollow(ContentHash id)
     {
     }
@@ -431,8 +453,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     Task IPersonHost.NameAsync(string name, ContentHash id) => Device.MoveNameAsync(name, id);
 
-    // Only WebSocket addresses are dialled, because a page has no other transport.
-    // This peer's own address is skipped, because a page can find its own invitation in its URL.
+    // Connects to the peers that an invitation names. It uses only WebSocket addresses, because a browser has no other transport.
+    // It skips this peer's own address, because a web page can be opened with an invitation that it created itself.
     void IPersonHost.Dial(ObjectInvitation invitation)
     {
         foreach (var inviter in ObjectInvitations.PeersOf(invitation))
@@ -442,7 +464,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         }
     }
 
-    // Inviters are dialled only for a new object. Their addresses are stored then, and a peer that the page has disconnected must stay disconnected.
+    // Connects to the peers that an invitation names, but only when the object is first joined. Their addresses are stored at that time.
+    // Connecting again on later calls would bring back a peer that the app has deliberately disconnected.
     void IDeviceHost.DialInviters(ObjectInvitation invitation, bool isNew)
     {
         if (!isNew) return;
@@ -465,14 +488,16 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
     {
         var created = await CreateAsync(create(SystemRandom.NewSeed()), rules, isPrivate).ConfigureAwait(false);
-        await CommitAsync().ConfigureAwait(false);   // Store the object first, so that a crash cannot leave a name without an object.
+        // Commit before the caller stores the object's name, so that a crash cannot leave a name without an object.
+        await CommitAsync().ConfigureAwait(false);
         return created;
     }
 
     Task<ObjectHandle> IDeviceHost.FollowAsync(ContentHash id, PartTerms? part, CancellationToken cancel) =>
         part is null ? FollowAsync(id) : FollowPartialCopyAsync(id, part);
 
-    // An invitation names the connected peers that have the object, and this peer's own addresses at blind relays.
+    // Returns the addresses to put into an invitation: the connected peers that have the object, and this peer's own addresses at relays
+    // that forward connections.
     async Task<ObjectSources> IDeviceHost.SourcesAsync(ContentHash id, CancellationToken cancel)
     {
         var status = await new ObjectHandle(this, id).StatusAsync(cancel).ConfigureAwait(false);

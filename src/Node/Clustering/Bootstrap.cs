@@ -7,7 +7,10 @@ using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonPro
 
 namespace Hhs.Node.Clustering;
 
-/// <summary>Runs Akka.Management's Cluster Bootstrap for a node without seed nodes. The health port is the node's contact point (decision 066).</summary>
+/// <summary>
+/// Lets a node that has no configured seed nodes find its cluster, with Akka.Management's Cluster Bootstrap.
+/// Nodes contact each other at the HTTP port of <c>--health</c> (decision 066).
+/// </summary>
 internal static class Bootstrap
 {
     public static bool IsNeeded(Config config) => config.GetStringList("hhs.cluster.seeds", []).Count == 0;
@@ -19,7 +22,7 @@ internal static class Bootstrap
         var self = new UriBuilder(health) { Host = Akka.Cluster.Cluster.Get(system).SelfAddress.Host };
         try
         {
-            // Requesting the routes is the only way to give Cluster Bootstrap the address of its own contact point.
+            // Routes() is called only for its side effect. It is the only way to tell Cluster Bootstrap the HTTP address of this node.
             _ = ClusterBootstrap.Get(system).Routes(ManagementRouteProviderSettings.Create(self.Uri, readOnly: true));
             await ClusterBootstrap.Get(system).Start();
         }
@@ -39,7 +42,8 @@ internal static class Bootstrap
         return Newtonsoft.Json.JsonConvert.SerializeObject(new SeedNodes(cluster.SelfAddress, [.. seeds]));
     }
 
-    // These defaults are not in cluster.conf, because there they would also change the Akka.Management settings of an app.
+    // The default settings for Cluster Bootstrap. They are not in cluster.conf, because apps that embed the library load that file too, and
+    // their own Akka.Management settings would change.
     public const string Defaults =
         """
         # Without a fallback port, Bootstrap looks up this machine's name. Several nodes may share a host.

@@ -19,16 +19,17 @@ internal static class Membership
     /// <summary>Starts a cluster node. The task completes when the node listens, which can be before it has joined the cluster.</summary>
     public static Task<HhsNode> StartAsync(HhsSettings settings, Config config)
     {
-        // The identity file must exist, because all nodes share one identity and a new identity would differ from theirs.
+        // Load the identity file, and fail if it is missing. All nodes of a cluster must share one identity, so this node must not generate its own.
         if (settings.Identity is null && IdentityFile.PathOf(settings) is { } file)
             settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw NoIdentity(file) };
         RaiseMinThreads();
         return ClusterNode.StartAsync(settings, Bootstrap.IsNeeded(config) ? config.WithFallback(Bootstrap.Defaults) : config);
     }
 
-    // Objects and commands block pool threads while they read the database, hundreds at once after another node has died.
-    // The pool adds only about one thread a second. Meanwhile Akka's timers wait, heartbeats are late, and the nodes down one another.
-    // Npgsql would wait too, because it sends all but the first statement of a batch from a pool thread.
+    // Raises the thread pool's minimum size, to prevent starvation.
+    // Database reads block pool threads, and hundreds run at once when this node takes over the objects of a dead node.
+    // The pool adds only about one thread a second, so Akka's heartbeats would be late, and the nodes would declare each other dead.
+    // The reads would stall too, because Npgsql needs a pool thread for all but the first statement of a batch.
     private static void RaiseMinThreads()
     {
         ThreadPool.GetMinThreads(out int workers, out int ports);
@@ -91,12 +92,18 @@ internal static class Membership
     public static string? IncompatibilityReason(HhsNode node) => (CoordinatedShutdown.Get(node.System).ShutdownReason as UnlikeMemberReason)?.Text;
 
     /// <summary>
-    /// Returns the JSON response of /cluster/members, or null if the node is not part of a cluster. Akka.Management has this route only on the JVM.
+    /// Returns the JSON response of /cluster/members, or null if the node is not part of a cluster.
+    /// The route is implemented here because the .NET port of Akka.Management lacks it.
     /// </summary>
     public static async Task<string?> MembersAsync(HhsNode node) => IsClustered(node) ? JsonLine.Of(Json(await ClusterStatus.OfAsync(node.System))) : null;
 
-    /// <summary>Returns the JSON response of /bootstrap/seed-nodes, or null if the node has no cluster or no discovery method.</summary>
-    /// <remarks>A node with seed nodes responds too, so that a running cluster can migrate to discovery.</remarks>
+    /// <summary>
+    /// Returns the JSON response of /bootstrap/seed-nodes, which tells a new node which members it can join.
+    /// Returns null if this node is not in a cluster, or <c>akka.discovery.method</c> is not set.
+    /// </summary>
+    /// <remarks>
+    /// A node that was started with a fixed list of seed nodes responds too. This lets a running cluster switch from fixed seeds to discovery.
+    /// </remarks>
     public static string? SeedNodes(HhsNode node) =>
         IsClustered(node) && node.System.Settings.Config.HasPath("akka.discovery.method") ? Bootstrap.SeedNodesOf(node.System) : null;
 

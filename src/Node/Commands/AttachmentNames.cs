@@ -24,7 +24,8 @@ internal static class AttachmentNames
     }
 
     /// <summary>
-    /// Replaces each attachment reference in a value with the file's name and size. A reference contains the file's key, and others may see screens and logs.
+    /// Replaces each attachment reference in a value with the file's name and size.
+    /// This keeps the file's encryption key, which is part of the reference, out of screens and logs.
     /// </summary>
     public static Literal RedactReferences(Literal value) => value switch
     {

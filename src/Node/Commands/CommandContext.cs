@@ -17,7 +17,8 @@ namespace Hhs.Node.Commands;
 /// <summary>Holds the global options of one command, and opens the store or starts a node for that command.</summary>
 internal sealed class CommandContext
 {
-    // This is null if nothing is configured, because reading the default configuration takes longer than most commands run.
+    // The configuration that the user supplied, or null if there is none.
+    // The default configuration is not loaded in its place, because parsing it takes longer than most commands run.
     private Config? _config;
     private readonly bool _verbose;
     private SecretKey? _identity;
@@ -35,8 +36,9 @@ internal sealed class CommandContext
         if (StoreCopy.Original is { } original && Settings.IdentityPath is null) Settings = WithIdentityOf(Path.Combine(original, IdentityFile.Name));
     }
 
-    // Returns settings that use the identity file of the original store, because a copy of a store has no identity.
-    // If that file is missing or cannot be unlocked, the copy gets a new identity, which can only read objects that are not private.
+    // Returns the settings for a command that runs on a temporary copy of a store.
+    // The copy has no identity file, so the settings point to `file`, the identity of the original store.
+    // If that file is missing or cannot be unlocked, a new identity is used, which cannot read private objects.
     private HhsSettings WithIdentityOf(string file)
     {
         if (!File.Exists(file)) return Settings;
@@ -82,7 +84,8 @@ internal sealed class CommandContext
         ?? (_identity ??= Settings.Identity ?? IdentityFile.LoadOrCreate(IdentityFile.PathOf(Settings)!, () => Passphrase.Read(Settings), Report.Warn));
 
     /// <summary>
-    /// Starts a node on the store, or borrows the running node if the command was forwarded to it. A new node only connects where the settings say so.
+    /// Starts a node on the store. The node listens and connects only as <paramref name="settings"/> specify.
+    /// If the command was forwarded to a running node, returns a handle to that node instead.
     /// </summary>
     public Task<HhsNode> StartAsync(HhsSettings settings) => CommandIo.Current is { } io
         ? Task.FromResult(io.Node.Borrow())
@@ -102,7 +105,8 @@ internal sealed class CommandContext
         return IsInCluster ? StartWithLockAsync(() => Membership.StartAsync(WithUnlockedIdentity(settings), SystemConfig)) : StartAsync(settings);
     }
 
-    // Loads a passphrase-protected identity before the node starts. The start times out after a minute, and the user may need longer to type.
+    // Returns settings that contain the unlocked identity, if the identity file has a passphrase.
+    // The prompt must come before the node starts, because starting times out after a minute and the user may need longer to type.
     private HhsSettings WithUnlockedIdentity(HhsSettings settings) =>
         IdentityFile.PathOf(settings) is { } file && IdentityFile.HasPassphrase(file) ? settings with { Identity = Identity } : settings;
 
@@ -123,13 +127,15 @@ internal sealed class CommandContext
             return CommandException.NotFound(
                 $"{DataDirectory} is the folder of an app's HhsPeer, which takes no commands: in the app, HhsPeer.Connections lists its peers");
         }
-        // Wait only if the lock file exists, because locking would leave that file behind in a folder that never had one.
+        // Wait for the store's lock, because its holder may be a node that is still starting.
+        // Skip this if there is no lock file, because locking would create that file and leave it behind.
         using var storeLock = File.Exists(StorePath + StoreLock.Suffix) ? await StoreAccess.ReserveWithoutAppAsync(DataDirectory) : null;
         return CommandException.NotFound($"no node runs on the store in {DataDirectory}: start one with 'hhs serve'");
     }
 
     /// <summary>
-    /// Gets the Akka configuration for this process: logs go to standard error, and Akka's shutdown hook is off because <c>Interrupt</c> handles signals.
+    /// Gets the Akka configuration for this process. Logs go to standard error.
+    /// Akka's shutdown hook is off, because <c>InterruptSignal</c> handles Ctrl-C and SIGTERM.
     /// </summary>
     public Config SystemConfig => ConfigurationFactory.ParseString(
         $"""
@@ -145,10 +151,10 @@ internal sealed class CommandContext
 
     /// <summary>Opens the objects of an existing store, for a command that needs no network.</summary>
     /// <param name="isLong">
-    /// True if the command may write a lot. A node is then started, which verifies on all cores and compacts the store meanwhile.
+    /// True if the command may write a lot. A full node is then started, which verifies entries on all cores and compacts the store in the background.
     /// </param>
     /// <param name="isSerial">
-    /// True if the command writes one thing and prints little. No thread is then started, and Ctrl-C does not cancel the write.
+    /// True if the command makes a single write and prints little. The work then runs on the calling thread, and Ctrl-C does not cancel the write.
     /// </param>
     public async Task<StoredObjects> OpenStoredAsync(bool isLong = false, bool isSerial = false)
     {

@@ -82,7 +82,8 @@ internal sealed class CreateOptions
         }
         if (require.Length == 0) throw CommandException.BadInput("--caps needs at least one --require, such as --require all=write");
         var id = names.Resolve(caps);
-        // With any other type of object, no entry of the new object could ever be validated.
+        // Require --caps to name a permissions object.
+        // Each entry of the new object is checked against that object, so with any other type no entry could ever be validated.
         if (TypeNames.Of(ObjectNames.ReadCreatePayload(journal, id).Text("type") ?? "") != TypeNames.Caps)
             throw CommandException.BadInput($"--caps '{caps}' is not a permissions object: create one with 'hhs create caps NAME --cap write'");
         return new(id.ToString(), ParseRequirements(require, "--require", "operation"), advance, RefAdvanceCreators: true);
@@ -100,7 +101,10 @@ internal sealed class CreateOptions
         return all;
     }
 
-    /// <summary>Parses <c>NAME[=MANAGER,...]</c> texts into permissions and their managers. By default, the creators manage a permission.</summary>
+    /// <summary>
+    /// Parses <c>NAME[=MANAGER,...]</c> texts into a map from each permission to its managers.
+    /// A manager is another permission, whose holders may grant and revoke this one. By default, only the object's creators may do so.
+    /// </summary>
     public static Dictionary<string, string[]> ParseCapabilities(string[] texts, string option)
     {
         var all = new Dictionary<string, string[]>(StringComparer.Ordinal);
@@ -122,7 +126,7 @@ internal sealed class CreateOptions
         return (text[..at], text[(at + 1)..]);
     }
 
-    /// <summary>Throws if a permission's name is the one reserved for the creators.</summary>
+    /// <summary>Throws if a new permission would get the reserved name that stands for the object's creators.</summary>
     public static void ValidateCapabilityName(string name)
     {
         if (name == CapabilityType.CreatorManager)
@@ -130,10 +134,12 @@ internal sealed class CreateOptions
     }
 
     /// <summary>Turns a command into a subcommand of <c>hhs create</c>, by adding the shared options and the action.</summary>
-    /// <param name="command">The command, with the options of its own type.</param>
-    /// <param name="read">Parses those options before the store is opened, and returns a function that builds the create payload.</param>
+    /// <param name="command">The command, which already has the options that are specific to its data type.</param>
+    /// <param name="read">Parses the type-specific options before the store is opened, and returns a function that builds the create payload.</param>
     /// <param name="supportsPermissions">True to add the options for permissions, encryption and copying too.</param>
-    /// <param name="original">Returns the release of the TypeScript version that the object is shared with. Null if the type offers no such choice.</param>
+    /// <param name="original">
+    /// Returns the release of the TypeScript implementation that the object must be compatible with. Null if the type has no such option.
+    /// </param>
     public static Command BuildCommand(
         Command command, Func<ParseResult, Func<NewObject, Literal.Map>> read, bool supportsPermissions = true, Func<ParseResult, RuleSet?>? original = null)
     {
@@ -160,7 +166,8 @@ internal sealed class CreateOptions
         Func<StoredObjects, ObjectNames, NewObject> describe)
     {
         var context = new CommandContext(parsed);
-        // A copy needs a node, because only a node reloads an object in which a read has found damage.
+        // With --from, start a full node. Reading the source object may find a damaged entry, and only a full node then reloads the object,
+        // so that the copy can be retried.
         await using var store = from is null ? await context.StartStoredAsync(isSerial: true) : new(await context.StartOfflineAsync(), context.Identity);
         var names = new ObjectNames(store.Journal);
         var create = payload(describe(store, names));
@@ -188,7 +195,8 @@ internal sealed class CreateOptions
         return ExitCode.Ok;
     }
 
-    // Warns about properties that the copy drops because their names differ only in case. A web page or a dictionary may have meant them as two properties.
+    // Warns if copying a map drops properties. A property is dropped if it was overwritten under a name that differs only in case, such as
+    // "name" and "Name". An app with case-sensitive names may have meant them as two separate properties.
     private static async Task WarnOfOldSpellingsAsync(Report report, ObjectHandle source)
     {
         if ((await source.AskAsync<PlainValue>(new ObjectCopy.GetOldSpellings())).Value is not Literal.Map { Count: > 0 } fields) return;
@@ -200,12 +208,14 @@ internal sealed class CreateOptions
     private static string? RecoveryWarning(DeviceUser own)
     {
         if (own.Secret is not null) return "only this device can read it, so it is lost with the device. Write down your recovery phrase: 'hhs id --words'";
-        // The list of the user's private objects (home) is missing if the phrase was written down with an older release that had no such list.
+        // own.Home is the list of the user's private objects, which the recovery phrase needs to restore them.
+        // It is null if the user wrote the phrase down under an older release, which had no such list.
         return own.Home is null ? "your recovery phrase cannot restore it yet: type the phrase once into 'hhs device add'" : null;
     }
 
-    // Returns true if the seed leads to an existing object that already has the source's contents, and throws if it has other contents.
-    // Writing the contents again would double a counter, a list or a log.
+    // Checks whether an earlier run with the same --seed has already made the copy `id`.
+    // Returns true if that object has the source's contents, and throws if it has other contents.
+    // The caller must not write the contents twice, because that would double a counter, a list or a log.
     private static async Task<bool> IsAlreadyCopiedAsync(StoredObjects store, ObjectHandle source, ContentHash id)
     {
         if (id == source.Id) throw CommandException.BadInput("this seed gives the id of the source, so it makes no copy: give another --seed, or none");

@@ -5,27 +5,37 @@ using Hhs.Model.Hashing;
 namespace Hhs.Node.Commands;
 
 /// <summary>
-/// Reports damaged (quarantined) entries. A read only warns, but a command that makes a copy fails, because the copy may replace a complete one.
+/// Reports entries that are missing because they were found damaged and quarantined. A command that only reads prints a warning.
+/// A command that makes a copy, such as a backup, fails instead, because the incomplete copy might replace a complete one.
 /// </summary>
 internal static class DamageCheck
 {
     public static Option<bool> AcceptOption() => new("--accept-loss") { Description = "Make the copy even if damaged entries are missing from it" };
 
-    /// <summary>Warns if entries of these objects are in quarantine.</summary>
+    /// <summary>Warns if any of the given objects has damaged (quarantined) entries.</summary>
     public static void Warn(Report report, IJournal journal, params IEnumerable<ContentHash> ids) => Check(report, journal, ids, isAccepted: true);
 
-    /// <summary>Warns if entries of any object are in quarantine.</summary>
+    /// <summary>Warns if any object in the store has damaged (quarantined) entries.</summary>
     public static void WarnForAllObjects(Report report, IJournal journal) => Check(report, DescribeAll(journal), isAccepted: true);
 
-    /// <summary>Fails with exit code 6 if entries of these objects are in quarantine, or only warns if the user accepts the loss.</summary>
+    /// <summary>
+    /// Checks the given objects for damaged (quarantined) entries.
+    /// If there are any, it fails with exit code 6, or only warns if <paramref name="isAccepted"/> is true.
+    /// </summary>
     public static void Check(Report report, IJournal journal, IEnumerable<ContentHash> ids, bool isAccepted) =>
         Check(report, Describe(journal, ids), isAccepted);
 
-    /// <summary>Checks the temporary file of a backup or of a restored store, including damage that no read has found yet.</summary>
+    /// <summary>
+    /// Checks a temporary copy of the store, made by a backup or a restore, for damaged entries.
+    /// It reads every entry, so it also finds damage that was unknown so far. Damage throws, or only warns if <paramref name="isAccepted"/> is true.
+    /// </summary>
     public static void CheckStoreCopy(Report report, string draft, bool isAccepted, CancellationToken cancel) =>
         Check(report, DescribeStoreCopy(draft, cancel), isAccepted);
 
-    /// <summary>Retries a copy that failed because it was the first read of a damaged entry. The caller's damage check then reports the loss.</summary>
+    /// <summary>
+    /// Runs <paramref name="copy"/>, and retries it if it failed on a newly found damaged entry.
+    /// That entry is then in quarantine, so the retry skips it. The caller must check for missing entries and report them.
+    /// </summary>
     public static async Task<T> RetryOnNewDamageAsync<T>(IJournal journal, Func<Task<T>> copy)
     {
         while (true)
@@ -72,12 +82,13 @@ internal static class DamageCheck
         }
         catch (JournalException e) when (e.Fault is JournalFault.Unwritable or JournalFault.Corrupt)
         {
-            // The copy is open for reading only, so the attempt to quarantine an entry fails.
+            // VerifyAll throws here when it finds a damaged entry: it tries to quarantine the entry, but the file is open read-only.
             return "some entries cannot be read because the store is damaged";
         }
     }
 
-    // Returns null for a store of an old release. Reading it would need a migration, and its backup must stay readable for that release.
+    // Opens the copy of a store read-only. Returns null if the store has the format of an older release.
+    // Opening it would need a migration, after which the older release could no longer read the backup.
     private static SqliteJournal? TryOpen(string draft)
     {
         try

@@ -10,9 +10,9 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Describes, for the output of commands, that this device has lost its access to a private object.</summary>
+/// <summary>Formats the messages which say that this device has lost its access to a private object.</summary>
 /// <param name="End">How the access ended.</param>
-/// <param name="By">The user's name for the person who ended the access, or null if names were not loaded.</param>
+/// <param name="By">The display name of the person who ended the access, or null if names were not loaded.</param>
 internal sealed record EndedAccess(AccessEnd End, string? By = null)
 {
     /// <summary>Gets one sentence that says how the access ended, and who ended it.</summary>
@@ -23,7 +23,8 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         status.End is { } end ? new EndedAccess(end).WithName((await home.ReadAsync()).Names) : null;
 
     /// <summary>
-    /// Returns all objects of a store to which this device has lost access, without people's names. Roles are not encrypted, so this needs no secret key.
+    /// Returns the private objects in a store to which this device has lost access.
+    /// It needs no secret key, because the members' roles are not encrypted. People's names are encrypted, so the results have none.
     /// </summary>
     public static Dictionary<ContentHash, EndedAccess> AllIn(CommandContext context, IJournal journal)
     {
@@ -40,11 +41,13 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         return ended;
     }
 
-    /// <summary>Returns true if loading people's names would need the passphrase of the identity.</summary>
+    /// <summary>
+    /// Returns true if the identity is locked with a passphrase. People's names are encrypted, so loading them would then need that passphrase.
+    /// </summary>
     public static bool NeedsPassphrase(CommandContext context) =>
         CommandIo.Current is null && IdentityFile.PathOf(context.Settings) is { } file && IdentityFile.HasPassphrase(file);
 
-    /// <summary>If this device has lost access, warns that the command's output is the last version that the device could read.</summary>
+    /// <summary>If this device has lost access to the object, warns that the command shows only the last version to which the device had access.</summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status, string name)
     {
         if (await OfAsync(home, status) is { } ended) report.Warn($"{name}: {ended.Sentence}. {LastVersionText}{ended.LocalChangesText}");
@@ -63,14 +66,15 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         {
             await foreach (var status in handle.AccessChangesAsync(cancel)) await WarnAsync(report, home, status);
         }
-        // The command itself reports why it ends.
+        // The command is ending. It reports the reason itself, so the error is ignored here.
         catch (Exception error) when (error is OperationCanceledException or HhsException or ObjectDisposedException)
         {
         }
     }
 
     /// <summary>
-    /// Runs a write. If it is refused because this device was removed, adds the user's name for the remover to the error, since the object knows only keys.
+    /// Runs a write. If the write is refused because this device has lost access, the error is rewritten to name the person who ended the
+    /// access. The original error identifies that person only by key.
     /// </summary>
     public static async Task<T> WriteAsync<T>(StoredObjects store, ObjectHandle handle, Func<Task<T>> write)
     {

@@ -22,7 +22,7 @@ internal static class GlobalOptions
     {
         Description = "File descriptor with the identity's passphrase, such as 3 with 3<FILE. Default: $HHS_PASSPHRASE, or a prompt",
         HelpName = "N", Recursive = true,
-        // The minimum is 3, because commands read other input from standard input.
+        // Descriptors 0 to 2 are the standard streams. The passphrase cannot use standard input, because commands read their data from it.
         CustomParser = Numbers.OptionalParser("--passphrase-fd", "3", 3, int.MaxValue),
     };
 

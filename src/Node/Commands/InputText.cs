@@ -27,8 +27,8 @@ internal sealed class InputText : TextReader
         if (Console.IsInputRedirected) Console.SetIn(new InputText(OpenStandardInput, StandardInput));
     }
 
-    // A pipe is streamed, because elements are written while the rest is still being read.
-    // A redirected file is validated to its end first, so that no part of a badly encoded file is written.
+    // Opens standard input. If it is redirected from a file, the whole file's encoding is validated first, so that a command never stores
+    // part of a badly encoded file. A pipe is not validated in advance, because commands store its lines as they arrive.
     private static Stream OpenStandardInput()
     {
         var opened = InheritedFiles.OpenInput();
@@ -60,7 +60,10 @@ internal sealed class InputText : TextReader
     public static string[] NormalizeArguments(string[] arguments) =>
         [.. arguments.Select(argument => NormalizeLineEndings(argument.TrimStart(ByteOrderMark).TrimEnd('\r')))];
 
-    /// <summary>Throws if an argument of this process is not valid UTF-8, because two different names could then decode to the same text.</summary>
+    /// <summary>
+    /// Throws if an argument of this process is not valid UTF-8.
+    /// All invalid bytes decode to the same replacement character, so two different names could otherwise become equal.
+    /// </summary>
     public static void RequireUtf8(string[] arguments)
     {
         // The runtime replaces invalid bytes with U+FFFD. The user may also have typed that character, so check the raw command line.
@@ -116,12 +119,14 @@ internal sealed class InputText : TextReader
     private static string NormalizeLineEndings(string text) =>
         text.Contains('\r') ? text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n') : text;
 
-    // The encoding must declare a byte order mark. Otherwise StreamReader switches to a lenient encoding when it finds that mark in the input.
+    // The first argument must be true. Otherwise, when the input begins with a byte order mark, StreamReader replaces this encoding with
+    // one that accepts invalid bytes.
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     private const string StandardInput = "standard input";
     private const char ByteOrderMark = '\ufeff';
     private const string CommandLineFile = "/proc/self/cmdline";
-    // The buffer is large so that an input of a few pages is decoded completely before any of it is written.
+    // The buffer is large, so that an input of a few pages is decoded in one step.
+    // An encoding error is then found before the command has stored any of the input.
     private const int BufferBytes = 64 * 1024;
 }

@@ -23,7 +23,10 @@ internal static class Invitations
         InvitationUri.LooksLike(text) || InvitationWords.LooksLike(text) || text.Contains($"#{InvitationUri.Prefix}", StringComparison.OrdinalIgnoreCase)
         || text.Split(' ') is [{ Length: < ContentHash.TextLength }, _, ..];
 
-    /// <summary>Returns the first words of an invitation, which sender and receiver can compare.</summary>
+    /// <summary>
+    /// Returns the first words of the invitation's spoken form (a list of words).
+    /// The sender and the receiver can compare them to check that they have the same invitation.
+    /// </summary>
     public static string FirstWordsOf(ObjectInvitation invitation)
     {
         if (!InvitationCodec.TryWrite(invitation, out byte[] bytes, out var error))

@@ -19,7 +19,8 @@ internal static class Keys
     }
 
     /// <summary>
-    /// Parses a public key. A key id is refused explicitly, because it is Base64 too and could be mistaken for a key of an unknown signature suite.
+    /// Parses a public key. A key id (the hash of a key) gets its own error.
+    /// It is Base64 too, so it could otherwise be mistaken for a key with an unknown signature algorithm.
     /// </summary>
     public static PublicKey ParseKey(string text)
     {
@@ -31,7 +32,7 @@ internal static class Keys
     private static CommandException InvalidKeyError(string text, string expected) =>
         CommandException.BadInput(CardText.TryRead(text, out _, out _) ? $"that is a card, not {expected}" : $"'{Reject.Excerpt(text)}' is not {expected}");
 
-    // Require a known signature suite, because many ordinary words are valid Base64 for a key of a suite that does not exist.
+    // Decodes a Base64 public key, and accepts it only if its signature algorithm is known. Without that check, many ordinary words would decode as keys.
     private static bool TryReadKey(string text, [NotNullWhen(true)] out PublicKey? key) =>
         PublicKey.TryDecodeBase64(NameNormalizer.Clean(text), out key, out _) && SignatureSuites.Find(key.Suite) is not null;
 }

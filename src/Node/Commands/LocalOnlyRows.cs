@@ -1,6 +1,9 @@
 namespace Hhs.Node.Commands;
 
-/// <summary>Marks the rows that exist only on a removed device, because the device wrote them before it learned of its removal.</summary>
+/// <summary>
+/// Marks the rows of a private object that exist only on this device.
+/// This happens when the device was removed from the object and wrote before it learned of that, because the other members ignore those writes.
+/// </summary>
 internal static class LocalOnlyRows
 {
     /// <summary>Returns the contents with an extra column that marks each row that the members do not have.</summary>
@@ -19,12 +22,12 @@ internal static class LocalOnlyRows
         return local with { Columns = [.. local.Columns, ""], Rows = rows };
     }
 
-    // Returns a key for comparing rows. It leaves out the row number, which shifts with earlier rows, and empty cells, since a map's
-    // columns depend on its items.
+    // Returns a text by which rows of two tables are compared. It leaves out the row number, which changes when earlier rows differ.
+    // It also leaves out empty cells, because the two tables may have different columns.
     private static string KeyOf(ObjectDisplay shown, IReadOnlyList<string> row) => string.Join('\n', shown.Columns.Zip(row)
         .Where((cell, i) => cell.Second.Length > 0 && !(i == 0 && (cell.First is "index" or "record")))
         .Select(cell => $"{cell.First}\t{cell.Second}").Order(StringComparer.Ordinal));
 
-    /// <summary>The text that marks such a row.</summary>
+    /// <summary>The label of a row that exists only on this device.</summary>
     public const string Text = "only here";
 }

@@ -4,7 +4,9 @@ using Hhs.Actors.Parts;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Warns when a command has read less than the whole object, because a sum, a file or a copy does not reveal that data is missing.</summary>
+/// <summary>
+/// Warns when a command could read only part of an object. The user could not tell from the result, such as a sum or an exported file, that data is missing.
+/// </summary>
 internal static class MissingData
 {
     /// <summary>Warns if this device has lost access to the object, has only a partial copy, or lacks the keys of some changes.</summary>
@@ -21,7 +23,7 @@ internal static class MissingData
         if (MissingKeysText(status) is { } keys) report.Warn($"{name}: {keys}");
     }
 
-    /// <summary>Returns the selection that a partial copy holds, or null if this device has the object's whole state.</summary>
+    /// <summary>Returns which part of the object this device holds, such as "last 100", or null if it holds all of the object's current data.</summary>
     public static string? PartOf(ObjectProtocol.Status status) => status.Part is { Holds: var holds } && holds != PartSelection.All.Text ? holds : null;
 
     /// <summary>Returns a message about changes that cannot be decrypted until their key arrives, or null if there are none.</summary>

@@ -5,11 +5,17 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Reports and follows the move of a private object to a copy, which its owner makes after changing the recovery phrase.</summary>
-/// <remarks>A move is never followed automatically, because somebody with the old phrase could have announced it.</remarks>
+/// <summary>
+/// Reports that a private object has been replaced by a copy, and switches to that copy on request.
+/// An owner makes such a move after changing the recovery phrase, so that the old phrase cannot read new changes.
+/// </summary>
+/// <remarks>The switch is never automatic, because an attacker who knows the old phrase could have announced the move.</remarks>
 internal static class MovedObject
 {
-    /// <summary>Prints a warning for each move that an object announces. Most objects announce none.</summary>
+    /// <summary>
+    /// Prints a warning if the object's log says that the object has been replaced by a copy.
+    /// There is one warning for each such copy, and usually there is none.
+    /// </summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status)
     {
         if (status.Moves.Count == 0) return;

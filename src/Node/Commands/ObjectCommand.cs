@@ -17,7 +17,9 @@ internal static class ObjectCommand
 
     public static Option<string?> ChildOption() => new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
 
-    /// <summary>Returns the <c>--at</c> option, which names the version that a command's indices refer to.</summary>
+    /// <summary>
+    /// Returns the <c>--at</c> option. It names the version of a text or list in which the user counted the positions that the command is given.
+    /// </summary>
     public static Option<string[]> AtOption() => Options.Repeated("--at", "ENTRY",
         "Count indices in the version that you saw: repeat it for each entry of 'frontier' in 'hhs show --json'");
 
@@ -43,7 +45,10 @@ internal static class ObjectCommand
     public static Command WithWriteAction(Command command, Func<ParseResult, StoredObjects, ObjectHandle, Task<(ContentHash? Entry, string Done)>> write) =>
         WithWriteAction(command, isLong: _ => false, (parsed, store, handle, _) => write(parsed, store, handle));
 
-    /// <summary>Sets up a writing command that can take long with some options, and can then be cancelled with Ctrl-C.</summary>
+    /// <summary>
+    /// Sets up a command that opens an object and writes to it.
+    /// If <paramref name="isLong"/> returns true for the given options, the write can be cancelled with Ctrl-C.
+    /// </summary>
     public static Command WithWriteAction(
         Command command,
         Func<ParseResult, bool> isLong,
@@ -95,7 +100,10 @@ internal sealed class ObjectNames(IJournal journal)
         }
     }
 
-    /// <summary>Renames an object. The new name replaces the name in <paramref name="typedName"/>, or all names if the object was found by its id.</summary>
+    /// <summary>
+    /// Renames an object. If <paramref name="typedName"/> is one of the object's names, only that name is replaced.
+    /// If the user typed an id instead, all of the object's names are replaced.
+    /// </summary>
     public void Rename(string typedName, ContentHash id, string newName)
     {
         Assign(newName, id);
@@ -107,7 +115,8 @@ internal sealed class ObjectNames(IJournal journal)
     /// <summary>Returns the object that matches a name, an id, or the prefix of an id. Throws if the store has no such object.</summary>
     public ContentHash Resolve(string text)
     {
-        // A name is never a valid id. Look up an id directly, because listing a database with thousands of objects would slow down every command.
+        // Try the text as a full id first. That is safe, because a name is never a valid id.
+        // It also avoids listing all objects, which is slow in a database with thousands of them.
         if (TryParse(text, out var id))
         {
             bool isStored = journal.BytesOf(id) > 0 || new StoredPart(journal, id).Terms is not null;

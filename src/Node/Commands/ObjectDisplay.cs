@@ -73,7 +73,7 @@ internal sealed record ObjectDisplay(StreamingJsonObject Json, IReadOnlyList<str
 
     private static async Task<ObjectDisplay> LogAsync(LogHandle log, Position? at)
     {
-        // A partial copy lacks the first records, so the numbering starts after them.
+        // A partial copy may lack the log's first records. `skipped` counts them, so that the shown records get their correct numbers.
         var (skipped, records) = await log.Object.AskAsync<LogMessages.HeldRecords>(new LogMessages.GetHeld(), at);
         var json = JsonLine.Each(records, r => new JsonObject { ["entry"] = r.Entry.ToString(), ["author"] = r.Author, ["value"] = JsonLine.From(r.Value) });
         return new(

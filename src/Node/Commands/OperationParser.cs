@@ -6,7 +6,9 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Parses conditions and operations written as words, such as <c>add 5</c>, using the syntax in a type's description.</summary>
+/// <summary>
+/// Parses conditions and operations that the user types as words, such as <c>add 5</c>. Each data type declares its own syntax in its <c>TypeDescription</c>.
+/// </summary>
 /// <param name="value">Parses a value.</param>
 /// <param name="text">The complete text that the user typed, for error messages.</param>
 internal sealed class OperationParser(Func<string, Literal> value, string text)

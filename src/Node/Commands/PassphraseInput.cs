@@ -43,7 +43,8 @@ internal sealed class PassphraseInput(int? descriptor)
     private static string ReadLine(int descriptor)
     {
         string name = string.Create(CultureInfo.InvariantCulture, $"--passphrase-fd {descriptor}");
-        // A descriptor that this process did not inherit belongs to the .NET runtime, and reading it could block forever.
+        // Refuse a descriptor that the parent process did not pass in.
+        // If it is open at all, it is one of the .NET runtime's own files, and reading it could block forever.
         if (OperatingSystem.IsWindows() || !InheritedFiles.IsInherited(descriptor))
             throw CommandException.BadInput($"{name} is not an open file descriptor: open it with 3<FILE if your shell can, or set {EnvironmentVariable}");
         try

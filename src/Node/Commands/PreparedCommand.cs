@@ -6,11 +6,12 @@ namespace Hhs.Node.Commands;
 /// </remarks>
 internal sealed class PreparedCommand(string name, string description, PreparedCommand.Preparation prepare) : Command(name, description)
 {
-    /// <summary>Completes the arguments of a parsed command.</summary>
+    /// <summary>Returns the command's arguments, extended with data that only the calling process can supply, such as a file's contents.</summary>
     public delegate Task<PreparedArguments> Preparation(ParseResult parsed, string[] arguments, CancellationToken cancel);
 
     /// <summary>
-    /// Completes the arguments if the parsed command is a <see cref="PreparedCommand"/>. Otherwise, or for a help request, returns them unchanged.
+    /// If the parsed command is a <see cref="PreparedCommand"/>, runs its preparation step and returns the extended arguments.
+    /// For any other command, and for a help request, returns the arguments unchanged.
     /// </summary>
     public static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel)
     {

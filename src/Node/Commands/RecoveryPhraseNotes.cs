@@ -6,7 +6,10 @@ namespace Hhs.Node.Commands;
 /// <summary>Messages about where the recovery phrase is stored, based on the current state of the store.</summary>
 internal static class RecoveryPhraseNotes
 {
-    /// <summary>Returns a warning if the phrase is not known to be written down, or traces of it remain on this device. Otherwise returns null.</summary>
+    /// <summary>
+    /// Returns a warning if the user has not confirmed writing down the recovery phrase, or if the deleted phrase may still be readable on
+    /// this device. Otherwise returns null.
+    /// </summary>
     public static string? Warning(IJournal journal)
     {
         var setting = new UserSetting(journal);
@@ -21,7 +24,8 @@ internal static class RecoveryPhraseNotes
         }
         catch (JournalException unreadable)
         {
-            return unreadable.Message;   // Only warn, because a node can run without its key file.
+            // The file that holds part of the recovery phrase is unreadable. Return that as a warning, because a node can run without the file.
+            return unreadable.Message;
         }
     }
 

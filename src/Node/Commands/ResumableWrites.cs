@@ -10,11 +10,13 @@ using Hhs.Model.Types.Set;
 namespace Hhs.Node.Commands;
 
 /// <summary>
-/// The writes of an import that can be resumed after an interruption. Writes that an earlier run has stored are found in the log, and skipped.
+/// Performs the writes of an import so that it can be resumed after an interruption.
+/// Writes that an earlier run has stored are found in the object's log, and skipped.
 /// </summary>
 /// <remarks>
-/// Each operation's nonce begins with two hashes: one of the import (its name, author, command and object), and one of the written content.
-/// So the user may correct the input between runs, and a write that was stored but never acknowledged is found too.
+/// Each operation's nonce begins with two hashes. The first identifies the import, by its name, author, command and object.
+/// The second identifies the written content. Writes are matched by content and not by position, so the user may correct the input between
+/// runs. The log also reveals a write that was stored but never acknowledged.
 /// </remarks>
 internal sealed class ResumableWrites
 {
@@ -23,8 +25,8 @@ internal sealed class ResumableWrites
         Description = "Any name for this import. A later run with the same name skips what is stored already", HelpName = "NAME",
     };
 
-    // Carries a newly generated import name, so the log need not be searched.
-    // The calling process generates the name, so that it can still print the name if the running node fails.
+    // A hidden option that carries a generated name for a new import. Unlike --import, it causes no search of the log for earlier writes.
+    // The calling process generates the name, so that it can tell the user how to resume even if the node that executes the command dies.
     private static readonly Option<string?> NewImportOption = new("--new-import") { Hidden = true };
 
     private readonly ObjectHandle _handle;
@@ -46,7 +48,8 @@ internal sealed class ResumableWrites
     public static async Task<ResumableWrites> OpenAsync(ParseResult parsed, StoredObjects store, ObjectHandle handle, CancellationToken cancel)
     {
         string? importName = parsed.GetValue(ImportOption);
-        // A set of the TypeScript version cannot store a nonce. Repeating an import is harmless there, because an element that is added twice appears once.
+        // Resuming relies on a nonce in each operation, and hhs/set_v1 (the TypeScript implementation's set) has none.
+        // Repeating an import into such a set is harmless, because an element that is added twice appears once.
         bool isResumable = ObjectNames.ReadCreatePayload(store.Journal, handle.Root).Text("type") != SetType.Id;
         if (importName is not null && !isResumable)
             throw CommandException.BadInput("a set made with --for-originals cannot store the name of an import: leave --import out");
@@ -57,7 +60,8 @@ internal sealed class ResumableWrites
         return writes;
     }
 
-    // Searches the root object's log, because the nonce is in the root's entry even if that entry writes to a nested object.
+    // Collects the writes that earlier runs of this import have stored, by their nonces.
+    // It searches the log of the top-level object, because writes to a nested object are entries of that log too.
     private async Task LoadStoredAsync(ObjectHandle root, CancellationToken cancel)
     {
         await foreach (var page in root.LogAsync(cancel).Chunk(PageSize).WithCancellation(cancel))
@@ -89,8 +93,9 @@ internal sealed class ResumableWrites
     public Task<ContentHash> WriteAsync(Literal value, IObjectCommand command) => WriteAsync(value, _ => command);
 
     /// <summary>
-    /// Like the other overload, but builds the operation only if it must be written.
-    /// Building a removal can fail if an earlier run has already removed the element.
+    /// Applies an operation unless an earlier run has already stored it, and returns the entry's hash.
+    /// <paramref name="operation"/> is called only if the write is needed, because building a removal can fail if an earlier run has
+    /// already removed the element.
     /// </summary>
     public Task<ContentHash> WriteAsync(Literal value, Func<Literal, IObjectCommand> operation)
     {
@@ -100,7 +105,8 @@ internal sealed class ResumableWrites
             : _handle.ApplyAsync(operation(value), new Byline(Mark: NextMark()) { Prefix = _importHash + content });
     }
 
-    // Use a counter, because it takes less space in the store than random bytes.
+    // Returns the next mark, a short value that is stored in each entry.
+    // It is a counter, because that takes less space in the store than the default random bytes.
     private string NextMark() => (_writeCount++ % 100_000_000).ToString("D8", CultureInfo.InvariantCulture);
 
     private void AddIfOfImport(ContentHash entry, Literal? operation)

@@ -10,8 +10,10 @@ using Hhs.Peer;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Gives one command access to the objects of a store, either through a node or through a peer without actors.</summary>
-/// <remarks>The peer exists because an actor system takes longer to start than most commands take to run.</remarks>
+/// <summary>
+/// Gives one command access to the objects of a store, either through a full node or through a lightweight <c>LoopPeer</c>, which has no actors.
+/// </summary>
+/// <remarks>The <c>LoopPeer</c> is used where possible, because an actor system takes longer to start than most commands take to run.</remarks>
 internal sealed class StoredObjects : IAsyncDisposable
 {
     private readonly HhsNode? _node;
@@ -47,13 +49,16 @@ internal sealed class StoredObjects : IAsyncDisposable
 
     public PublicKey PublicKey => Identity.PublicKey;
 
-    /// <summary>Gets the node, or the peer that is used instead of a node.</summary>
+    /// <summary>Gets whichever runs the objects for this command: the full node, or the lightweight <c>LoopPeer</c>.</summary>
     public IPersonHost Host => (IPersonHost?)_node ?? _peer!;
 
-    /// <summary>Gets the user's home: the private object that lists the user's private objects, devices and names for people.</summary>
+    /// <summary>
+    /// Gets the user's home object. It is a private object that lists the user's other private objects, the user's devices, and the names
+    /// that the user gave to people.
+    /// </summary>
     public PersonHome Home => HomeSync.Home;
 
-    /// <summary>Gets the service that keeps the user's home up to date.</summary>
+    /// <summary>Gets the service that updates the user's home object (the private list of the user's objects and devices).</summary>
     public PrivateIndexSync HomeSync => _node?.PrivateIndex ?? _peer!.PrivateIndex;
 
     /// <summary>Gets the store that adds and reads attachments.</summary>
@@ -84,7 +89,7 @@ internal sealed class StoredObjects : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // Check again, because the command may have been the first to read a damaged entry.
+        // Check the opened objects for damage again. Damage is only detected when an entry is read, so the command may have found some since it opened them.
         foreach (var (id, _) in _reportedDamage) WarnOfNewDamage(id);
         if (_node is not null)
         {
@@ -106,7 +111,7 @@ internal sealed class StoredObjects : IAsyncDisposable
         }
         catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
         {
-            // The command's own result says that the store is unavailable.
+            // The store is unavailable. The command reports that error itself, so it is ignored here.
         }
     }
 

@@ -20,7 +20,8 @@ internal static class TypeNames
 
     /// <summary>Returns the create payload for an object nested in a field, or null if the type is unknown or cannot be nested.</summary>
     /// <remarks>
-    /// A nested set uses the set type of the TypeScript version. The enclosing operation already has a nonce, and earlier releases know that type.
+    /// A nested set gets the type <c>hhs/set_v1</c>, because earlier releases know that type.
+    /// That type has no nonce to keep equal operations apart, but the parent's operation around it has one.
     /// </remarks>
     public static Literal.Map? Nested(string kind, string seed) => Nested(kind)?.Create(new(seed) { ForOriginals = true });
 

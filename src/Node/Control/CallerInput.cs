@@ -11,7 +11,8 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
     internal sealed record Source(TextReader Lines, bool IsTerminal);
 
     /// <summary>
-    /// Handles the node's request for a line. A terminal supplies only one line, because the next line may be a secret. A pipe is forwarded to its end.
+    /// Handles the node's request for a line of standard input. Piped input is forwarded completely.
+    /// From a terminal only one line is read, because the next request may be for a secret, which must be read without echo.
     /// </summary>
     /// <exception cref="OperationCanceledException">The user pressed Ctrl-C while typing a secret.</exception>
     public void SupplyLine(bool isSecret)
@@ -22,7 +23,10 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
         else _ = Task.Run(() => TrySend(from.Lines.ReadLine));
     }
 
-    /// <summary>Starts forwarding the input at once if the command reads input, because a node of an older release never requests it.</summary>
+    /// <summary>
+    /// Starts forwarding standard input without waiting for a request, if the command is one that reads input.
+    /// This is for nodes of older releases, which never request input.
+    /// </summary>
     public void ForwardToOlderRelease(string[] arguments)
     {
         if (arguments.Any(argument => argument is "--stdin" or "--words" or "device")) ForwardAll();

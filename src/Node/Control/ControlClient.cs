@@ -68,7 +68,7 @@ internal static class ControlClient
         return socket is not null;
     }
 
-    // This is checked before connecting, because most commands find no socket file and then need not load the networking assemblies.
+    // Returns whether the control socket's file exists. Usually it does not, and checking first then saves the time to load the networking assemblies.
     private static bool HasSocket(string dataDirectory) => ControlServer.PathFitsIn(dataDirectory) && File.Exists(ControlServer.PathIn(dataDirectory));
 
     private static Socket? Connect(string dataDirectory)
@@ -82,7 +82,7 @@ internal static class ControlClient
         }
         catch (SocketException)
         {
-            socket.Dispose();   // A killed process has left the socket file behind.
+            socket.Dispose();   // Nobody listens: a killed node has left the socket file behind.
             return null;
         }
     }

@@ -20,7 +20,7 @@ namespace Hhs.Node.Control;
 [JsonDerivedType(typeof(Wanted), "wanted")]
 internal abstract record ControlMessage
 {
-    /// <summary>The node has started the command, so the caller must not run the command anywhere else.</summary>
+    /// <summary>The node's confirmation that it has started the command. After it, the caller must not fall back to running the command itself.</summary>
     /// <param name="AsksForInput">Whether the node requests input with <see cref="Wanted"/>. Older releases do not.</param>
     public sealed record Begun(bool AsksForInput = false) : ControlMessage;
 

@@ -61,7 +61,7 @@ internal sealed class ControlServer : IAsyncDisposable
         }
         catch (Exception failure) when (failure is SocketException or IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
         {
-            listener?.Dispose();   // Some file systems do not support sockets, such as Windows drives under WSL.
+            listener?.Dispose();   // Run without the socket. Some file systems do not support sockets, such as Windows drives under WSL.
             warn?.Invoke($"other commands cannot reach this node, since {path} cannot be a socket: {failure.Message.TrimEnd('.')}. "
                 + "Stop the node before you write or ask for its peers, or move the data folder to a short path on a local disk");
             return null;
@@ -122,7 +122,7 @@ internal sealed class ControlServer : IAsyncDisposable
         }
         catch (Exception end) when (end is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            // The caller has disconnected, or the node is stopping. All acknowledged writes are stored.
+            // The caller has disconnected, or the node is stopping. No cleanup is needed, because every write that was acknowledged is already stored.
         }
     }
 
@@ -156,11 +156,13 @@ internal sealed class ControlServer : IAsyncDisposable
         _closed = true;
         _listener.Dispose();
         await _accepting;
-        // Most commands finish at once, so wait briefly before cancelling. Others run until they are cancelled,
-        // or wait up to a minute for an object on another cluster node without having acknowledged anything.
+        // Give running commands a moment to finish, then cancel them. Most finish at once.
+        // A longer wait would not help the rest: they run until cancelled, or are waiting up to a minute for another cluster node and have
+        // acknowledged no write yet.
         await Task.WhenAll(_running.Keys).WaitAsync(CommandsTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping.Cancel();
-        // A command that still runs is writing on a busy machine. Wait for it, because its caller cannot know otherwise whether the write is stored.
+        // Wait again, for commands that are in the middle of a write and could not stop at once.
+        // Otherwise their callers would never learn whether the write was stored.
         await Task.WhenAll(_running.Keys).WaitAsync(WritesTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
@@ -175,8 +177,9 @@ internal sealed class ControlServer : IAsyncDisposable
 
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CommandsTimeout = TimeSpan.FromSeconds(2);
-    // Both timeouts together stay below the 10 seconds after which Docker kills a container.
+    // How long the shutdown waits for writes in progress.
+    // Together with CommandsTimeout, it stays below the 10 seconds that Docker allows a container to stop.
     private static readonly TimeSpan WritesTimeout = TimeSpan.FromSeconds(6);
-    private const int Backlog = 256;   // If this backlog is full, a further caller concludes that no node is running.
-    private const int PathBytesMax = 104;   // This is the lowest limit among the common operating systems.
+    private const int Backlog = 256;   // It is large, because a caller whose connection is refused assumes that no node is running.
+    private const int PathBytesMax = 104;   // The lowest limit for a Unix socket's path among common operating systems.
 }

@@ -13,7 +13,10 @@ internal sealed class StoreAccess(bool canForward, TimeSpan timeout, Cancellatio
     private readonly Stopwatch _waited = new();
     private string? _lastHolder;
 
-    /// <summary>Whether to wait while an app holds the lock. Waiting is pointless for a command that can read a copy, or that needs a running node.</summary>
+    /// <summary>
+    /// Whether to wait for the lock if its holder is an app that embeds this library.
+    /// It is false for a command that can read a copy of the store instead, and for one that needs a running <c>hhs</c> node.
+    /// </summary>
     public bool WaitsForApp { get; set; } = true;
 
     /// <summary>Runs a command with this instance as the ambient context, which <see cref="ReserveAsync"/> uses when the command opens the store.</summary>
@@ -24,15 +27,19 @@ internal sealed class StoreAccess(bool canForward, TimeSpan timeout, Cancellatio
     }
 
     /// <summary>
-    /// Reserves the store's lock for the journal that the current command opens next. Disposing of the result releases an unused reservation.
+    /// Acquires the store's lock, and holds it until the current command opens the store.
+    /// If the store is never opened, disposing of the result releases the lock.
     /// </summary>
     /// <exception cref="JournalException">
-    /// Another process has held the lock for too long, or a serving node holds it and cannot execute the command.
+    /// Another process has held the lock for too long, or a running node holds it and the command cannot be forwarded to that node.
     /// </exception>
-    /// <exception cref="StoreServedException">A node has finished starting, and can execute the command.</exception>
+    /// <exception cref="StoreServedException">A node has finished starting, and the command must be forwarded to it.</exception>
     public static Task<IDisposable> ReserveAsync(string dataDirectory) => Current.WaitForLockAsync(dataDirectory, JournalStore.FileName);
 
-    /// <summary>Reserves the store's lock for a command that needs a running node. Fails at once if an app holds the lock.</summary>
+    /// <summary>
+    /// Acquires the store's lock, for a command that needs a running <c>hhs</c> node.
+    /// Fails at once if an app that embeds this library holds the lock, because such an app accepts no commands.
+    /// </summary>
     public static Task<IDisposable> ReserveWithoutAppAsync(string dataDirectory)
     {
         var access = Current;
@@ -40,14 +47,17 @@ internal sealed class StoreAccess(bool canForward, TimeSpan timeout, Cancellatio
         return access.WaitForLockAsync(dataDirectory, JournalStore.FileName);
     }
 
-    /// <summary>Reserves a shared store for a command. The reservation excludes only other commands, so a node can start while the command runs.</summary>
+    /// <summary>
+    /// Locks a store that several processes can use at once, such as a PostgreSQL database.
+    /// The lock keeps out only other commands, so a node can start while this command runs.
+    /// </summary>
     public static async Task<IDisposable> ReserveSharedAsync(string dataDirectory)
     {
         var access = Current;
         var commandsLock = await access.WaitForLockAsync(dataDirectory, JournalStore.CommandLockName);
         try
         {
-            // If a node is starting, this waits until that node can execute the command.
+            // Take and release the store's main lock. If a starting node holds it, this waits until the command can be forwarded to that node.
             (await access.WaitForLockAsync(dataDirectory, JournalStore.FileName)).Dispose();
             return commandsLock;
         }
@@ -74,7 +84,8 @@ internal sealed class StoreAccess(bool canForward, TimeSpan timeout, Cancellatio
                 bool isWithinTimeout = IsWithinTimeout(locked.Message);
                 if (!(isWithinTimeout && WaitsForApp) && StoreLock.IsHeldByApp(path)) throw HeldByApp(path, locked);
                 if (!isWithinTimeout) throw;
-                // A serving node holds the lock until it is stopped, so a command that needs the store for itself would wait in vain.
+                // A running node holds the lock until it is stopped, so waiting for it is pointless.
+                // Forward the command to that node if possible, and otherwise fail at once.
                 bool served = ControlClient.IsServed(dataDirectory);
                 if (served && !canForward) throw;
                 await Task.Delay(PollInterval, cancel);
@@ -90,8 +101,8 @@ internal sealed class StoreAccess(bool canForward, TimeSpan timeout, Cancellatio
             + "For its peers, call Peers.ListAsync of its HhsNode. For its actors, call Actors.",
         locked);
 
-    // The holder is the lock's error message, which names the process. The timeout restarts for each new holder,
-    // because many commands may be waiting and get the lock one after another.
+    // Returns whether to keep waiting for the lock. `holder` is the lock's error message, which identifies the process that holds it.
+    // The timeout restarts when that process changes, because many queued commands may get the lock one after another.
     private bool IsWithinTimeout(string holder)
     {
         if (holder != _lastHolder) _waited.Restart();

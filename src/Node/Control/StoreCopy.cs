@@ -4,7 +4,8 @@ namespace Hhs.Node.Control;
 
 /// <summary>Runs a read-only command on a temporary copy of a store that another process has locked.</summary>
 /// <remarks>
-/// This is needed for an app that hosts its own node. Such a node accepts no commands, because the commands are part of this tool and not of the library.
+/// This is needed when that process is an app that embeds the library.
+/// Commands cannot be forwarded to such an app, because only the <c>hhs</c> tool implements them.
 /// </remarks>
 internal static class StoreCopy
 {
@@ -13,7 +14,10 @@ internal static class StoreCopy
     /// <summary>The folder of the copy that the current command uses instead of the data folder, or null if the command uses no copy.</summary>
     public static string? Folder => Ambient.Value?.Folder;
 
-    /// <summary>The original data folder, which still holds the identity, or null if the current command uses no copy.</summary>
+    /// <summary>
+    /// The real data folder, if the current command runs on a temporary copy of the store; otherwise null.
+    /// The identity file is read from there, because it is not copied.
+    /// </summary>
     public static string? Original => Ambient.Value?.Of;
 
     /// <summary>Copies the store, runs the command on the copy, and deletes the copy. Returns the exit code.</summary>

@@ -14,8 +14,8 @@ internal sealed class ArchiveDemo(DemoStage stage, int count)
     private string _invitation = "";
 
     /// <summary>
-    /// The measurements of one join. <paramref name="Held"/> counts the cards of a partial copy, or the entries of a full copy.
-    /// <paramref name="SignedBy"/> is the signer of a partial copy's snapshot, and null for a full copy.
+    /// The measurements of one <c>hhs join</c>. <paramref name="Held"/> is the number of archive cards in a partial copy, or of entries in
+    /// a full copy. <paramref name="SignedBy"/> is the key that signed a partial copy's snapshot, and null for a full copy.
     /// </summary>
     private sealed record JoinResult(string What, DemoNode By, int Held, TimeSpan Took, long Bytes, string? SignedBy);
 
@@ -89,7 +89,9 @@ internal sealed class ArchiveDemo(DemoStage stage, int count)
         var synced = clock.Elapsed;
         long bytes = await _archive.BytesSentAsync() + await node.BytesSentAsync() - before;
 
-        // A partial copy is usable as soon as it is opened, so that time counts. Its cards are counted with 'hhs show', for which a full copy is too large.
+        // These figures are for a full copy, which is too large for 'hhs show'.
+        // For a partial copy they are replaced below: 'hhs show' counts its cards, and its time ends when it is opened, because it is
+        // usable from then on.
         var result = new JoinResult(what, node, entries, synced, bytes, SignedBy: null);
         if (part is not null)
         {

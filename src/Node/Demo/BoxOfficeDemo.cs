@@ -47,7 +47,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         return PrintResult();
     }
 
-    // Returns the command line of a sale. The first precondition requires a free seat, and the second a programme in stock.
+    // Returns the command line that sells a theatre seat. The transaction requires the seat to be free.
+    // With a programme (the printed booklet), it also requires one to be in stock.
     private static string Sale(string seat, string owner, bool withProgramme = false)
     {
         string sale = $"tx house --on-conflict review --require 'seats absent {seat}' --do 'seats set {seat}={owner}'";
@@ -60,7 +61,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         var created = await _theatre.DoAsync("create space house --cap sell --cap manage --require transact=sell --require member=manage --require op=manage");
         await _theatre.WriteAsync("member house seats record");
         await _theatre.WriteAsync($"member house stock counter --initial {Programmes}");
-        // The first office gets its permission first, so its sales are ordered before the sales of the other offices.
+        // Grant the permissions in order. The space orders concurrent sales by their sellers' grants, so the first office's sales come
+        // before those of the other offices.
         foreach (var office in _offices)
         {
             await _theatre.WriteAsync($"enroll house {office.PublicKey}");
@@ -72,7 +74,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         await All.DisconnectAsync(All);
     }
 
-    // Copies the first office's store for the back-dating phase. The process is killed first, so the files are complete, as in a stolen copy.
+    // Copies the first office's store, as a thief might. A later phase uses this old copy to write back-dated sales.
+    // The office's process is killed first, so that the files do not change while they are copied.
     private async Task CopyStoreAsync()
     {
         var office = _offices[0];
@@ -119,7 +122,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         int acknowledged = office.AcknowledgedCount;
         await office.StartAsync();
 
-        // The office does not know which sales are stored, so it repeats all of them. The stored sales are refused, because their seats are taken.
+        // After the crash, the office does not know which sales were stored, so it repeats all of them.
+        // A sale that was already stored is refused this time, because its seat is taken.
         int again = await SellAsync(office, sales);
         stage.Announce($"{office.Name} was killed after {acknowledged} acknowledged sales, and made the missing {again} after its restart.");
         Check(again <= sales.Length - acknowledged, $"{office.Name} lost sales that were acknowledged");
@@ -162,8 +166,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
             stage.Announce($"{first.Sale.Owner} tries again for seat {first.Sale.Seat}, and is refused: {why}.");
         }
 
-        // A sale that only lacked a programme is retried if its seat is still free. The seat may have been sold without a programme since,
-        // or another lost sale may want the same seat.
+        // Retry each sale that failed only because the programmes (printed booklets) had run out, provided that its seat is still free.
+        // The seat may have been sold since, or be given to another of the retried sales.
         var taken = _ledger.Owners.Keys.ToHashSet();
         foreach (var loss in _losses) loss.IsRetried = loss.To is null && taken.Add(loss.Sale.Seat);
         foreach (var (loss, seat) in _losses.Where(loss => !loss.IsRetried).Zip(Seats.Except(taken))) loss.NewSeat = seat;
@@ -193,7 +197,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         var plain = ofOthers.FindAll(sale => !sale.TakesProgramme);
         TicketSale[] victims = [.. (plain.Count > 0 ? plain : ofOthers).Take(BackdatedMax)];
 
-        // The copy has the first office's key, and its sales are the oldest. The office is stopped, because two nodes cannot use one key at once.
+        // The copied store has the first office's key, and knows no sale yet, so its new sales look like the oldest.
+        // Stop the first office, because two nodes cannot use one key at the same time.
         await _offices[0].KillAsync();
         await _oldStore.StartAsync();
         var backdated = new List<string>();
@@ -313,7 +318,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
     ];
 
     /// <summary>
-    /// A sale that was rolled back when the offices synced. <paramref name="To"/> is the sale that won the seat, or null if the programmes had run out.
+    /// A sale that was rolled back when the offices synced. <paramref name="To"/> is the sale that got the seat instead.
+    /// It is null if the sale failed because no programmes (printed booklets) were left.
     /// </summary>
     private sealed record Loss(DemoNode Office, TicketSale Sale, TicketSale? To)
     {

@@ -2,7 +2,10 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary>Recomputes the sales, seats and programme stock from the entries alone, and compares them with the values that the space reports.</summary>
+/// <summary>
+/// An independent check for the box-office demo. It recomputes the sales, the seat owners and the stock of theatre programmes from the
+/// log's entries, and compares them with the values that the node reports.
+/// </summary>
 internal sealed class BoxOfficeLedger
 {
     public BoxOfficeLedger(SpaceDump dump, int programmes)
@@ -47,7 +50,10 @@ internal sealed class BoxOfficeLedger
     }
 }
 
-/// <summary>The sale of a seat. Each sale has a unique owner. <paramref name="IsRetried"/> is true if a retry of the sale is committed.</summary>
+/// <summary>
+/// The sale of a seat. <paramref name="Owner"/> is the buyer's name, which is different for each sale.
+/// <paramref name="IsRetried"/> is true if the sale was rolled back and then retried successfully.
+/// </summary>
 internal sealed record TicketSale(SpaceEntry Entry, string Seat, string Owner, bool TakesProgramme, bool IsRetried)
 {
     /// <summary>Whether the sale is rolled back and has no committed retry.</summary>

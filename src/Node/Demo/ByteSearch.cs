@@ -2,9 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Node.Demo;
 
-/// <summary>Searches data for any 16 consecutive bytes of the given files, which must contain random bytes.</summary>
+/// <summary>
+/// Detects whether some data contains a fragment of one of the given files, at least 16 bytes long.
+/// The files must consist of random bytes, so that nothing matches by chance.
+/// </summary>
 /// <remarks>
-/// Any 16 consecutive bytes contain an aligned 8-byte block. The search looks up these blocks in an index, and then compares the surrounding bytes.
+/// Every 16-byte fragment of a file includes an 8-byte block at an offset that is a multiple of 8. So only those blocks are indexed.
+/// When a block matches, the bytes around it are compared.
 /// </remarks>
 internal sealed class ByteSearch
 {

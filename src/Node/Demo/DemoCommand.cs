@@ -49,7 +49,8 @@ internal static class DemoCommand
             }
             catch (CommandException) when (cancel.IsCancellationRequested)
             {
-                // Ctrl-C in a terminal also reaches the nodes, and a node may exit before the demo notices the cancellation.
+                // Report this failure as a cancellation. Ctrl-C in a terminal also stops the demo's child nodes, which can make a step fail
+                // before the demo notices the Ctrl-C.
                 throw new OperationCanceledException(cancel);
             }
         });

@@ -56,7 +56,8 @@ internal sealed class DiaryDemo(DemoStage stage)
 
     private Task<CommandReply> JoinAsync(DemoNode node, string target) => node.DoAsync($"join {target} --peer {_relay.Address} --until-synced");
 
-    // Retries until the device has the diary, because the list of a user's private objects reaches the relay shortly after the objects.
+    // Restores the user's private objects on a new device with the recovery phrase, and retries until the diary is among them.
+    // The device finds the diary through the user's list of objects, and that list may reach the relay later than the diary.
     private Task AddDeviceAsync(DemoNode node, string phrase)
     {
         return DemoSteps.UntilAsync(HasDiaryAsync, () => $"{node.Name} did not get the diary", stage.Cancel, pauseMs: 100);
@@ -75,14 +76,14 @@ internal sealed class DiaryDemo(DemoStage stage)
         _written.Add(new(text, IsOpen: id == _list, isAfterLoss, []));
     }
 
-    // Returns the readers of each sentence, by querying each node and searching the relay's store files.
-    // The unencrypted shopping list proves that the search finds plain text.
+    // Returns, for each written sentence, the nodes that can read it. It queries each node, and also searches the relay's raw store files.
+    // The unencrypted shopping list serves as a control: it proves that the search does find plain text.
     private async Task<IReadOnlyList<DiaryPage>> ReadAsync()
     {
         var texts = new Dictionary<DemoNode, string>();
         foreach (var node in All) texts[node] = await OutputOfAsync(node, $"show {_diary}") + await OutputOfAsync(node, $"show {_list}");
-        // On a revoked device, 'hhs show' prints only the last version that the device could write.
-        // Its log has every entry that its keys can decrypt, as a thief would see them.
+        // For the revoked phone, also search the output of 'hhs log', which has every entry that the phone's keys can decrypt.
+        // A thief could read those entries, although 'hhs show' leaves out the ones after the revocation.
         texts[_phone] += await OutputOfAsync(_phone, $"log {_diary}");
         foreach (string file in Directory.GetFiles(_relay.Folder, "store.db*").Where(file => !file.EndsWith(".lock", StringComparison.Ordinal)))
         {

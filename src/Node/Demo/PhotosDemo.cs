@@ -51,8 +51,8 @@ internal sealed class PhotosDemo(DemoStage stage)
 
     private static bool HasContent(string path, byte[] bytes) => File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(bytes);
 
-    // Searches the raw store files, and also each attachment piece as the journal decodes it, because a piece could be compressed or in Base64.
-    // Returns the total size of the pieces in bytes.
+    // Searches the relay's store for unencrypted file contents, and returns the total size of the stored attachment pieces in bytes.
+    // It scans the raw store files, and also each decoded piece, because compression or Base64 would hide a match in the raw files.
     private long SearchRelay(ByteSearch search)
     {
         foreach (string file in Directory.GetFiles(_relay.Folder, $"{JournalStore.FileName}*")) search.Scan(File.ReadAllBytes(file));

@@ -4,12 +4,17 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary>The entries, verdicts and values of a space as one node reports them. Nodes with the same entries must report the same.</summary>
+/// <summary>
+/// One node's report on a space: each entry, whether it is committed or rolled back, and the resulting values.
+/// Nodes that have the same entries must give identical reports.
+/// </summary>
 /// <param name="Entries">All entries in their total order.</param>
 /// <param name="Shown">The JSON output of <c>hhs show</c>.</param>
 internal sealed record SpaceDump(IReadOnlyList<SpaceEntry> Entries, JsonElement Shown)
 {
-    /// <summary>The order, verdicts, reasons, winners and values as one text, for comparing nodes.</summary>
+    /// <summary>
+    /// The whole report as one text, for comparing nodes. It has each entry with its outcome, in order, and then the values of the objects.
+    /// </summary>
     public string Text => string.Join('\n', [.. Entries.Select(entry => entry.ToJson()), Shown.GetProperty("members").GetRawText()]);
 
     /// <summary>Waits until all nodes have the same entries, and returns their common report. Fails the demo if their reports differ.</summary>
@@ -38,7 +43,10 @@ internal sealed record SpaceDump(IReadOnlyList<SpaceEntry> Entries, JsonElement 
     public static long? TotalOf(JsonElement shown, string name) =>
         ValueOf(shown, name) is { } total ? long.Parse($"{total}", CultureInfo.InvariantCulture) : null;
 
-    /// <summary>Returns a counter's totals in past versions: at each entry, and at each entry merged with a random second entry.</summary>
+    /// <summary>
+    /// Returns a counter's value in many past versions.
+    /// For each entry it reads two: the version at that entry, and the merge of that version with the version at a random entry.
+    /// </summary>
     public async Task<List<long?>> PastTotalsAsync(DemoNode node, string space, string counter, Random random)
     {
         var totals = new List<long?>();

@@ -174,8 +174,9 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
             pauseMs: 500);
     }
 
-    // Describes each copy that lacks entries. A copy must have the create entry and all writes,
-    // except the last two writes of each host that is cut off.
+    // Returns a message for each node's copy of an object that still lacks entries.
+    // A complete copy has the create entry and all acknowledged writes.
+    // The nodes in `cutOff` are behind a network partition, so the two writes that each of them made during the partition are not expected.
     private async Task<List<string>> FindLaggingCopiesAsync(DemoNode[] among, DemoNode[] cutOff)
     {
         var counts = await Task.WhenAll(among.Select(node => node.EntryCountsAsync()));

@@ -13,7 +13,7 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
     /// <summary>The final state of a node. <paramref name="Missing"/> counts the acknowledged writes of all nodes that its log lacks.</summary>
     private sealed record NodeSummary(string Name, int Entries, int Elements, string FrontierHash, string ContentsHash, int Missing);
 
-    // The second node is the one to kill. It connects to the first node, and later nodes connect to it.
+    // The node that the demo kills during the sync. It has connections in both directions: it dials the first node, and the later nodes dial it.
     private DemoNode Victim => _nodes[1];
 
     public async Task<int> RunAsync()
@@ -96,7 +96,8 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
     private async Task CheckAsync()
     {
         var shown = await Task.WhenAll(_nodes.Select(async node => (await node.DoAsync("show items")).Last));
-        // Only the killed node's log is read. Each entry names its predecessors by hash, so nodes with the same heads have the same log.
+        // Search only the restarted node's log for the acknowledged writes.
+        // That is enough, because the heads of all nodes are compared too, and equal head hashes imply equal logs.
         var missing = Acknowledged();
         (await Victim.TryAsync("log items", onLine: line => missing.Remove(line.Text("entry")))).EnsureSuccess();
         foreach (var (node, one) in _nodes.Zip(shown))

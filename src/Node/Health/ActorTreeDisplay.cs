@@ -18,7 +18,8 @@ internal static class ActorTreeDisplay
     };
 
     /// <summary>
-    /// Returns the tree with shortened object ids, for the health port. A full id is hidden, because it allows anybody to fetch the object.
+    /// Returns the tree with each object id cut to its first characters, for the HTTP health endpoint.
+    /// Full ids must not appear there, because anybody who knows an object's id can fetch the object.
     /// </summary>
     public static ActorInfo WithoutIds(ActorInfo actor) => actor with
     {

@@ -62,21 +62,24 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     /// <summary>Returns the reason why a request is forbidden, or null if it is allowed.</summary>
     internal static string? WhyForbidden(IPAddress listening, IPAddress? caller, HostString host, string path)
     {
-        // Probes, Prometheus and joining nodes call these paths from other machines, by host name. The responses reveal no individual peers or objects.
+        // Allow these paths from other machines and under any host name, because health probes, Prometheus and joining cluster nodes need
+        // them. Their responses reveal nothing about individual peers or objects.
         if (!IPAddress.IsLoopback(listening) && path is "/health/live" or "/health/ready" or "/metrics" or SeedsPath) return null;
         if (caller is null || !IPAddress.IsLoopback(caller)) return "other machines may request only /health/live, /health/ready and /metrics";
         return IsForThisMachine(host) ? null : "use an IP address or localhost as the host name";
     }
 
-    // Guards against DNS rebinding: a web page could resolve its own name to 127.0.0.1, and then read the responses.
-    // A request without a Host header is allowed, because browsers always send that header.
+    // Returns whether the Host header is localhost or an IP address.
+    // This prevents DNS rebinding, in which a web page points its own domain at 127.0.0.1 to read the responses.
+    // A missing Host header is allowed, because such a request cannot come from a browser.
     private static bool IsForThisMachine(HostString host) => !host.HasValue || host.Host is "localhost" || IPAddress.TryParse(host.Host, out _);
 
     private async Task<(int Status, string Type, string Text)> RespondAsync(string path) => path switch
     {
         "/health/live" => (StatusCodes.Status200OK, Plain, "live\n"),
         "/health/ready" when await WhyNotReadyAsync() is { } why => (StatusCodes.Status503ServiceUnavailable, Plain, $"not ready: {why}\n"),
-        // The status is not 503, because a load balancer would then turn away the peers that can supply the missing entries.
+        // A node with damaged entries still responds with 200.
+        // With 503, a load balancer would stop routing peers to it, and the node needs those peers to get the entries again.
         "/health/ready" when await WhyDegradedAsync() is { } why => (StatusCodes.Status200OK, Plain, $"degraded: {why}\n"),
         "/health/ready" => (StatusCodes.Status200OK, Plain, "ready\n"),
         "/metrics" => (StatusCodes.Status200OK, "text/plain; version=0.0.4", _metrics.Write()),
@@ -86,7 +89,7 @@ internal sealed class HealthEndpoint : IAsyncDisposable
         _ => (StatusCodes.Status404NotFound, Plain, ""),
     };
 
-    // A tracker has no node, and is always ready.
+    // Returns why the node is not ready, or null if it is ready. In 'hhs tracker' there is no node, and the result is always null.
     private async Task<string?> WhyNotReadyAsync() => _node is null ? null : await _node.WhyNotReadyAsync();
 
     private async Task<string?> WhyDegradedAsync() => _node is null ? null : await QuarantineHealth.DescribeAsync(_node.Journal, CancellationToken.None);

@@ -20,7 +20,8 @@ internal static class HealthOption
         if (!ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out ushort port)) return null;
         string host = colon < 0 ? "localhost" : text[..colon];
         if (host == "localhost") return new(IPAddress.Loopback, port);
-        // Require a complete address. IPAddress would parse "0" as all interfaces, and the end of "::1" would be mistaken for the port.
+        // Accept only a dotted IPv4 address, or an IPv6 address in brackets.
+        // Otherwise "0:80" would mean all interfaces, and the "1" in "::1" would be mistaken for a port.
         bool isComplete = host is ['[', .., ']'] || host.Count('.') == 3;
         return isComplete && IPAddress.TryParse(host, out var address) ? new(address, port) : null;
     }

@@ -55,7 +55,7 @@ internal sealed class PrometheusMetrics : IDisposable
         lock (_lock)
         {
             var family = _families[NameOf(instrument)];
-            // Peers cannot choose label values, so this limit only guards against a bug.
+            // Limit the number of label combinations for each metric. Label values never come from peers, so only a bug can reach this limit.
             if (!family.Series.TryGetValue(labels, out var series) && family.Series.Count >= SeriesMax) return;
             series ??= family.Series[labels] = new();
             series.Sum = instrument.IsObservable ? value : series.Sum + value;

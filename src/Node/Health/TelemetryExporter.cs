@@ -13,7 +13,9 @@ internal sealed class TelemetryExporter : IDisposable
 
     private TelemetryExporter(params IDisposable[] providers) => _providers = providers;
 
-    /// <summary>Starts exporting. Returns null if no collector is configured, because OpenTelemetry's default address is deliberately not used.</summary>
+    /// <summary>
+    /// Starts exporting. Returns null if no collector address is configured: nothing is sent to OpenTelemetry's default address unless the user asks for it.
+    /// </summary>
     public static TelemetryExporter? Start()
     {
         bool all = IsSet("OTEL_EXPORTER_OTLP_ENDPOINT");
@@ -32,7 +34,8 @@ internal sealed class TelemetryExporter : IDisposable
         .AddAttributes([new("host.name", Environment.MachineName)])
         .AddTelemetrySdk().AddEnvironmentVariableDetector();
 
-    // An invalid address throws, because OpenTelemetry would ignore it and use the default address.
+    // Returns whether an environment variable holds a collector's address.
+    // Throws if the address is invalid, because OpenTelemetry would silently send to its default address instead.
     private static bool IsSet(string variable)
     {
         if (Environment.GetEnvironmentVariable(variable) is not { Length: > 0 } text) return false;

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Buffers standard output into large blocks, because for a forwarded command each write becomes one message on the control socket.</summary>
+/// <summary>
+/// Buffers standard output into large blocks. This matters when a running node executes the command for another process, because each write
+/// then becomes one socket message.
+/// </summary>
 internal sealed class BufferedOutput : TextWriter
 {
     private readonly StringBuilder _text = new();

@@ -4,7 +4,10 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Signals activity in this process's nodes by listening to their metrics, so that an idle node need not be polled.</summary>
+/// <summary>
+/// Signals that a node in this process has done something, which it detects from the node's metrics.
+/// The status line waits for this signal instead of polling an idle node.
+/// </summary>
 internal sealed class ChangeSignal : IDisposable
 {
     private readonly MeterListener _listener = new();

@@ -2,7 +2,10 @@ using Hhs.Actors;
 
 namespace Hhs.Node.Output;
 
-/// <summary>Adds <c>hhs</c> commands to the advice in library messages. The libraries name no commands, because apps show the same messages.</summary>
+/// <summary>
+/// Rewrites the advice in the library's error messages so that it names the matching <c>hhs</c> command.
+/// The library itself names no commands, because apps show the same messages.
+/// </summary>
 internal static class CommandAdvice
 {
     public static string AddTo(string message)
@@ -27,7 +30,7 @@ internal static class CommandAdvice
         (MessageHints.JoinById, "If it is yours, fetch it with: hhs join"),
         (MessageHints.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),
 
-        // These texts are repeated as literals, because the projects Model and Protocols cannot refer to the Advice class.
+        // These texts are copied from the projects Model and Protocols, which cannot use the constants of MessageHints.
         (", so the store is damaged", ": run 'hhs verify'"),
         ("relays no connections, since it is no relay", "relays no connections: only 'hhs relay' and 'hhs relay --blind' do"),
     ];

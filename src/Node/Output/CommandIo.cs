@@ -30,12 +30,15 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
     public static CommandIo? Current => Ambient.Value;
 
     /// <summary>
-    /// The standard output for long results. It bypasses the console's shared lock, so that a caller that stops reading cannot block other commands.
+    /// The standard output, for writing long results.
+    /// Unlike <c>Console.Out</c>, it takes no process-wide lock when a running node executes the command.
+    /// So a calling process that stops reading cannot block the node's other commands.
     /// </summary>
     public static TextWriter Output => Current?.Out ?? Console.Out;
 
     /// <summary>
-    /// The standard input. It bypasses the console's shared lock, so that a caller that types nothing cannot block the reads of other commands.
+    /// The standard input of the current command. Unlike <c>Console.In</c>, it takes no process-wide lock when a running node executes the
+    /// command. So a command that waits for typed input cannot block the node's other commands.
     /// </summary>
     public static TextReader Input => Current?.In ?? Console.In;
 

@@ -16,11 +16,11 @@ internal static class Failure
     public static (int Code, string Message) Of(Exception failure) => failure switch
     {
         CommandException known => (known.Code, known.Message),
-        // These two cases are forwarded commands that were interrupted because the node is stopping.
+        // In these two cases, a running node was executing the command for another process, and is now stopping.
         OperationCanceledException when CommandIo.Current is { Stopping.IsCancellationRequested: true } => (ExitCode.Store, NodeStopped),
         ObjectDisposedException when CommandIo.Current is not null => (ExitCode.Store, NodeStopped),
         OperationCanceledException => (ExitCode.Interrupted, "interrupted"),
-        // An object times out only if it has failed permanently, or is moving to another cluster node.
+        // Report a timeout as a store error. A call to an object times out only if the object has failed permanently, or is moving to another cluster node.
         HhsException { Why.Code: RejectCode.TimedOut } timedOut =>
             (ExitCode.Store, $"{timedOut.Message} ('hhs verify' looks for damaged entries, --verbose shows more)"),
         AskTimeoutException => (ExitCode.Store, "an object did not answer: run 'hhs verify' to look for damaged entries, or repeat with --verbose to see why"),
@@ -45,7 +45,8 @@ internal static class Failure
     public static void Warn(TextWriter error, bool json, string message) =>
         Print(error, json, message, text => new() { ["warning"] = text });
 
-    // Passwords are masked, because a message can quote any argument, such as a database address that was given instead of an object.
+    // Prints a message, with any PostgreSQL password masked.
+    // Messages can quote the user's arguments, and an argument may be a database address that contains a password.
     private static void Print(TextWriter error, bool json, string message, Func<string, JsonObject> toJson)
     {
         message = CommandAdvice.AddTo(message);
@@ -53,7 +54,8 @@ internal static class Failure
         Report.IgnoreIoErrors(() => error.WriteLine(json ? JsonLine.Of(toJson(message)) : $"hhs: {message}"));
     }
 
-    // This is a separate method, so that other messages do not load the SQL assembly. Loading would fail when the error is "too many open files".
+    // Masks passwords. This is a separate method, so that the SQL assembly is loaded only for messages that mention PostgreSQL.
+    // Loading it would fail while reporting "too many open files".
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static string WithoutPasswords(string message) => Sql.Postgres.PostgresAddress.RedactIn(message);
 

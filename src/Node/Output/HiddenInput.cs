@@ -11,7 +11,7 @@ internal static class HiddenInput
     public static string? Read(bool keepsTabs)
     {
         bool previous = Console.TreatControlCAsInput;
-        Console.TreatControlCAsInput = true;   // As a signal, Ctrl-C would not end the read before the next key press.
+        Console.TreatControlCAsInput = true;   // Read Ctrl-C as a key. As a signal, it would not end ReadKey until the next key press.
         try
         {
             return ReadKeys(keepsTabs);

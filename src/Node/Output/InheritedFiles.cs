@@ -4,8 +4,9 @@ namespace Hhs.Node.Output;
 
 /// <summary>Detects which file descriptors this process has inherited, such as its standard input and output.</summary>
 /// <remarks>
-/// If the shell closed a standard stream (<c>&lt;&amp;-</c>, <c>&gt;&amp;-</c>), the .NET runtime reuses that descriptor for its own files.
-/// Reading such a descriptor can block forever, and the runtime takes bytes that are written to it for signals.
+/// If the shell closed a standard stream (<c>&lt;&amp;-</c>, <c>&gt;&amp;-</c>), the .NET runtime reuses that descriptor number for one of
+/// its internal files. Reading from that descriptor can block forever.
+/// Writing to it is unsafe too, because the runtime may interpret the bytes as signals.
 /// </remarks>
 internal static partial class InheritedFiles
 {
@@ -26,9 +27,10 @@ internal static partial class InheritedFiles
     /// </summary>
     public static bool IsInherited(int descriptor) => OperatingSystem.IsWindows() || Control(descriptor, GetFlags) == 0;
 
-    // With F_GETFD, the result is nonzero if the descriptor is closed or has close-on-exec set. The runtime sets that flag on all its own files.
+    // Calls fcntl. With F_GETFD it returns 0 only for an open descriptor without the close-on-exec flag.
+    // That identifies an inherited descriptor, because the .NET runtime sets the flag on all files that it opens.
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(int descriptor, int command);
 
-    private const int GetFlags = 1;   // F_GETFD
+    private const int GetFlags = 1;   // The fcntl command F_GETFD, which reads a descriptor's flags.
 }

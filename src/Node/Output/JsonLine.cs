@@ -24,5 +24,5 @@ internal static class JsonLine
 
     public static JsonArray Array<T>(IEnumerable<T> items, Func<T, JsonNode?> each) => new([.. items.Select(each)]);
 
-    private const int DepthMax = 256;   // The limit covers the deepest payload and the JSON around it.
+    private const int DepthMax = 256;   // Enough for the most deeply nested payload, plus the output's own JSON around it.
 }

@@ -1,7 +1,8 @@
 namespace Hhs.Node.Output;
 
 /// <summary>
-/// A watchdog that ends the process five seconds after Ctrl-C or SIGTERM if the command is still running. Acknowledged writes are already stored.
+/// Ends the process by force if the command is still running five seconds after Ctrl-C or SIGTERM.
+/// That loses no acknowledged write, because writes are stored before they are acknowledged.
 /// </summary>
 internal sealed class ShutdownWatchdog : IDisposable
 {

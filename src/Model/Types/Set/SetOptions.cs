@@ -2,9 +2,9 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>The options of a new set of either set type. The defaults match the API of the TypeScript version.</summary>
+/// <summary>The options of a new set, for both <c>hhs/set_v1</c> and <c>hhs-actors/set_v1</c>. The defaults match the TypeScript implementation.</summary>
 /// <remarks>
-/// Null options are omitted from the payload, because writing a default value would give the set a different id.
+/// An option that is null is left out of the create payload. The set's id is a hash over that payload, so writing a default value there would change the id.
 /// Source: docs/protocol/sets.md#create-payloads.
 /// </remarks>
 public sealed record SetOptions
@@ -27,10 +27,10 @@ public sealed record SetOptions
     /// <summary>Whether a nested object may be updated when it is not present.</summary>
     public bool AcceptUpdateForDeleted { get; init; }
 
-    /// <summary>Whether an add can be a barrier, which wins over concurrent operations.</summary>
+    /// <summary>Whether the set supports barrier adds. A barrier add wins over concurrent operations on the same element.</summary>
     public bool? SupportBarrierAdd { get; init; }
 
-    /// <summary>Whether a delete can be a barrier, which wins over concurrent adds.</summary>
+    /// <summary>Whether the set supports barrier deletes. A barrier delete wins over concurrent adds of the same element.</summary>
     public bool? SupportBarrierDelete { get; init; }
 
     /// <summary>

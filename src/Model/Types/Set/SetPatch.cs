@@ -1,9 +1,10 @@
 namespace Hhs.Model.Types.Set;
 
-/// <summary>Undo and restore for a set. An added element is removed if it is still present, and a removed element is added if it is still absent.</summary>
+/// <summary>Builds the operations that undo changes of a set, or restore an earlier version of it.</summary>
 /// <remarks>
-/// A removed nested object cannot be restored, because its id is the hash of the entry that added it.
-/// Edits inside a nested object can be undone while the object is in the set.
+/// An undo removes an added element if it is still present, and adds a removed element if it is still absent.
+/// A removed nested object cannot be restored: its id is the hash of the entry that added it, so adding it again would create a different
+/// object. Edits inside a nested object can be undone while the object is in the set.
 /// </remarks>
 internal static class SetPatch
 {

@@ -33,11 +33,11 @@ public static class SetPayloads
         return Literal.Map.FromPairs([.. fields]);
     }
 
-    /// <summary>Returns the payload that creates a set of either set type.</summary>
+    /// <summary>Returns the payload that creates a set, of type <c>hhs-actors/set_v1</c> or <c>hhs/set_v1</c>.</summary>
     /// <param name="options">The options. An <c>hhs-actors/set_v1</c> payload omits options that have their default values.</param>
     /// <param name="forOriginals">
-    /// True to create an <c>hhs/set_v1</c> set, which the TypeScript version can read.
-    /// In such a set, equal operations by two people on the same version become one entry.
+    /// True to create an <c>hhs/set_v1</c> set, which the TypeScript implementation can read.
+    /// If two people apply the same operation to the same version of such a set, their entries are identical and count as one.
     /// </param>
     public static Literal.Map Create(SetOptions options, bool forOriginals)
     {
@@ -55,8 +55,9 @@ public static class SetPayloads
 
     private static Literal.Boolean? IfTrue(bool? option) => option == true ? Literal.Boolean.True : null;
 
-    // The TypeScript version has no permission for updates of nested objects.
-    // The requirement is written anyway, so that such a set is rejected instead of being left unprotected.
+    // Encodes the permission that each operation requires, for an hhs/set_v1 create payload.
+    // That format has no permission for updates of nested objects.
+    // If the rules require one, it is still written, so that validation rejects the set. Dropping it silently would leave the updates unprotected.
     private static Literal.Map Requirements(AuthorityRules rules, bool hasNestedObjects)
     {
         var required = AuthorityRules.ExpandAll(rules.Requirements, hasNestedObjects ? ["add", "delete", "update"] : ["add", "delete"]);

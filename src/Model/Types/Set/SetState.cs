@@ -4,7 +4,10 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>Immutable state of a set of values inside a space, where transactions change it. If an add and a delete are concurrent, the add wins.</summary>
+/// <summary>
+/// The immutable state of a set that belongs to a space (a group of objects that change together in transactions).
+/// If an add and a delete of an element are concurrent, the add wins.
+/// </summary>
 [EditorBrowsable(Never)] public sealed class SetState : MemberState
 {
     private readonly SetCreate _create;

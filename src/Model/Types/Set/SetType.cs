@@ -2,7 +2,9 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Set;
 
-/// <summary>The set data type of the TypeScript version, <c>hhs/set_v1</c>. This library's own set type is <see cref="NativeSetType"/>.</summary>
+/// <summary>
+/// The set data type that the TypeScript implementation uses, <c>hhs/set_v1</c>. This library's own set type is <see cref="NativeSetType"/>.
+/// </summary>
 /// <remarks>Source: docs/protocol/sets.md.</remarks>
 public sealed class SetType : IFoldedType
 {

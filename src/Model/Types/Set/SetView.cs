@@ -1,21 +1,31 @@
 namespace Hhs.Model.Types.Set;
 
-/// <summary>The contents of a set at one version. The permissions known at that or a later version decide which changes are ignored.</summary>
+/// <summary>
+/// The contents of a set at the version <paramref name="at"/>. Changes whose author lacked permission are ignored.
+/// The permissions are taken from the version <paramref name="from"/>, which may be later.
+/// </summary>
 /// <remarks>
-/// An add wins over a concurrent delete, unless the delete is a barrier. Membership tests use only the log's index and read no payloads.
+/// An add wins over a concurrent delete, unless the delete is marked as a barrier. Membership tests use only the log's index and read no payloads.
 /// Source: docs/protocol/sets.md#what-is-in-a-set.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
 {
     private readonly ObjectScope _scope = set.Scope;
     private readonly Lazy<Func<int, bool>?> _isEffective = new(() => set.Scope.EffectiveEntries(set.Authority, from), isThreadSafe: false);
-    // Caches an entry that has many tags and deletes nothing. That is the create entry, which is checked once for each initial element.
+    // The index of the set's create entry, or -1 until IsDelete has met it. That entry has one index tag for each initial element.
+    // Remembering that it deletes nothing avoids scanning all those tags again for each element.
     private int _initialEntry = -1;
 
-    /// <summary>Overrides the set's permissions with a filter that returns false for ignored entries. Null means that no entry is ignored.</summary>
+    /// <summary>
+    /// Sets a filter that decides which entries apply, in place of the set's permission rules.
+    /// The filter returns false for an entry to ignore. With null, all entries apply.
+    /// </summary>
     internal Func<int, bool>? EntryFilter { init => _isEffective = new(() => value, isThreadSafe: false); }
 
-    /// <summary>Returns true if the entry applies in this view, and false if it is ignored. A set without permissions ignores no entries.</summary>
+    /// <summary>
+    /// Returns false if this view ignores the entry because its author lacked permission, and true otherwise.
+    /// For a set without permission rules, it always returns true.
+    /// </summary>
     /// <exception cref="MissingDependencyException">The permissions object, or one of its entries, is not available locally.</exception>
     public bool Counts(int entry) => _isEffective.Value?.Invoke(entry) ?? true;
 
@@ -81,7 +91,10 @@ namespace Hhs.Model.Types.Set;
     public IEnumerable<Literal> Elements() => Contents().Select(one => one.Element);
 
     /// <summary>Returns the elements with their hashes, in ordinal order of the hashes.</summary>
-    /// <remarks>Payloads are read in storage order. In any other order, each payload costs as much to read as all its stored neighbours together.</remarks>
+    /// <remarks>
+    /// The payloads are read in storage order, for speed.
+    /// Neighbouring payloads are stored together in blocks, so reading in another order would load a whole block for each payload.
+    /// </remarks>
     internal IReadOnlyList<(ContentHash Hash, Literal Element)> Contents()
     {
         var elements = ElementHashes();
@@ -99,7 +112,10 @@ namespace Hhs.Model.Types.Set;
         return cover.Count > 0 ? cover[0] : null;
     }
 
-    /// <summary>Returns the element with the given hash, or null if no entry in either of the view's two versions added it.</summary>
+    /// <summary>
+    /// Returns the element with the given hash, even if it was deleted since.
+    /// Returns null if it was never added, up to either of the versions <c>at</c> and <c>from</c>.
+    /// </summary>
     public Literal? ElementOf(ContentHash element) => ElementOf(element, at) ?? ElementOf(element, from);
 
     private Literal? ElementOf(ContentHash element, DagVersion version)
@@ -107,7 +123,7 @@ namespace Hhs.Model.Types.Set;
         var deletes = _scope.Tag(ReplicatedSet.DeletesKey, element);
         foreach (int entry in _scope.Log.Cover(version, TagFilter.Of(_scope.Tag(ReplicatedSet.ElementsKey, element)), e => !IsDelete(e, deletes)))
         {
-            // Check the initial elements first, to avoid loading the create payload, which contains all of them.
+            // Look in the cached initial elements first. For such an element, the code below would load the whole create payload.
             if (Initial.TryGetValue(element, out var initial)) return initial;
             var payload = _scope.PayloadOf(entry);
             if (payload.Text("action") == "add") return payload["element"];
@@ -115,7 +131,10 @@ namespace Hhs.Model.Types.Set;
         return null;
     }
 
-    /// <summary>The initial elements by hash. They are cached because there can be 1024, and each is looked up separately.</summary>
+    /// <summary>
+    /// The set's initial elements, keyed by hash. The dictionary is cached, because a set can have up to 1024 initial elements and each is
+    /// looked up separately.
+    /// </summary>
     internal Dictionary<ContentHash, Literal> Initial => field ??= set.Create.InitialElements
         .SelectMany(element => set.PossibleHashesOf(element).Select(name => (name, element)))
         .DistinctBy(each => each.name).ToDictionary(each => each.name, each => each.element);

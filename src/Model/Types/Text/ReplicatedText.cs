@@ -11,19 +11,19 @@ namespace Hhs.Model.Types.Text;
 /// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : ReplicatedRuns(scope, create)
 {
-    private char[] _units = new char[16];   // The code unit at each place of the tree.
+    private char[] _units = new char[16];   // All code units ever inserted, in order of storage.
     private int _count;
 
     /// <inheritdoc/>
     public override string TypeId => TextType.Id;
 
     /// <summary>
-    /// Returns the text at the version <paramref name="at"/>.
-    /// The permissions known at the later version <paramref name="from"/> decide which changes are ignored.
+    /// Returns the text at the version <paramref name="at"/>, without the changes whose author lacked permission.
+    /// The permissions are taken from <paramref name="from"/>, which may be a later version and so include later revocations.
     /// </summary>
     public TextView View(DagVersion at, DagVersion from) => new(this, at, from);
 
-    /// <summary>Returns the text at a version, under the permissions known at that version.</summary>
+    /// <summary>Returns the text at a version. Changes whose author lacked permission, as far as is known at that version, are left out.</summary>
     public TextView View(DagVersion at) => View(at, at);
 
     /// <inheritdoc/>
@@ -31,7 +31,7 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
 
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => TextCollections.Of(this, View(at));
 
-    // The condition compares as many code units as the value has, so it can check a character, a word, or a whole passage.
+    // Returns the condition that the text contains the string `value` at `index`. The string can be a character, a word or a whole passage.
     internal override Condition? ElementAt(int index, Literal value)
     {
         if (value is not Literal.String { Value: { Length: > 0 and <= TextPayloads.UnitsMax } units }) return null;

@@ -3,13 +3,14 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Text;
 
-/// <summary>Snapshot contents of a text: its visible runs of characters with their ids.</summary>
+/// <summary>Builds the data that a snapshot of a text contains: each run (consecutive characters from one insert) that is not deleted, with its id.</summary>
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class TextCollections
 {
     public static IEnumerable<StateCollection> Of(ReplicatedText text, TextView view) => [new(StateNames.Runs, IsKeyed: false, () => Items(text, view))];
 
-    // The JSON is written by hand for speed, because a text can have one run for every keystroke.
+    // Serializes each run (consecutive characters from one insert) as a JSON array.
+    // The bytes are written directly for speed, because a text can have one run for every keystroke.
     private static IEnumerable<StateItem> Items(ReplicatedText text, TextView view)
     {
         var json = new JsonBuffer();

@@ -2,7 +2,7 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Model.Types.Text;
 
-/// <summary>Undo and restore for a text.</summary>
+/// <summary>Builds the operations that undo changes of a text, or restore an earlier version of it.</summary>
 internal sealed class TextPatch(ReplicatedText runs, Patch patch) : RunPatch(runs.View(patch.Now), patch)
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedText text, Patch patch)
@@ -12,7 +12,7 @@ internal sealed class TextPatch(ReplicatedText runs, Patch patch) : RunPatch(run
         return plan.Operations();
     }
 
-    // Reserve one code unit, because the second half of a surrogate pair must stay in the same insert as the first.
+    // This is one code unit below the limit of an insert. A full insert then still has room for the second half of a surrogate pair, which must not be split.
     protected override int SizeMax => TextPayloads.UnitsMax - 1;
 
     protected override int SizeOf(int element) => 1;

@@ -21,8 +21,12 @@ public static class TextPayloads
         return SequencePayloads.Insert(view.AnchorAt(index), "text", text);
     }
 
-    /// <summary>Returns the operation that inserts text directly after an element, whatever its current index is.</summary>
-    /// <remarks>The element must be the last of its insert. Otherwise the operation is rejected when it is written.</remarks>
+    /// <summary>
+    /// Returns the operation that inserts text directly after the character with the id <paramref name="element"/>, wherever that character is now.
+    /// </summary>
+    /// <remarks>
+    /// That character must be the last one of the insert operation that added it. Otherwise the new operation is rejected when it is written.
+    /// </remarks>
     /// <exception cref="ArgumentException">The text is empty or too long.</exception>
     public static Literal.Map InsertBehind(ElementId element, string text)
     {

@@ -46,9 +46,9 @@ public sealed class TextView : RunView
     private char UnitAt(int place) => _text.Units(place, 1)[0];
 }
 
-/// <summary>The difference of a text between two versions.</summary>
+/// <summary>The difference between two versions of a text.</summary>
 /// <param name="Splices">The changes, in ascending order of index. Apply them from last to first, because the indices refer to the old text.</param>
-/// <param name="RevisionBound">A version whose history is not affected by the difference.</param>
+/// <param name="RevisionBound">A version up to which nothing differs: its entries have the same effect in both compared versions.</param>
 public sealed record TextDelta(IReadOnlyList<TextSplice> Splices, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ namespace Hhs.Node.Commands.Members;
 /// <c>hhs device</c> and <c>hhs device name</c>: list and name the user's devices, and say where the recovery phrase is stored.
 internal static class DeviceList
 {
-    /// <summary>Returns the argument that identifies one of the user's devices.</summary>
+    /// <summary>Returns the command-line argument that identifies one of the user's devices, by name or key id.</summary>
     public static Argument<string> Argument() => new("KEYID") { Description = "The device's name or key id, as 'hhs device' shows them" };
 
     /// <summary>Returns the key of the device that a name or a key id refers to.</summary>

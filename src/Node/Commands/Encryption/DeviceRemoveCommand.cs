@@ -27,7 +27,8 @@ internal static class DeviceRemoveCommand
         await using var node = await KnownPeers.StartAsync(context, PrivateObjects.In, peers, cancel);
         var home = node.PrivateIndex.Home;
         bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
-        // Resolve the name from the local copy, which the user has seen, because a thief may have renamed devices since.
+        // Resolve the device's name from the local device list, which the user has seen.
+        // A thief with the lost device may have renamed devices since, so a newer list could select the wrong one.
         var record = await home.ReadAsync();
         var device = DeviceList.Resolve(record, deviceText);
         bool needsConsent = !isConfirmed && SameDevice.KeysOf(record, device).Any(new MemberKeys(node.Journal, node.Identity).Has);
@@ -69,8 +70,8 @@ internal static class DeviceRemoveCommand
             () => Report.Visible(text));
     }
 
-    // Lists the names and objects that the revoked device wrote, so that the user can check them.
-    // Its own name, and objects that it merely stored, are left out.
+    // Prints what the revoked device added to the user's private list of names and objects, so that the user can check it for tampering by
+    // a thief. It leaves out the device's name for itself, and objects that the device merely stored.
     private static void PrintWrittenNames(Report report, IReadOnlyList<HomeField> written)
     {
         string[] names = [.. written.Where(field => field.Kind is HomeNames.Person or HomeNames.Device && field.Key != field.Device.ToString())

@@ -6,12 +6,17 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary><c>hhs members OBJECT add</c>, <c>remove</c>, <c>close</c> and <c>name</c>. Each prints the resulting state.</summary>
+/// <summary>
+/// Implements <c>hhs members OBJECT add</c>, <c>remove</c>, <c>close</c> and <c>name</c>, which manage the members and invitations of a private object.
+/// </summary>
 /// <param name="context">The command's context.</param>
 /// <param name="target">The object's name or id, as the user typed it.</param>
 internal sealed class MemberChanges(CommandContext context, string target)
 {
-    /// <summary>Adds a member, given either a card, or the key id or name of a user whose card the object already contains.</summary>
+    /// <summary>
+    /// Adds a member to the private object. <paramref name="user"/> is a card (the public keys that <c>hhs id --card</c> prints).
+    /// For a user whom the object already knows, it can also be a key id or a name.
+    /// </summary>
     public async Task<int> AddAsync(string user, MemberRight? right, CancellationToken cancel)
     {
         bool isCard = CardText.TryRead(user, out var card, out var why);
@@ -74,7 +79,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         return ExitCode.Ok;
     }
 
-    /// <summary>Gives a user of the object a name that all of this user's own devices show.</summary>
+    /// <summary>Assigns a display name to another user of the object. Only the devices of the person who runs the command see that name.</summary>
     public async Task<int> NameAsync(string user, string name, CancellationToken cancel)
     {
         if (HomeNames.Validate(name) is { } why) throw CommandException.BadInput(why);

@@ -5,7 +5,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary>Prints the output of <c>hhs members OBJECT</c>: the members, the guests that need a decision, and the open invitations.</summary>
+/// <summary>
+/// Prints the output of <c>hhs members OBJECT</c>: the members, the guests who joined too late and must be added or removed by hand, and
+/// the open invitations.
+/// </summary>
 /// <param name="report">The command's output.</param>
 /// <param name="target">The object's name or id, as the user typed it.</param>
 /// <param name="people">The user's names for people and devices.</param>
@@ -37,7 +40,7 @@ internal sealed class MemberTable(Report report, string target, PersonNames peop
     /// <summary>Shows the guests who have no access because their invitation was revoked while they joined.</summary>
     public void PrintLateGuests(IReadOnlyList<ObjectMember> guests)
     {
-        // The field is not called 'person', because scripts treat each line with that field as a member.
+        // The JSON field is 'lateGuest' and not 'person', because scripts treat each line that has a 'person' field as a member.
         foreach (var member in guests.Where(_ => report.Json)) report.Write(() => new JsonObject
         {
             ["lateGuest"] = member.Person.ToString(), ["cameTo"] = RightOf(member), ["by"] = JsonLine.Array(member.Devices, device => device.ToString()),

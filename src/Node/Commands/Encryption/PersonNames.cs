@@ -7,10 +7,13 @@ namespace Hhs.Node.Commands.Members;
 /// <param name="names">The user's names for people and devices.</param>
 internal sealed class PersonNames(HomeNames names)
 {
-    /// <summary>Loads the names that apply to an object.</summary>
+    /// <summary>Loads the names that the user gave to people and devices. This includes the names of guests who have just joined the given object.</summary>
     public static async Task<PersonNames> OfAsync(ObjectHandle handle) => new(await OwnNotes.Of(handle).AllNamesAsync(handle.RootHandle));
 
-    /// <summary>Returns the user's name for a key, or null if there is none. If two keys share the name, the key's prefix is added.</summary>
+    /// <summary>
+    /// Returns the name that the user gave to a key, or null if there is none.
+    /// If two keys have the same name, the first characters of the key are added to tell them apart.
+    /// </summary>
     public string? NameOf(KeyId key) => names.Of(key) is null ? null : names.DisplayName(key);
 
     /// <summary>Returns "name (key)" if the key has a name, or else only the key.</summary>

@@ -3,11 +3,11 @@ using Hhs.Node.Commands.Nodes;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary>Syncs with peers before and after <c>hhs members OBJECT remove</c> and <c>close</c>.</summary>
+/// <summary>Syncs with peers before and after a member is removed or an invitation is revoked (<c>hhs members OBJECT remove</c> and <c>close</c>).</summary>
 /// <remarks>
-/// After a removal, the removed user's changes that this device had not received are ignored, because they may have been written later.
-/// So the latest changes are downloaded first. The removal is then sent at once, because other members keep encrypting for the removed user
-/// until they receive it.
+/// A removal invalidates all changes of the removed user that this device has not yet received, because they could have been written after
+/// the removal. The first sync therefore downloads the latest changes.
+/// The second sync sends the removal at once, because other members keep encrypting for the removed user until they receive it.
 /// </remarks>
 internal sealed class RemovalSync : IAsyncDisposable
 {
@@ -43,8 +43,11 @@ internal sealed class RemovalSync : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends the object to its peers, and warns if no peer could be reached before or after the removal.</summary>
-    /// <param name="offlineConsequence">The consequence to print if no peer could be reached before the removal.</param>
+    /// <summary>
+    /// Sends the object, with the new removal of a member or an invitation, to its peers.
+    /// Warns if no peer could be reached, either now or before the removal.
+    /// </summary>
+    /// <param name="offlineConsequence">The text that tells the user what may be lost, if no peer could be reached before the removal.</param>
     public async Task EndAsync(string offlineConsequence)
     {
         var unconfirmed = await KnownPeers.SendToPeersAsync(_node, [Object.Id]);

@@ -57,7 +57,8 @@ internal static class UndoCommand
             ?? throw CommandException.BadInput($"'{text}' is neither a key id nor an entry (44 characters of Base64), nor a name that you gave");
     }
 
-    // Returns the changes that the arguments select. Each argument must match a change, because a mistyped one among several would appear to be undone.
+    // Returns the membership changes that the user selected, by entry hash, user or device. Throws if any of `ids` matches no change.
+    // Otherwise a mistyped id would be skipped silently, and the user would believe that its change was undone.
     private static List<MemberChangeUndo.Undoable> SelectChanges(IReadOnlyList<MemberChangeUndo.Undoable> all,
         IReadOnlyList<ContentHash> ids, UndoRequest request)
     {

@@ -43,7 +43,8 @@ internal static class ArchiveCommands
         }
         return ExitCode.Ok;
 
-        // Check for damage again, because the archive includes the referenced objects too, and the export may be the first read of a damaged entry.
+        // Checks the written archive's objects for damaged entries.
+        // The earlier check is not enough: the archive also includes referenced objects, and the export may have found new damage while reading.
         void CheckDraft(ArchiveReport draft) =>
             DamageCheck.Check(context.Report, node.Journal, draft.Objects.Concat(draft.Attachments).Select(o => o.Id), acceptsLoss);
     }

@@ -31,7 +31,8 @@ internal static class AttachmentsCommand
     }
 
     /// <summary>
-    /// Resolves the object whose attachments a command uses. Warns if this device cannot read all of the object, so that attachments may be missed.
+    /// Returns the id of the named object, for a command that works on its attachments.
+    /// Warns if this device cannot read the whole object, because the command may then miss some attachments.
     /// </summary>
     public static async Task<ContentHash> ResolveAsync(Report report, StoredObjects store, string name, string verb)
     {

@@ -49,8 +49,9 @@ internal static class BackupCommands
         return ExitCode.Ok;
     }
 
-    // Reads the backup instead of the store, because a node may have locked the store.
-    // The backup is already complete, so this check must neither fail the command nor prompt for a passphrase.
+    // Warns if the backup lacks attachments that its objects refer to.
+    // It reads the backup file, because a running node may have locked the store.
+    // The backup is already written, so this check must neither fail the command nor prompt for a passphrase.
     private static async Task WarnOfAttachmentsAsync(CommandContext context, string file, CancellationToken cancel)
     {
         try

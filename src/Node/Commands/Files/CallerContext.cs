@@ -1,8 +1,8 @@
 namespace Hhs.Node.Commands.Files;
 
 /// <summary>
-/// Hidden options that pass the caller's working folder, standard input and terminal to a command.
-/// A running node that executes the command would otherwise use its own.
+/// Hidden options that describe the calling process to a command: its working folder, its standard input, and whether it has a terminal.
+/// They are needed when the command is forwarded to a running node, which is a different process.
 /// </summary>
 internal static class CallerContext
 {
@@ -16,7 +16,10 @@ internal static class CallerContext
         foreach (var option in (Option[])[Folder, Input, Terminal]) command.Options.Add(option);
     }
 
-    /// <summary>Adds this process's working folder, its terminal flag and the path of its buffered input to the arguments.</summary>
+    /// <summary>
+    /// Adds hidden options that describe this process to the arguments: its working folder, whether it has a terminal, and the temporary
+    /// file that holds its input.
+    /// </summary>
     public static PreparedArguments Add(string[] arguments, SpooledInput? input = null)
     {
         List<string> options = [FolderArgument(Environment.CurrentDirectory)];

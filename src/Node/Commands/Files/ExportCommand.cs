@@ -66,7 +66,9 @@ internal static class ExportCommand
         await MissingData.WarnAsync(context.Report, node.PrivateIndex.Home, await source.StatusAsync(cancel), name, "exported");
         if (path is null)
         {
-            // Printed rows cannot be taken back, so a retry would duplicate them. Retry only if the second attempt is certain to refuse the damaged object.
+            // Rows already printed to standard output would be duplicated by a retry.
+            // So retry after newly found damage only without --accept-loss.
+            // The second attempt then fails with a clear error before it prints anything.
             await (acceptsLoss ? PrintAsync() : DamageCheck.RetryOnNewDamageAsync(node.Journal, PrintAsync));
             CheckLoss();
             return ExitCode.Ok;
@@ -92,7 +94,7 @@ internal static class ExportCommand
             if (!acceptsLoss) CheckLoss();
         }
 
-        // This is also called after the export, because the export may be the first read of a damaged entry.
+        // Reports damaged entries of the object. It is called after the export too, because damage is only detected when an entry is read.
         void CheckLoss() => DamageCheck.Check(context.Report, node.Journal, [id], acceptsLoss);
     }
 }

@@ -12,7 +12,8 @@ namespace Hhs.Node.Commands.Files;
 /// </summary>
 internal sealed class FileOption
 {
-    // The option accepts several values. Otherwise the second file of "--file *.jpg" would be written as a text value.
+    // One --file accepts several values, because the shell expands "--file *.jpg" to several names.
+    // Otherwise the second name would be parsed as a separate argument, and stored as text.
     private readonly Option<string[]> _files = new("--file")
     {
         HelpName = "FILE", AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore, CustomParser = Parse,
@@ -41,7 +42,7 @@ internal sealed class FileOption
         foreach (string name in parsed.GetValue(_files)!)
         {
             string path = CallerContext.PathOf(parsed, name);
-            // In a running node, a name such as /dev/stdin would refer to the node's own stream.
+            // Refuse pipes and devices. The command may be forwarded to a running node, where /dev/stdin would mean the node's input and not the caller's.
             if (name == "-" || AtomicFile.IsDevice(path)) throw CommandException.BadInput($"{name} is a pipe or a device: save it as a file first");
             if (Directory.Exists(path)) throw CommandException.BadInput($"{path} is a folder: name files in it");
             if (!File.Exists(path)) throw CommandException.NotFound($"there is no file {path}");
@@ -62,7 +63,8 @@ internal sealed class FileOption
             isWriting = true;
             return await write([.. added.Select(file => file.ToLiteral())]);
         }
-        // Delete the attachments only if the write has certainly not happened. After any other error, the write may still be stored.
+        // Delete the new attachments only if the write that refers to them has certainly not happened.
+        // After any other error, that write may have been stored and would need them.
         catch (Exception failure) when (added.Count > 0 && (!isWriting || Failure.Of(failure).Code is ExitCode.Refused or ExitCode.BadInput))
         {
             var referenced = isWriting ? await store.AttachmentManager.ListAsync(handle.Root, CancellationToken.None) : [];

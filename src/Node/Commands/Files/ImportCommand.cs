@@ -131,8 +131,8 @@ internal static class ImportCommand
         }
     }
 
-    // Rejects identity files and stores. An imported identity would be synced to peers as a row.
-    // A running node that opened its own store as a plain file would lose SQLite's locks on the store.
+    // Throws if the file is an identity file or a store's database. Importing an identity would sync its secret key to peers.
+    // Opening its own database as a plain file would make a running node lose SQLite's locks on it.
     private static void RequireImportable(string path)
     {
         try
@@ -165,7 +165,8 @@ internal static class ImportCommand
     {
         var names = new ObjectNames(node.Journal);
         if ((ObjectNames.TryParse(name, out _) ? names.Resolve(name) : names.Find(name)) is { } found) return await node.OpenAsync(found);
-        // Only the name's syntax is checked, because a concurrent import may have taken the name by now.
+        // The object does not exist, so check only that the name is valid.
+        // It need not still be free: if a concurrent import has just created a map with this name, that map is used.
         return LocalNames.WhyInvalid(name) is { } why ? throw CommandException.BadInput(why) : null;
     }
 

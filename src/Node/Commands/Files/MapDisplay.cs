@@ -22,7 +22,8 @@ internal static class MapDisplay
         static bool IsOfItem(RecordField field) => StoredItem.Of(field.Name).Key is not null && field.Child is null;
         if (!fields.All(field => IsOrder(field) || IsOfItem(field))) return null;
         var items = await record.Object.AskAsync<IReadOnlyList<StoredItem>>(isList ? new ListMessages.Get() : new MapMessages.Get(), at);
-        // A removed item leaves its properties as fields, so a record with fields but no items may be an emptied map.
+        // A map is stored as a record, and a removed item leaves its properties behind as fields.
+        // So a record with fields but no items is still shown as a map if it has had items before.
         if (items.Count == 0 && (fields.Count == 0 || !await record.Object.AskAsync<bool>(new MapMessages.HadItems(), at))) return null;
         if (!isList) items = [.. items.OrderBy(item => item.Key, StringComparer.Ordinal)];
         var conflicting = fields.Where(field => field.IsDisputed).Select(field => StoredItem.Of(field.Name).Key).ToHashSet(StringComparer.Ordinal);

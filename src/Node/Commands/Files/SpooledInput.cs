@@ -5,8 +5,8 @@ using Hhs.Files;
 namespace Hhs.Node.Commands.Files;
 
 /// <summary>
-/// A temporary file with the contents of standard input or a pipe, which is deleted on disposal.
-/// An import needs a seekable file, because it reads a table twice and a workbook from its end.
+/// A temporary file that holds a copy of standard input or a pipe, and is deleted on disposal.
+/// An import needs a seekable file, because it reads tables twice, and reads Excel workbooks from the end.
 /// </summary>
 internal sealed class SpooledInput : IDisposable
 {
@@ -23,7 +23,8 @@ internal sealed class SpooledInput : IDisposable
     /// <param name="cancel">Cancels the wait for input.</param>
     public static async Task<SpooledInput?> ReadAsync(string name, string folder, CancellationToken cancel)
     {
-        // Blocking calls run on other threads, because opening a pipe waits for a writer, and a read from a terminal cannot be cancelled.
+        // Run the blocking calls on other threads, so that Ctrl-C can end the wait.
+        // Opening a pipe blocks until it has a writer, and a read from a terminal cannot be cancelled.
         if (await Task.Run(() => Open(name), CancellationToken.None).WaitAsync(cancel) is not { } from) return null;
         DataFolder.Prepare(folder);
         foreach (string old in Directory.GetFiles(folder, Prefix + "*").Where(IsSpoolFile)) DeleteUnused(old);
@@ -35,7 +36,7 @@ internal sealed class SpooledInput : IDisposable
         {
             await Task.Run(() => from.CopyTo(to), CancellationToken.None).WaitAsync(cancel);
             await to.FlushAsync(cancel);
-            return new(new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));   // The open handle marks the file as in use.
+            return new(new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));   // Keep the file open, so that DeleteUnused spares it.
         }
         catch
         {
@@ -48,7 +49,8 @@ internal sealed class SpooledInput : IDisposable
     private static Stream? Open(string name)
     {
         if (name == "-") return InheritedFiles.OpenInput();
-        bool isDevice = AtomicFile.IsDevice(name);   // In a running node, a name such as /dev/stdin would refer to the node's own stream.
+        // A device such as /dev/stdin must be copied here. In a running node, that name would mean the node's own input.
+        bool isDevice = AtomicFile.IsDevice(name);
         if (!File.Exists(name) || (!isDevice && new FileInfo(name).Length > 0)) return null;
         var file = File.OpenRead(name);
         if (isDevice || !file.CanSeek) return file;

@@ -60,7 +60,8 @@ internal static class TablesCommand
         });
     }
 
-    // These extensions are rejected, because a SQLite file with such a name would not open in a spreadsheet or another tool.
+    // These extensions are refused for the SQLite file.
+    // They suggest another format, so the user would expect a spreadsheet or a similar tool to open the file.
     private static readonly string[] NonDatabaseExtensions = [".csv", ".tsv", ".json", ".jsonl", ".xlsx"];
 
     private static PreparedCommand Drop()
@@ -144,7 +145,8 @@ internal static class TablesCommand
     {
         var all = new List<(string Path, IReadOnlyList<TableStatus> Tables)>();
         foreach (string path in files.Paths) all.Add((path, await files.SyncAsync(path, cancel)));
-        // Update the earlier databases a second time, because edits from a later database may have changed their objects.
+        // Sync all databases but the last a second time.
+        // Edits in a later database are written back to their objects, and an earlier database may mirror the same objects.
         for (int i = 0; i < all.Count - 1; i++)
             if (all[i].Tables.All(table => table.Trouble is null)) all[i] = (all[i].Path, await files.SyncAsync(all[i].Path, cancel));
         return all;
@@ -166,7 +168,7 @@ internal static class TablesCommand
         var context = new CommandContext(parsed);
         await using var node = await context.OpenOfflineAsync();
         var names = new ObjectNames(node.Journal);
-        // A name that is not an object can still name an object inside a space, such as theatre_seats.
+        // Returns null for an unknown name that contains '_'. Such a name can mean SPACE_OBJECT, an object inside a space, such as theatre_seats.
         ContentHash? IdOf(string name) => names.Find(name) ?? SqlNames.Find(node.Journal, name) ?? (name.Contains('_') ? null : names.Resolve(name));
         var chosen = objects.Select(name => (Name: name, Id: IdOf(name))).ToList();
         foreach (var (name, id) in chosen)
@@ -198,7 +200,8 @@ internal static class TablesCommand
         return ExitCode.Ok;
     }
 
-    // Tables with an error are skipped, because their object may not exist.
+    // Warns for each table whose object is incomplete on this device, or has damaged entries.
+    // Tables that report an error are skipped, because their object may not exist.
     private static async Task WarnOfMissingAsync(CommandContext context, HhsNode node, IEnumerable<TableStatus> tables, CancellationToken cancel)
     {
         foreach (var table in tables.Where(table => table is { Trouble: null, IsCurrent: true }).DistinctBy(table => table.Object))

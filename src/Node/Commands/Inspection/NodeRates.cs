@@ -4,7 +4,7 @@ using Hhs.Actors.Telemetry;
 
 namespace Hhs.Node.Commands.Inspection;
 
-/// <summary>Sums the counters of the Hhs meter during a measurement. It listens only until it is disposed of, so it costs nothing at other times.</summary>
+/// <summary>Sums this process's Hhs metrics from its creation until its disposal. It listens only during that time, so it costs nothing otherwise.</summary>
 internal sealed class NodeRates : IDisposable
 {
     private readonly MeterListener _listener = new();

@@ -72,8 +72,8 @@ internal static class TopCommand
         if (sample.Objects.Count > 0) report.Table(ObjectColumns, ObjectRows(sample));
     }
 
-    // The rows are limited to fit the terminal. Twelve lines are reserved: two for the summary,
-    // and for each table four for the frame and one for the count of omitted rows.
+    // Renders the sample, with as many table rows as fit the terminal.
+    // Twelve lines are reserved: two for the summary, and five for each of the two tables (frame, header, and the count of omitted rows).
     private static Rows Render(TopSample sample)
     {
         int rowsMax = Math.Max(1, (AnsiConsole.Profile.Height - 12) / 2);

@@ -64,7 +64,7 @@ internal sealed record TopSample(
             Objects: [.. growing.Select(o => new GrowingObject(o.Id.ToString(), Report.Visible(string.Join(", ", names![o.Id])), rates.PerSecond(o.Grown)))]);
     }
 
-    // One child is subtracted, because the registry has one extra actor for the passivated objects.
+    // Counts the loaded objects, each of which has a child actor. One is subtracted for the extra child that stands in for all passivated objects.
     private static int CountLoadedObjects(HhsNode node) => ((node.Actors("objects/registry", most: 0) ?? node.Actors("objects", most: 0))?.ChildCount ?? 1) - 1;
 
     private const int RowsMax = 20;

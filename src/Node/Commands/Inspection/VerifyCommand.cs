@@ -20,7 +20,8 @@ internal static class VerifyCommand
         return command;
     }
 
-    // The identity file is not copied, because only its owner may decide that two folders share one identity.
+    // Copies the readable entries of a corrupt store into a new store in `folder`.
+    // The identity file is deliberately not copied: the user must decide whether two folders share one identity.
     private static int Salvage(CommandContext context, string folder)
     {
         if (context.Settings.Journal.Provider != JournalProvider.Sqlite)

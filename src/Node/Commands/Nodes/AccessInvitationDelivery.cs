@@ -6,7 +6,8 @@ using Hhs.Actors.Objects;
 namespace Hhs.Node.Commands.Nodes;
 
 /// <summary>
-/// Sends a new access invitation to the peers that it names. A guest can only join through a peer whose log contains the entry that opened the invitation.
+/// Syncs a private object to the peers that a new invitation names.
+/// The invitation is recorded in the object's log, and a guest can only join through a peer that has received that entry.
 /// </summary>
 internal static class AccessInvitationDelivery
 {
@@ -16,13 +17,13 @@ internal static class AccessInvitationDelivery
     public static async Task<bool> SendAsync(
         CommandContext context, HhsNode node, ObjectHandle handle, IReadOnlyList<PeerAddress> peers, string target, CancellationToken cancel)
     {
-        // A running node reports connection errors itself.
+        // Watch for connection errors only if this command started the node. A node that was already running reports them itself.
         var errors = CommandIo.Current is null ? PeerErrors.Watch(node, context.Report.Json) : null;
         foreach (var peer in peers) node.AddPeer(peer);
         var waited = Stopwatch.StartNew();
         var wait = new SyncWait(SyncGoal.Both)
         {
-            // Only the named peers count. A running node has other peers too, but a guest does not connect to those.
+            // Wait only for the peers that the invitation names, because a guest connects only to those. A running node may have other peers too.
             Keys = [.. peers.Select(peer => peer.KeyId)],
             Timeout = context.Settings.Objects.FetchTimeout,
             ShouldStopAsync = async _ => (errors?.WereAllTried(peers, []) ?? waited.Elapsed > ConnectTimeout)
@@ -30,7 +31,7 @@ internal static class AccessInvitationDelivery
         };
         if (await wait.WaitAsync(handle, cancel))
         {
-            // Remember these peers, so that a later removal of a member syncs with them first.
+            // Remember these peers for the object. When a member is removed later, that command first syncs with the remembered peers.
             JoinCommand.SaveInviters(node, handle, context.Settings with { Peers = [.. peers], Trackers = [] });
             await node.FlushToPeersAsync([]);
             return true;

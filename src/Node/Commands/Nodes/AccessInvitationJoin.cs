@@ -6,7 +6,10 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Joins a private object with the key of an access invitation, and performs the membership upkeep that follows a sync.</summary>
+/// <summary>
+/// Joins a private object with the secret key from an invitation.
+/// It also does the maintenance that follows a sync: sharing encryption keys, and revoking invitations that have run out.
+/// </summary>
 internal static class AccessInvitationJoin
 {
     /// <summary>Makes this device a member of a private object, and prints whether it may read or write.</summary>
@@ -41,7 +44,9 @@ internal static class AccessInvitationJoin
             () => $"you have access, and may {rightText}");
     }
 
-    // Called after a timeout: throws unless this device already has the access. A device that joined earlier needs no peer to confirm that.
+    // Called when joining with an invitation has timed out.
+    // Returns normally if this device already has the access that the invitation grants, for example from an earlier join.
+    // Otherwise throws an error that explains why joining failed.
     private static async Task RequireAccessAsync(ObjectHandle handle, SecretKey accessKey, Func<CommandException> noPeerError, CancellationToken cancel)
     {
         var invitation = (await handle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel)).Find(accessKey.KeyId);
@@ -54,8 +59,11 @@ internal static class AccessInvitationJoin
             "you have no access yet, since the object is not synced: repeat the command with a longer --timeout. The downloaded entries are kept");
     }
 
-    /// <summary>Writes the keys that other members lack, and revokes invitations that have run out. Returns true if the object has gained entries.</summary>
-    /// <exception cref="HhsException">The invitation that this device used was revoked before any member had received the device's entry.</exception>
+    /// <summary>
+    /// Does the maintenance of a private object: shares encryption keys with members who lack them, and revokes invitations that are used
+    /// up or expired. Returns true if the object has gained entries.
+    /// </summary>
+    /// <exception cref="HhsException">This device joined with an invitation that was revoked before any member learned of the join.</exception>
     public static async Task<bool> RunUpkeepAsync(HhsNode node, ObjectHandle handle, SecretKey? accessKey)
     {
         int before = (await handle.StatusAsync()).Entries;

@@ -39,7 +39,7 @@ internal sealed class AccessInvitationOptions
         return new(new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : ParseDuration(expires), name));
     }
 
-    /// <summary>The note printed with an invitation to a private object that gives no access.</summary>
+    /// <summary>The note for an invitation that lets a guest download a private object, but not read it.</summary>
     public const string NoAccessNote = "It gives no access: a guest reads nothing until you run 'hhs members OBJECT add CARD'. "
         + "With --read or --write, the invitation itself gives access.";
 
@@ -63,7 +63,9 @@ internal sealed class AccessInvitationOptions
     private const int CountMax = 10_000;
 }
 
-/// <summary>An access invitation that has a key, but is not yet recorded in the object.</summary>
+/// <summary>
+/// A new invitation that grants access to a private object. Its secret key is generated, but the invitation is not yet recorded in the object's log.
+/// </summary>
 internal sealed class NewAccessInvitation(AccessInvitationTerms terms)
 {
     /// <summary>Gets the secret key that the invitation contains.</summary>

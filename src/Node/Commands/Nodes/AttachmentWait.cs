@@ -6,7 +6,9 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Makes <c>hhs sync</c> wait for attachments: those that this device downloads automatically, and those that peers lack.</summary>
+/// <summary>
+/// Makes <c>hhs sync</c> wait for attachment transfers: this device's automatic downloads, and the uploads to peers that lack an attachment.
+/// </summary>
 internal static class AttachmentWait
 {
     /// <summary>Waits for the transfers, and returns those that are still pending at the end.</summary>
@@ -21,7 +23,8 @@ internal static class AttachmentWait
         {
             long startedAt = Stopwatch.GetTimestamp();
             var pending = await node.Kept.PendingAsync(id, wait, cancel);
-            // Poll less often if counting is slow. The attachment manager starts no transfer while it counts, which takes long with thousands of attachments.
+            // Pause longer if PendingAsync was slow, as it is with thousands of attachments.
+            // No transfer starts during that call, so frequent polling would hold up the transfers.
             pause = PollInterval + 10 * Stopwatch.GetElapsedTime(startedAt);
             if (pause > PauseMax) pause = PauseMax;
             if (pending != previous.Owed || progressLine.BytesTransferred - previous.Moved >= ProgressBytesMin)
@@ -63,8 +66,9 @@ internal static class AttachmentWait
 
     private static int Missing(PendingAttachments pending) => pending.ToFetch - pending.WithoutSpace;
 
-    private const int ProgressBytesMin = 16_384;   // This is more than pings and requests use, so only real transfers count as progress.
-    // This must stay below five seconds, after which the attachment manager treats a peer's refusal as final.
+    private const int ProgressBytesMin = 16_384;   // Less traffic than this is not progress, because it may be only pings and requests.
+    // The longest pause between two polls of the pending transfers.
+    // It must stay below five seconds, because after that time the attachment manager treats a peer's refusal as final.
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 }

@@ -68,7 +68,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
         await SaveCompletedAsync(store.Attachments, store.Journal.Objects);
         return id;
 
-        // Prefer the real files, because a preview can have the same name as its picture.
+        // Look the name up among the full files first, because a picture's preview (thumbnail) can have the same name as the picture.
         Attachment Resolve(string name) =>
             AttachmentNames.Find(files.Any(file => file.SafeName == name) ? files : [.. listed.Select(each => each.Attachment)], name);
     }
@@ -89,7 +89,8 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
                 bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
                 wasConnected |= isConnected;
                 if (_remaining.Count == 0) return;
-                // This command's own node has already tried all peers, so it can fail at once. A running node may still be connecting to its peers.
+                // If this command started the node, all peers have already been tried, so waiting for a connection is pointless.
+                // A node that was already running may still be connecting.
                 bool hasNoPeerToWaitFor = !wasConnected && CommandIo.Current is null;
                 if (!isConnected && (hasNoPeerToWaitFor || idle.Elapsed > idleTimeout))
                     throw IncompleteError(ExitCode.Network, "no peer is connected", "Give a --peer KEYID@ws://HOST:PORT that has it");
@@ -119,7 +120,8 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
             {
                 await SaveAsync(store, file);
             }
-            // Any writer can store a reference with a wrong key, so the other files are still saved.
+            // This attachment cannot be decrypted. Any writer of the object could have stored a wrong key for it, so only warn, and go on
+            // with the other files.
             catch (HhsException broken) when (broken.Why.Code == RejectCode.BadCiphertext)
             {
                 bar.Clear();

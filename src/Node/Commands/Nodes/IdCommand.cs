@@ -30,7 +30,10 @@ internal static class IdCommand
         return command;
     }
 
-    /// <summary>Returns true if the options ask for the card or the recovery phrase, which need the store.</summary>
+    /// <summary>
+    /// Returns true if the options need the store: <c>--card</c> (this device's public keys for joining private objects), or an option for
+    /// the recovery phrase.
+    /// </summary>
     public static bool NeedsStore(ParseResult parsed) => parsed.GetValue(Card) || parsed.GetValue(Words) || NewPhraseCommand.IsRequested(parsed);
 
     private static int Run(CommandContext context)

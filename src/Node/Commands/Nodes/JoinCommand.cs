@@ -96,7 +96,8 @@ internal static class JoinCommand
         var names = new ObjectNames(node.Journal);
         if (name is not null) names.RequireFree(name, withItems && new LocalNames(node.Journal).TryFind(name, out var own) ? own : id);
         bool isNew = !node.Journal.Contains(id, id);
-        // Store the release of the TypeScript version before the first entry arrives.
+        // Store the --original choice (a release of the TypeScript implementation) before downloading, because it selects the rules that
+        // validate the entries.
         if (original is not null && isNew) ReplicaStorage.SaveOriginalVersion(node.Journal, id, original.Name);
         var part = wanted.Of(node.Journal, id);
         if (withItems && part is not null) throw CommandException.BadInput("--with-items needs a full copy of the joined object");
@@ -181,7 +182,8 @@ internal static class JoinCommand
             }
             catch (HhsException refused) when (refused.Why.Code == RejectCode.TimedOut)
             {
-                // A node that was already running has its own timeout, so retry until this command's timeout has passed.
+                // The node's own timeout has expired. If the node was already running, that timeout can be shorter than this command's, so
+                // retry until the command's timeout has passed.
                 await ThrowIfTimedOutAsync();
             }
         }

@@ -56,7 +56,8 @@ internal static class KnownPeers
         return unconfirmed;
     }
 
-    // Connects to the peers and waits until each object has one, because the first peer to connect may not have the objects.
+    // Connects to the peers, and waits until each object has a connected peer that syncs it.
+    // Waiting for the first connection is not enough, because that peer may lack the objects.
     private static async Task ConnectAsync(CommandContext context, HhsNode node, HhsSettings settings, IReadOnlyList<ContentHash> ids, CancellationToken cancel)
     {
         var errors = PeerErrors.Watch(node, context.Report.Json);
@@ -85,6 +86,6 @@ internal static class KnownPeers
     }
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-    // This extra time is needed because the peers that a tracker names are only dialled after its response.
+    // The minimum wait for peers if a tracker is used. A tracker's response only supplies addresses, and connecting to them takes more time.
     private static readonly TimeSpan TrackerGracePeriod = TimeSpan.FromSeconds(3);
 }

@@ -7,8 +7,11 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>Searches the local network for the devices that sent the invitation to an object.</summary>
-/// <remarks>If addresses are known, the search only begins when they have all failed, or no inviter is connected after a second.</remarks>
+/// <summary>Searches the local network for the devices that invited this device to an object.</summary>
+/// <remarks>
+/// If peer or tracker addresses are known, they get a head start: the search waits until all were tried, or for one second.
+/// It is skipped if an inviter is connected by then.
+/// </remarks>
 internal sealed class LocalDiscoverySearch(HhsNode node, HhsSettings settings, PeerErrors errors, bool json) : IDisposable
 {
     private readonly CancellationTokenSource _cancellation = new();

@@ -57,7 +57,8 @@ internal sealed class NewPhraseCommand
         var context = new CommandContext(parsed);
         if (context.Report.Json && !parsed.GetValue(Typed))
         {
-            // A script cannot answer the prompt for three words. It gets the phrase now, and passes the whole phrase to a second run with --typed.
+            // With --json, the caller is a script, which cannot answer the prompt that confirms the new phrase.
+            // So only print a new phrase, and change nothing. The script then passes that phrase to a second run with --typed.
             RecoveryPhraseInput.Show(context.Report, SecretKey.Generate(SystemRandom.Instance));
             Failure.Warn(Console.Error, json: true, "nothing has changed yet: give this phrase to 'hhs id --new-words --typed'");
             return ExitCode.Ok;
@@ -82,7 +83,8 @@ internal sealed class NewPhraseCommand
                 PrintOutcome(outcome);
             },
         };
-        // Damage is an error only with --move, because a move makes copies and leaves the old objects read-only.
+        // Damaged entries are an error only with --move, and otherwise a warning.
+        // A move replaces each object with a copy, which would lack those entries for good.
         DamageCheck.Check(_report, _node.Journal, PrivateObjects.In(_node.Journal), isAccepted: !_parsed.GetValue(Move) || _parsed.GetValue(AcceptLoss));
         var (words, move) = ChoosePhrase(await change.AnnouncedAsync());
         var outcomes = await change.RunAsync(words, move, cancel);
@@ -94,7 +96,7 @@ internal sealed class NewPhraseCommand
         return outcomes.Any(one => one.Problem is not null) ? ExitCode.Failed : ExitCode.Ok;
     }
 
-    // Reads or generates the new phrase, and decides whether the objects move to copies.
+    // Reads or generates the new recovery phrase. Also returns whether to replace the user's private objects with copies that the old phrase cannot open.
     private (SecretKey Words, bool Move) ChoosePhrase(IReadOnlyList<PhraseChange.Announced> announcements)
     {
         bool move = _parsed.GetValue(Move);
@@ -122,14 +124,16 @@ internal sealed class NewPhraseCommand
 
     private PhraseLocation PhraseLocation => new DeviceUser(_node.Journal, _node.Identity).Phrase;
 
-    // The error for a phrase that is still on this device. Replacing it would destroy the phrase that owns the objects.
+    // Returns the error for replacing a recovery phrase that is still stored on this device.
+    // The replacement would overwrite the stored phrase, which the user's objects still depend on.
     private static CommandException NotLostError() =>
         new(ExitCode.Refused, "your recovery phrase is not lost: 'hhs id --words' shows it. If somebody has seen it, add --move");
 
     private SecretKey ReadExpectedPhrase(KeyId person) => RecoveryPhraseInput.ReadPhrase(_report) is var words && words.KeyId == person ? words
         : throw CommandException.BadInput("that is another recovery phrase, so nothing has changed: type the new one");
 
-    // Asks whether to add a member to the copies. The question shows the full key, because somebody with the old phrase may have changed the names.
+    // Asks whether a member of an object should also be added to the copies that replace the user's objects.
+    // The question shows the member's full key, because an attacker with the old recovery phrase may have changed the names.
     private bool ConfirmMember(ObjectMember member, HomeObject obj)
     {
         if (_parsed.GetValue(Yes)) return true;

@@ -53,7 +53,8 @@ internal static class OfferCommand
         return to.Length == 0 ? null : new Audience.Keys([.. to.Select(Keys.ParseId)]);
     }
 
-    // The query fails if the object is not a permissions object. An unknown permission only causes a warning, because it can be defined later.
+    // Validates --holders and --capability. Throws if --holders does not name a permissions object.
+    // An unknown permission only causes a warning, because it can be defined later.
     private static async Task CheckAsync(HhsNode node, Audience.Holders holders, Report report)
     {
         var (caps, capability) = holders;

@@ -25,10 +25,13 @@ internal sealed class PeerErrors
 
     private readonly Dictionary<PeerAddress, string?> _blindRelayErrors = [];
 
-    /// <summary>Gets the number of peers and trackers that are remembered.</summary>
+    /// <summary>Gets the number of peers and trackers whose response or failure is currently recorded.</summary>
     public int RememberedCount => _tried.Count;
 
-    /// <summary>Gets or sets the advice to show if local discovery finds no inviter. Null if no search is running, or an inviter was found.</summary>
+    /// <summary>
+    /// Gets or sets the error to show if the search on the local network does not find the device that sent the invitation.
+    /// Null if no search has started, or the device was found.
+    /// </summary>
     public string? LocalDiscoveryError { get; set; }
 
     /// <summary>Subscribes to the failure events of a node, and returns the instance that collects them.</summary>
@@ -56,7 +59,8 @@ internal sealed class PeerErrors
     }
 
     /// <summary>
-    /// Returns an error if every one of these peers has authenticated with another key than expected, so that retrying is useless. Otherwise returns null.
+    /// Returns an error message if every given peer has presented a different key than its address specifies.
+    /// Retrying is useless in that case. Otherwise returns null.
     /// </summary>
     public string? PermanentError(IReadOnlyList<PeerAddress> peers)
     {
@@ -80,8 +84,9 @@ internal sealed class PeerErrors
     /// <summary>Gets the message of a recorded failure of any peer, tracker or local search, or null if there was none.</summary>
     public string? AnyError => _lastFailures.Values.Select(Text).Concat(_trackerErrors.Values).FirstOrDefault() ?? LocalDiscoveryError;
 
-    // Records that a peer or tracker has responded or failed. Trackers keep naming new peers, so the record is cleared at a limit.
-    // A failure may then be printed again.
+    // Records that a peer or tracker has responded or failed.
+    // Trackers can supply new peers without end, so all records are cleared at a size limit.
+    // A failure that was already printed may then be printed again.
     private void MarkTried(object key)
     {
         if (_tried.Count >= RememberedMax)
@@ -97,7 +102,7 @@ internal sealed class PeerErrors
         MarkTried(failed.Address);
         if (failed is { Why.Code: RejectCode.Declined, IsRefusedHere: false })
         {
-            Declined = true;   // This is not reported as a failure, because the peer may get the object later and is asked again.
+            Declined = true;   // The peer lacks the object. Print no warning, because it is asked again and may have the object by then.
             return;
         }
         bool isNew = !_lastFailures.TryGetValue(failed.Address, out var before) || before.Detail != failed.Detail;

@@ -7,12 +7,15 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary>Validates keys that the user gives to a command as the keys of peers.</summary>
 internal static class PeerKeys
 {
-    /// <summary>Throws if a key belongs to a user, as <c>hhs members</c> shows it. Peers connect with device keys, never with a user's key.</summary>
+    /// <summary>
+    /// Throws if one of the keys identifies a user (a person, as <c>hhs members</c> shows) and not a device.
+    /// Peers connect with their device keys, so a user's key would never match a peer.
+    /// </summary>
     public static async Task RejectUserKeysAsync(HhsNode node, IReadOnlyCollection<KeyId> keys)
     {
         foreach (var id in PrivateObjects.In(node.Journal))
         {
-            // Include the cards of removed users, because those are the users that get blocked.
+            // Each card links a user's key to one device key. Include the cards of removed users, because 'hhs block' is typically used on them.
             var cards = (await PrivateLog.ReadAsync(await node.OpenAsync(id))).Cards;
             if (cards.GroupBy(card => card.Person.KeyId).FirstOrDefault(group => keys.Contains(group.Key)) is not { } person) continue;
             throw CommandException.BadInput(

@@ -34,7 +34,8 @@ internal static class PlaygroundCommand
         return ExitCode.Ok;
     }
 
-    // The node is a relay without a data folder: it accepts any object from the pages, and loses all data when it stops.
+    // Returns the settings of the playground's node.
+    // It is an in-memory relay: it accepts any object from the playground's web pages, and loses all data when it stops.
     private static HhsSettings SettingsFor(PlaygroundSite site) => new()
     {
         Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [.. site.Origins] }, Relay = new() { Enabled = true },

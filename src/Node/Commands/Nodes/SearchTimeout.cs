@@ -6,10 +6,11 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>The timeout for getting an object from peers, and the error to report when it passes.</summary>
+/// <summary>The timeout for getting an object from peers, and the error to report when it expires.</summary>
 /// <remarks>
-/// The time starts when a peer is connected, all named peers have failed, or dialling has timed out.
-/// So a slow machine or network does not make a peer that is still being dialled count as unreachable or as lacking the object.
+/// Connecting does not count towards the timeout.
+/// The clock starts when the first peer is connected, all peers have failed, or connecting has timed out.
+/// Otherwise, on a slow network, a peer that is still connecting would be reported as unreachable or as lacking the object.
 /// </remarks>
 internal sealed class SearchTimeout(HhsNode node, HhsSettings settings, PeerErrors errors)
 {

@@ -69,7 +69,8 @@ internal static class ServeCommand
         using var metrics = healthAddress is null ? null : new PrometheusMetrics();
         using var exporter = TelemetryExporter.Start();
         await using var node = await StartAsync(context, settings);
-        // Do not wait for running calls at shutdown, because commands have already had time to finish when the control socket closes.
+        // In a cluster, do not wait at shutdown for calls to objects, because a lost call never completes.
+        // Commands still get time to finish, when the control socket closes.
         if (context.IsInCluster) node.AbandonCalls();
         node.PrivateIndex.FetchAll();
         await using var tables = context.IsInCluster ? null : RegisteredDatabases.Start(node, context.Report.Warn);
@@ -109,8 +110,8 @@ internal static class ServeCommand
     }
 
     // Fails the command after the node was removed from its cluster or has stopped by itself.
-    // Other nodes own its objects now, and the operator wants to restart it.
-    // So the process exits by force if the shutdown hangs, for example on an unreachable database.
+    // If the shutdown hangs, for example on an unreachable database, the process exits by force so that it can be restarted.
+    // That is safe, because other nodes have taken over its objects.
     private static async Task FailAfterRemovalAsync(CommandContext context, HhsNode node)
     {
         var error = Membership.IncompatibilityReason(node) is { } reason ? CommandException.BadInput(reason) : DownedError();
@@ -164,8 +165,8 @@ internal static class ServeCommand
         }
     }
 
-    // Updates the status line, and returns false if the status cannot be read.
-    // That must not stop the node: the log reports the store's outage, and the caller retries.
+    // Updates the status line. Returns false instead of throwing if the store cannot be read, because a temporary outage must not stop the
+    // node. The outage is logged elsewhere, and the caller retries.
     private static async Task<bool> TryShowAsync(StatusLine line, HhsNode node, bool isInCluster, CancellationToken cancel)
     {
         try

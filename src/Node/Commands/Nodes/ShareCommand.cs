@@ -42,7 +42,8 @@ internal static class ShareCommand
                 throw new CommandException(ExitCode.Refused,
                     "this is a partial copy, and peers cannot download it from this node: give the --peer KEYID@ws://HOST:PORT that it came from");
             }
-            // On a local network, a key without an address is enough. The exception is a running node that has local discovery turned off.
+            // An invitation needs no address if guests can find this node by its key on the local network.
+            // That fails if local discovery is turned off, by HHS_LAN or in the running node.
             bool canUseLan = !LanSwitch.IsOff && (CommandIo.Current is null || context.Settings.Lan);
             if (peers.Count + trackers.Count == 0 && !canUseLan)
                 throw CommandException.BadInput("the invitation would have no address: first start 'hhs serve --listen ws://HOST:PORT' in another terminal, "
@@ -63,8 +64,8 @@ internal static class ShareCommand
     // Returns settings without any connections, so that the node only contacts the peers that the invitation names.
     private static HhsSettings WithoutConnections(HhsSettings settings) => settings with { Listen = [], Peers = [], Trackers = [], Lan = false };
 
-    // Returns this node's addresses. If the node is not listening, the configured addresses are used, except those with port 0, which is
-    // only chosen at the start.
+    // Returns this node's addresses, for an invitation. If the node is not listening, it uses the configured addresses.
+    // An address with port 0 is skipped, because its real port is unknown until the node listens.
     private static IReadOnlyList<PeerAddress> OwnAddresses(HhsNode node, CommandContext context)
     {
         var listening = node.Listening.Count > 0 ? node.Listening : context.Settings.Listen;

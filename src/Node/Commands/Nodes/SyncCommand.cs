@@ -53,7 +53,8 @@ internal static class SyncCommand
                 {
                     var handle = await syncNode.Node.OpenAsync(one.Id, cancel);
                     await syncNode.UntilSyncedAsync(handle, syncNode.NewTimeout(), accessKey: null, isNew: false, one.Name, cancel);
-                    // Remember the peers only after a success, because a peer that lacks the object would make every later sync fail.
+                    // Save these peers as the object's defaults only after a successful sync.
+                    // Saving a peer that lacks the object would make every later sync fail.
                     JoinCommand.SaveInviters(syncNode.Node, handle, one.Settings, one.Inviters.Length > 0 ? one.Inviters[0] : null);
                 }
                 catch (Exception failure) when (failure is CommandException or HhsException)
@@ -78,5 +79,5 @@ internal static class SyncCommand
 
     private static string NamesOf(IEnumerable<Target> targets) => string.Join(", ", targets.Select(one => one.Name).Order(StringComparer.Ordinal));
 
-    private const int ParallelismMax = 64;   // Objects sync in parallel, because each of them may wait for the whole timeout.
+    private const int ParallelismMax = 64;   // Objects sync in parallel, so that their timeouts do not add up.
 }

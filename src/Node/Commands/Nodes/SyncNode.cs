@@ -17,13 +17,16 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
 {
     public HhsNode Node => node;
 
-    /// <summary>Starts a node, or borrows the running one, and runs some work on it. Also searches the local network for the object's inviters.</summary>
+    /// <summary>
+    /// Starts a node, or uses the running one, and runs <paramref name="work"/> on it.
+    /// Meanwhile it searches the local network for the devices that invited this device to the object.
+    /// </summary>
     public static async Task RunAsync(
         CommandContext context, HhsSettings settings, StoreCommands commands, ContentHash id, KeyId[] inviters, Func<SyncNode, Task> work)
     {
         using var progressLine = new SyncProgressLine(context.Report);   // Create this before the node, so that it counts the first bytes too.
-        // The node gets the longest timeout, because the command applies its own.
-        // Peers and trackers are added after subscribing to their failures, so that none is missed.
+        // Give the node the longest possible fetch timeout, because the command enforces its own timeout.
+        // Start without peers and trackers, and add them after subscribing to their failures, so that no failure is missed.
         var objectSettings = settings.Objects with { FetchTimeout = SearchTimeout.MaxDuration(settings) };
         await using var node = await context.StartAsync(settings with { Peers = [], Trackers = [], Objects = objectSettings });
         await using var control = CommandIo.Current is null ? ControlServer.Start(node, settings, commands) : null;
@@ -49,7 +52,8 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         try
         {
             (status, isConfirmed) = await SyncAsync(handle, timeout, cancel);
-            // Do the membership upkeep now and sync its entries, because this node exits before it would do so by itself.
+            // For a private object, share missing encryption keys and revoke spent invitations now, then sync the resulting entries.
+            // A node normally does this in the background, but this one exits too soon.
             if (status.IsPrivate && await AccessInvitationJoin.RunUpkeepAsync(node, handle, accessKey))
                 (status, isConfirmed) = await SyncAsync(handle, timeout, cancel);
             pending = await AttachmentWait.UntilDoneAsync(node, id, settings.Objects.FetchTimeout, progressLine, cancel);
@@ -61,7 +65,8 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         AttachmentWait.Warn(pending, Warn);
         bool isSynced = isConfirmed && pending.ToOffer == 0;
         await node.FlushToPeersAsync([]);
-        // Wait to learn the inviter's other peers, because the inviter may be offline when this device next connects.
+        // For a newly joined object, wait until the inviter has sent the addresses of its other peers.
+        // This device needs them if the inviter is offline at the next sync.
         if (isNew) await node.WhenIntroducedAsync(cancel);
         var ended = await EndedAccess.OfAsync(node.PrivateIndex.Home, status);
         string verdict = $"{(isSynced ? "synced" : "received")} {name}".TrimEnd();
@@ -116,8 +121,9 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         }
     }
 
-    // Returns the note about a peer that stopped syncing the object because it follows another release of the TypeScript version, or null.
-    // Such a peer stays connected for other objects.
+    // Returns the message about a connected peer that has stopped syncing this object, or null if there is none.
+    // This happens if the two sides validate the object by different releases of the TypeScript implementation.
+    // The peer stays connected for other objects.
     private async Task<string?> FindIncompatibilityAsync(ContentHash id)
     {
         string marker = $"object {id.Short} is not synced with it";

@@ -27,7 +27,7 @@ internal sealed class TlsOptions
             Tls = new()
             {
                 Certificate = certificate ?? settings.Tls.Certificate,
-                // The configured key belongs to the configured certificate, so it is not used with --tls-cert.
+                // Ignore the private key from the configuration if --tls-cert is given, because that key belongs to the configuration's certificate.
                 Key = key ?? (certificate is null ? settings.Tls.Key : null),
                 Ca = parsed.GetValue(_ca) ?? settings.Tls.Ca,
             },

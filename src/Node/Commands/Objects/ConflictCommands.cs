@@ -84,7 +84,8 @@ internal static class ConflictCommands
             var listed = (await handle.ConflictsAsync(listedVersion)).FirstOrDefault(conflict => Subject(conflict) == Subject(current));
             return listed is not null && !listed.Candidates.Select(each => each.Entry).SequenceEqual(current.Candidates.Select(each => each.Entry));
         }
-        // The listed version no longer exists, because a partial copy has moved to a newer snapshot or the object was downloaded again.
+        // The version at which the conflicts were listed is no longer stored, so assume that they have changed.
+        // This happens if a partial copy has switched to a newer snapshot, or the object was downloaded again.
         catch (HhsException)
         {
             return true;
@@ -111,7 +112,7 @@ internal static class ConflictCommands
         return ExitCode.Ok;
     }
 
-    // Returns the conflicts of all objects in a space. Each subject is prefixed with its object's name in the space.
+    // Returns the conflicts of all objects in a space. Each conflict's subject (such as a field name) is prefixed with the object's name, as in "seats/12".
     private static async Task<IReadOnlyList<Conflict>> OfSpaceAsync(ObjectHandle space)
     {
         var all = await space.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts());
@@ -130,7 +131,8 @@ internal static class ConflictCommands
         }
     }
 
-    // Returns the subject of a conflict. For a nested object, the ids on the path to that object come first, separated by slashes.
+    // Returns the text that says what is in conflict, such as a field name.
+    // For a conflict in a nested object, the ids on the path to that object come first, separated by slashes.
     private static string Subject(Conflict conflict) =>
         string.Join('/', conflict.Path.Select(id => id.ToString()).Append(conflict.Subject).Where(part => part.Length > 0));
 

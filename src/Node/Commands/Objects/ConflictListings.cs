@@ -6,9 +6,12 @@ using Hhs.Model.Hashing;
 namespace Hhs.Node.Commands.Objects;
 
 /// <summary>
-/// Remembers the version at which <c>hhs conflicts</c> numbered the values, so that <c>hhs resolve</c> can detect that the numbers have changed.
+/// Remembers the version of an object at which <c>hhs conflicts</c> printed its numbered list of conflicting values.
+/// <c>hhs resolve</c> takes one of those numbers, and uses the version to detect that the list has changed since.
 /// </summary>
-/// <remarks>The versions are stored in one setting, with one line for each recently listed object: its id, followed by the entries of the version.</remarks>
+/// <remarks>
+/// All versions are stored in one setting. It has one line for each recently listed object: the object's id, followed by the version's entry hashes.
+/// </remarks>
 internal sealed class ConflictListings(IJournal journal)
 {
     /// <summary>Returns the version at which an object's conflicts were last listed, or null if it is unknown.</summary>

@@ -30,7 +30,8 @@ internal static class CreateRecord
         });
     }
 
-    // Parses initial values as JSON where the schema requires another type than a string, because arguments are always text.
+    // Converts the initial field values to the types that the schema requires.
+    // Command-line arguments are always strings, so a value is parsed as JSON if its field has another type.
     private static Literal.Map ConvertToSchema(Literal.Map values, Dictionary<string, FieldRule>? schema)
     {
         foreach (var (name, value) in values.Entries.ToArray())

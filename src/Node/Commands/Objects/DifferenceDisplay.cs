@@ -58,7 +58,7 @@ internal sealed record DifferenceDisplay(string At, Literal? Removed, Literal? A
         .. delta.Added.Select(each => new DifferenceDisplay(Number(each.Index), null, each.Record.Value)),
     ];
 
-    // The change is null if the differences are only inside the nested objects of a set.
+    // Returns the removed and added elements of a set. Returns null if `change` is null, which means that only the contents of nested objects differ.
     private static DifferenceDisplay[]? OfSet(SetChange? change) => change is null ? null : OfElements(change.Removed, change.Added);
 
     private static DifferenceDisplay[] OfElements(IEnumerable<Literal> removed, IEnumerable<Literal> added) =>
@@ -95,7 +95,8 @@ internal sealed record DifferenceDisplay(string At, Literal? Removed, Literal? A
     {
         var items = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(MapItems.KeysOf(delta.Fields)), at);
         var values = items.ToDictionary(item => item.Key, item => item.Itself is Literal.Boolean { Value: true } ? item.Properties : item.Itself!);
-        // A plain field can have a slash in its name too, so a slash alone does not identify a map item.
+        // Collect the keys of the changed map items. An item is stored as the fields "KEY/" and "KEY/PROPERTY".
+        // A plain field's name can contain a slash too, so only "KEY/" identifies an item.
         var keys = delta.Fields.Select(ItemLayout.ParseField).Where(field => field is (not null, "")).Select(field => field.Key).ToHashSet();
         var plain = delta.Fields.Where(name => ItemLayout.ParseField(name).Key is not { } key || !(keys.Contains(key) || values.ContainsKey(key))).ToHashSet();
         if (plain.Count == 0) return values;

@@ -15,7 +15,9 @@ namespace Hhs.Node.Commands.Objects;
 /// <summary>The commands that edit an object's contents: <c>hhs do</c>, <c>set</c>, <c>clear</c>, <c>delete</c> and <c>move</c>.</summary>
 internal static class EditCommands
 {
-    /// <summary>Builds <c>hhs do</c>, which applies any operation in a type's description. It serves types that have no commands of their own.</summary>
+    /// <summary>
+    /// Builds <c>hhs do</c>, which applies any operation that an object's data type declares. It makes types usable that have no dedicated commands.
+    /// </summary>
     public static Command Do()
     {
         var operation = new Argument<string[]>("OPERATION")
@@ -72,7 +74,8 @@ internal static class EditCommands
         });
     }
 
-    // Validates the target field, and returns a function that writes the attachment to it. Validation comes first, because adding a file can take a minute.
+    // Checks that `location` names a valid place for an attachment, and returns a function that writes the attachment's reference there.
+    // The check is a separate first step, because storing the file can take a minute.
     private static async Task<Func<Literal[], Task<(ContentHash?, string)>>> FileWriterAsync(ObjectHandle handle, string[] location)
     {
         switch (handle.TypeId, location)
@@ -100,7 +103,7 @@ internal static class EditCommands
         }
         catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation && json is null && Values.IsJson(text))
         {
-            // Retry with the value parsed as JSON, because the schema may require a number.
+            // The value was refused as a string. Retry with it parsed as JSON, because the schema may require another type, such as a number.
             return (await fields.SetAsync(record, name, Values.Parse(text, asJson: true)), $"set {name}: {text}");
         }
     }

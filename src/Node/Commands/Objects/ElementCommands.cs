@@ -45,15 +45,17 @@ internal static class ElementCommands
     private static ContentHash NestedId(Literal element) =>
         element is Literal.String text && ContentHash.TryParse(text.Value, out var id) ? id : throw ObjectNames.BadIdError(element.ToString());
 
-    // Returns the operation that adds a set to a set of sets. The text is the new set's seed, and the entry's hash becomes its id.
+    // Returns the operation that adds a new, empty set to a set of sets. `element` is used as the new set's seed.
+    // The hash of the resulting entry becomes the new set's id.
     private static SetMessages.Add NestedSet(Literal element)
     {
         string seed = element is Literal.String text ? text.Value : element.ToString();
         return new(SetPayloads.Create(new SetOptions { Seed = seed }));
     }
 
-    // Parses FIELD=TYPE into the operation that adds a nested object. The field name is the seed, and the entry's hash becomes the id.
-    // The text is split at the last '=', because only a field name can contain one.
+    // Parses FIELD=TYPE into the operation that creates a nested object in a record's field.
+    // The field name is used as the new object's seed, and the hash of the resulting entry becomes its id.
+    // The text is split at the last '=', because a field name can contain '=' but a type name cannot.
     private static RecordMessages.Add Nested(Literal element, Target target)
     {
         if (element is not Literal.String { Value: var text } || text.LastIndexOf('=') is not (> 0 and var at))
@@ -113,7 +115,8 @@ internal static class ElementCommands
         return command;
     }
 
-    // Looks up attachment references in a set by name or id. Users cannot type a reference, because the plain output does not show it.
+    // Returns the set's elements that refer to the attachments with the given names or ids.
+    // The lookup is needed because users cannot type such an element: the text output shows only the file's name and size.
     private static async Task<Literal[]> ReferencesAsync(ObjectHandle set, string[] names)
     {
         if (names.Length == 0) return [];
@@ -125,13 +128,15 @@ internal static class ElementCommands
     // Describes the object that receives the elements, and the options for writing them.
     private sealed record Target(bool Nested, bool Barrier, NamedFields? Fields, bool IsJson);
 
-    // A write in flight. It is a class, because .NET ships precompiled code for channels of reference types.
+    // A write that has started but may not be stored yet.
+    // It is a class and not a struct, because .NET ships precompiled channel code for reference types, which saves JIT time.
     private sealed record PendingWrite(Literal Element, Task<ContentHash> Done);
 
     // Writes all elements of one command. After Ctrl-C or a failed write, it waits for the writes in flight, so that it can report which elements are stored.
     private sealed class WriteBatch(Report report, string verb, ResumableWrites writes, Func<Literal, IObjectCommand> operation)
     {
-        // A null item marks the end, because completing the channel would load .NET's message resources and slow down the command.
+        // The writes that have started, in order. A null item marks the end.
+        // Completing the channel instead would load .NET's exception messages, which slows down the command.
         private readonly Channel<PendingWrite?> _inFlight = Channel.CreateBounded<PendingWrite?>(InFlightMax);
         private readonly Lock _startLock = new();
         private Exception? _failure;

@@ -18,8 +18,8 @@ internal static class ListCommand
         return command;
     }
 
-    // Loading people's names needs the identity and an open home object, which is slow.
-    // So names are only loaded in the rare case that this device has lost access to an object.
+    // Runs 'hhs list'. People's names are only needed to say who ended this device's access to an object.
+    // Loading them is slow, because they are encrypted, so they are loaded only in that rare case.
     private static async Task<int> RunAsync(CommandContext context)
     {
         Dictionary<ContentHash, EndedAccess> ended = [];
@@ -38,7 +38,8 @@ internal static class ListCommand
     {
         DamageCheck.WarnForAllObjects(context.Report, journal);
         var names = new ObjectNames(journal).All.ToLookup(n => n.Id, n => n.Name);
-        // An object joined from a snapshot has both a partial copy and a log that is still being downloaded. It is listed once, as a partial copy.
+        // An object joined with --state-first is stored twice for a while: as a partial copy, and as a log that is still downloading.
+        // It is listed only once, as a partial copy.
         var privateIds = PrivateObjects.In(journal).ToHashSet();
         var parts = StoredPart.All(journal).ToDictionary(id => id, id => new StoredPart(journal, id));
         var hidden = UnlistedObjects.In(journal);
@@ -71,6 +72,6 @@ internal static class ListCommand
         return ExitCode.Ok;
     }
 
-    // One row of the list. For a partial copy, the entry count is that of the snapshot it was taken from.
+    // One row of 'hhs list'. For a partial copy, Entries is the number of entries that the full object had at the time of the copy's snapshot.
     private sealed record ListedObject(ContentHash Id, long Entries, string? Part);
 }

@@ -39,7 +39,8 @@ internal static class LogCommand
         var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
         var lanes = new GraphLanes();
         var entries = await handle.LogAsync(cancel).ToListAsync(cancel);
-        // Entries of an unknown type cannot be validated, so none of them is marked as void.
+        // Find out which entries take effect. The others are marked VOID in the output.
+        // For an unknown data type this cannot be decided, so no entry is marked.
         var counts = TypeNames.Types.TryGet(handle.TypeId, out _)
             ? await handle.CountingAsync([.. entries.Select(e => e.Hash)])
             : [.. entries.Select(_ => true)];
@@ -75,7 +76,9 @@ internal static class LogCommand
     private static string? AuthorOf(Entry entry) =>
         entry.Payload is Literal.Map payload && payload.Text(SignedPayload.Author) is { } author && KeyId.TryParse(author, out _) ? author : null;
 
-    /// <summary>Draws the graph of entries from top to bottom, with one lane (column) for each entry that has no successor yet.</summary>
+    /// <summary>
+    /// Draws the graph of entries line by line, like <c>git log --graph</c>. Each entry that has no successor yet occupies one column, called a lane.
+    /// </summary>
     private sealed class GraphLanes
     {
         private readonly List<ContentHash?> _tips = [];
@@ -84,7 +87,7 @@ internal static class LogCommand
         {
             var prev = entry.Header.PrevEntryHashes;
             var ended = Enumerable.Range(0, _tips.Count).Where(i => _tips[i] is { } tip && prev.Contains(tip)).ToList();
-            // The entry continues in the lane of its leftmost predecessor, or else takes a free lane.
+            // Draw the entry in the column of its leftmost predecessor. If no column ends in a predecessor, take a free column.
             int ownLane = ended.Count > 0 ? ended[0] : _tips.IndexOf(null);
             if (ownLane < 0)
             {
@@ -101,7 +104,7 @@ internal static class LogCommand
             foreach (int lane in ended) _tips[lane] = null;
             _tips[ownLane] = entry.Hash;
             while (_tips is [.., null]) _tips.RemoveAt(_tips.Count - 1);
-            // If no predecessor is at the end of a lane, the entry branches off from further up, so name its predecessor.
+            // If no column ends in a predecessor of this entry, no line connects the two in the graph. So print the predecessor's hash.
             string from = prev.Where(p => !ended.Any()).Take(1).Select(p => $" (from {p.Short})").FirstOrDefault("");
             return string.Join(' ', cells) + from;
         }

@@ -17,13 +17,13 @@ internal sealed class NamedFields
     private readonly HashSet<string> _fields;
     private readonly HashSet<string> _nested;
     private readonly Dictionary<string, StoredItem> _items;
-    private readonly string? _part;   // This is the selection that a partial copy holds, or null for a full copy.
+    private readonly string? _part;   // The part that this copy holds, such as "items a..f", or null for a full copy.
     private readonly bool _hadItems, _isMap;
 
     private NamedFields(IReadOnlyList<RecordField> fields, IReadOnlyList<StoredItem> items, string? part, bool hadItems)
     {
         _part = part;
-        // A partial copy that selects items belongs to a map, even if it holds no item.
+        // Only maps have items. So a partial copy that was requested as "item ..." or "items ..." is of a map, even if it is empty.
         _hadItems = hadItems || part?.StartsWith("item", StringComparison.Ordinal) == true;
         _fields = [.. fields.Select(field => field.Name)];
         _nested = [.. fields.Where(field => field.Child is not null).Select(field => field.Name)];
@@ -43,7 +43,7 @@ internal sealed class NamedFields
         var (key, property) = StoredItem.Of(name);
         var sample = await OfAsync(record, await record.AskAsync<IReadOnlyList<RecordField>>(new MapMessages.Sample([name, key ?? name])));
         string propertyName = column?.Replace('/', '-') ?? property;
-        // Read all rows if the sample lacks the column, because later rows may show that it holds numbers.
+        // The column's existing values decide whether the new value is parsed as a number. If the sampled rows lack the column, read all rows.
         var all = sample.ValuesOf(propertyName).Any() ? sample : await OfAsync(record);
         return column is not null && all is { _fields.Count: 0, _part: null } ? new([], [], null, hadItems: true) : all;
     }
@@ -55,8 +55,9 @@ internal sealed class NamedFields
         return new(fields, items, MissingData.PartOf(await record.StatusAsync()), hadItems);
     }
 
-    // True if the record is a map whose items have properties.
-    // A record with a field such as "docs/" only looks like a map of plain values, and accepts any other field.
+    // True if the record is a map whose items have properties, like a table with columns.
+    // Without properties, it may be a plain record whose field names only look like item keys, such as "docs/".
+    // Such a record accepts any other field.
     private bool HasColumns => _isMap && _items.Values.Any(item => item.Properties.Count > 0);
 
     /// <summary>Returns true if a field holds a nested object.</summary>
@@ -73,7 +74,10 @@ internal sealed class NamedFields
         return StoredItem.Field(key, column.Replace('/', '-'));
     }
 
-    /// <summary>Converts typed text to a value. The result is a number if the other items of the map have numbers in that property.</summary>
+    /// <summary>
+    /// Converts text that the user typed into the value for the field <paramref name="name"/>.
+    /// For a cell of a map, the result is a number if the other rows have numbers in that column.
+    /// </summary>
     public Literal ParseValue(string name, string text)
     {
         if (!_isMap || StoredItem.Of(name) is not (not null, { Length: > 0 } property)) return text;
@@ -103,7 +107,8 @@ internal sealed class NamedFields
         var (key, property) = StoredItem.Of(name);
         bool isCell = key is not null && property.Length > 0;
         if (isCell && (_items.TryGetValue(key!, out var old) ? old.Properties.Count > 0 : _isMap)) return new([Item(key!, Literal.Map.Of((property, value)))]);
-        // An empty map has no columns that identify it as a map. So a JSON object is treated as a row if the record has had items before.
+        // Decide whether the value is a whole row of a map. An empty map has no columns by which to recognize it as a map.
+        // So a JSON object counts as a row if the record has held map items before.
         bool isRow = AsRow(value) is not null && (key is null ? _isMap && _items.Count == 0 : _hadItems);
         if (!isCell && !_items.ContainsKey(name) && (HasColumns || isRow)) return PutWholeRow(name, value);
         if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return null;
@@ -112,8 +117,8 @@ internal sealed class NamedFields
         return new([AsRow(value) is { } all ? Item(name, all) : new(name, value, Literal.Map.Empty)], AreWhole: true);
     }
 
-    // Returns the write of a whole row, and refuses a value that is not a JSON object.
-    // As a plain field, such a value would turn the map into a record on every device, and as an item it would replace the row.
+    // Returns the operation that writes a whole row of a map. Throws if the value is not a JSON object, because it cannot be stored safely.
+    // Stored as a plain field, it would make every device treat the map as a plain record. Stored as an item, it would replace the whole row.
     private static MapMessages.New PutWholeRow(string name, Literal value)
     {
         string key = name.EndsWith('/') ? name[..^1] : name;
@@ -129,8 +134,8 @@ internal sealed class NamedFields
         if (_items.ContainsKey(name)) return new MapMessages.Remove(name);
         if (StoredItem.Of(name) is ({ } key, var property) && _items.GetValueOrDefault(key)?.Properties.Has(property) == true)
             return new MapMessages.Put([Item(key, Literal.Map.Of((property, ItemJson.Absent)))]);
-        // A partial copy of a plain record can remove a field that it does not hold.
-        // In a map the name would mean a row, which this operation does not remove.
+        // The name is not in this partial copy, but may exist in the full object. Remove it anyway if the object is a plain record.
+        // Do not for a map: there the name would mean a row, and removing a field does not remove a row.
         if (_part is not null && _fields.Any(field => StoredItem.Of(field).Key is null)) return new RecordMessages.Remove(name);
         string reason = _part is null ? "the record has no such field" : $"it is not in this partial copy ({Report.Visible(_part)}). Join a part that has it";
         throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: {reason}"));

@@ -4,7 +4,7 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <c>hhs original</c>: shows or sets the release of the TypeScript version that an object is shared with.
+/// <c>hhs original</c>: shows or sets which release of the TypeScript implementation an object must stay compatible with.
 internal static class OriginalCommand
 {
     public static Command Make()
@@ -34,11 +34,14 @@ internal static class OriginalCommand
         return command;
     }
 
-    /// <summary>Returns a line that names the release that an object is shared with.</summary>
+    /// <summary>Returns a line that names the release of the TypeScript implementation that an object is compatible with.</summary>
     public static string Text(SharedOriginal original) =>
         $"shared with the TypeScript version at {original.Version}{(original.IsAssumed ? ", which is assumed until its log tells" : "")}";
 
-    /// <summary>Returns the release as JSON, or null if the TypeScript version cannot read the object.</summary>
+    /// <summary>
+    /// Returns, as JSON, the release of the TypeScript implementation that an object is compatible with.
+    /// Returns null if that implementation cannot read the object.
+    /// </summary>
     public static JsonObject? Json(SharedOriginal original) =>
         original.Version is null ? null : new() { ["version"] = original.Version, ["assumed"] = original.IsAssumed };
 }

@@ -2,7 +2,9 @@ using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary>The options for new objects that the TypeScript version must be able to read: <c>--for-originals</c> and <c>--original VERSION</c>.</summary>
+/// <summary>
+/// The options <c>--for-originals</c> and <c>--original VERSION</c>. They make a new object readable by the original TypeScript implementation.
+/// </summary>
 internal sealed class OriginalOptions
 {
     private readonly Option<bool> _forOriginals;
@@ -18,13 +20,15 @@ internal sealed class OriginalOptions
         command.Options.Add(_version);
     }
 
-    /// <summary>Returns true if either option was given, so that the TypeScript version must be able to read the object.</summary>
+    /// <summary>
+    /// Returns true if <c>--for-originals</c> or <c>--original</c> was given. Both mean that the TypeScript implementation must be able to read the object.
+    /// </summary>
     public bool AreGiven(ParseResult parsed) => parsed.GetValue(_forOriginals) || parsed.GetResult(_version) is { Implicit: false };
 
-    /// <summary>Returns the release that <c>--original</c> names, or null to use the release from the settings.</summary>
+    /// <summary>Returns the release of the TypeScript implementation that <c>--original</c> names, or null to use the release from the settings.</summary>
     public RuleSet? Version(ParseResult parsed) => parsed.GetValue(_version);
 
-    /// <summary>Returns an <c>--original</c> option, whose value is a release of the TypeScript version.</summary>
+    /// <summary>Returns an <c>--original</c> option, whose value is a release of the TypeScript implementation.</summary>
     public static Option<RuleSet?> VersionOption(string description) => new("--original")
     {
         Description = $"{description}: {string.Join(", ", OriginalVersion.Known)}, or {OriginalVersion.Newest}. Default: hhs.original",

@@ -60,7 +60,8 @@ internal static partial class QueryCommand
         return ExitCode.Ok;
     }
 
-    // Returns a warning for each date in the query that is not in ISO format. SQL compares dates as text, so '1.3.2020' would sort before every stored date.
+    // Returns a warning for each date in the query that is not in ISO format.
+    // Dates are stored as ISO text and compared as text, so a date such as '1.3.2020' would give wrong results without an error.
     private static IEnumerable<string> DateWarnings(string sql) => Quoted().Matches(sql).Select(match => match.Groups["text"].Value).Distinct()
         .Where(text => text is not [.., '.', _])   // Skip version numbers such as 1.10.0.
         .Select(text => (Text: text, Date: DateSpelling.Read(text, dayFirst: true), Other: DateSpelling.Read(text, dayFirst: false)))
@@ -87,7 +88,7 @@ internal static partial class QueryCommand
         {
             return await rows.NextResultAsync(cancel);
         }
-        // A second query exists, but its tables or parameters are missing.
+        // Starting the next query failed, for example because of an unknown table. That still proves that there is a next query.
         catch (Exception failure) when (failure is DbException or InvalidOperationException)
         {
             return true;
@@ -155,9 +156,9 @@ internal static partial class QueryCommand
         var value => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };
 
-    private const int BufferedRowsMax = 10_001;   // This is one row more than a terminal shows in a framed table.
+    private const int BufferedRowsMax = 10_001;   // One row more than a framed table may have.
     private const int BufferedCharsMax = 2_000_000;
-    private const int IsoDateLength = 10;   // Only the date part is compared, because SQL's datetime() puts no T before the time.
+    private const int IsoDateLength = 10;   // The length of YYYY-MM-DD. The time is not compared, because its separator can be 'T' or a space.
 
     [GeneratedRegex("'(?<text>[^']{6,48})'", RegexOptions.ExplicitCapture)]
     private static partial Regex Quoted();

@@ -40,7 +40,8 @@ internal static class RevertCommand
     /// <param name="PreviousEntry">The last entry before the undo, which <c>--to</c> can restore. Null if nothing changed.</param>
     private sealed record Outcome(string Done, IReadOnlyList<ContentHash> Written, IReadOnlyList<DifferenceDisplay>? Differences, ContentHash? PreviousEntry);
 
-    // Works on one pinned version, so that changes that peers write in the meantime are not reported as this command's result.
+    // Writes the entries that undo a change or restore a version.
+    // It pins the handle to the current version, so that concurrent changes from peers are not reported as this command's result.
     private static async Task<Outcome> WriteAsync(ObjectHandle handle, HistoryChange change, bool isRestore)
     {
         var before = (await handle.StatusAsync()).Frontier;

@@ -96,7 +96,7 @@ internal static class ClaimCommand
         }
         var (author, claimed, actual) = (claim.Author.KeyId, claim.Head.Root, local.Root);
         bool isTrue = claimed == actual;
-        // The local log proves that the snapshot is false. The snapshot is stored, so that this node no longer trusts its signer.
+        // The signed snapshot contradicts the local log. Store it as evidence, so that this node no longer trusts its signer.
         if (!isTrue) FalseClaims.Add(node.Journal, claim);
         report.Write(
             () => new JsonObject

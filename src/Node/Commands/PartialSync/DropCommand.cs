@@ -28,7 +28,8 @@ internal static class DropCommand
                 await RequireNoLossAsync($"'hhs join {id} --peer ... --until-synced' sends changes, and 'hhs serve' connects to peers");
                 await node.DropPartAsync(id, cancel);
             }
-            else if (!node.Journal.Contains(id, id))   // A dropped partial copy leaves its name behind, so that it can be joined again by that name.
+            // Only the object's name is left. Dropping a partial copy keeps the name, for joining again later.
+            else if (!node.Journal.Contains(id, id))
             {
                 if (!parsed.GetValue(whole))
                     throw CommandException.NotFound($"only the name '{name}' is left here: 'hhs drop {name} --whole' frees it");

@@ -7,7 +7,8 @@ using Hhs.Model.Hashing;
 namespace Hhs.Node.Commands.Parts;
 
 /// <summary>
-/// Downloads a partial copy for <c>hhs join</c>. While it waits for a trusted peer, it warns if an untrusted peer could supply the snapshot.
+/// Downloads a partial copy for <c>hhs join</c>. A partial copy starts from a snapshot that a trusted key has signed.
+/// While waiting for one, this class warns if only an untrusted peer has one.
 /// </summary>
 internal sealed class PartialCopyDownload(HhsNode node, ContentHash id, PartTerms terms, bool json)
 {
@@ -18,7 +19,9 @@ internal sealed class PartialCopyDownload(HhsNode node, ContentHash id, PartTerm
     public Task<ObjectHandle> DownloadAsync(CancellationToken cancel) =>
         terms.ThenWhole ? node.OpenByStateAsync(id, terms.Trusted, cancel) : node.TakePartAsync(id, terms.Selections, terms.Trusted, cancel);
 
-    /// <summary>Prints a warning, only once, if an untrusted peer could supply the snapshot. It checks at most once a second.</summary>
+    /// <summary>
+    /// Warns if the download is waiting because the available snapshot is signed by an untrusted key. It warns only once, and checks at most once a second.
+    /// </summary>
     public async Task WarnIfUntrustedAsync()
     {
         if (_hasWarned || _sinceCheck.Elapsed < CheckInterval) return;
@@ -32,7 +35,10 @@ internal sealed class PartialCopyDownload(HhsNode node, ContentHash id, PartTerm
     public async Task<CommandException?> FailureAsync() =>
         await MissingReasonAsync() is { IsFound: true } why ? new(ExitCode.Failed, $"the partial copy of {id} was not downloaded: {why.Why}") : null;
 
-    /// <summary>Cancels the request if no partial copy has arrived, as a failed join of a full copy does. An existing partial copy stays.</summary>
+    /// <summary>
+    /// Cleans up after a failed join. If no data has arrived, it removes the stored request for the partial copy, so that the node stops
+    /// asking for it. A partial copy that already has data is kept.
+    /// </summary>
     public async Task EndAsync()
     {
         if (new StoredPart(node.Journal, id) is { Terms: not null, Head: null }) await node.DropPartAsync(id, CancellationToken.None);

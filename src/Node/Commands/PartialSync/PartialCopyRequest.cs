@@ -33,8 +33,8 @@ internal sealed class PartialCopyRequest(PartTerms? requested, IReadOnlyList<Key
     }
 
     /// <summary>
-    /// Returns the terms of the partial copy to sync, or null for a full copy.
-    /// Without a new request, an existing partial copy keeps its range, and also trusts the keys of this command.
+    /// Returns which part of the object to sync and which keys to trust, or null for a full copy.
+    /// If the command requests no part but a partial copy exists, that copy keeps its part, and this command's trusted keys are added to it.
     /// </summary>
     public PartTerms? Of(IJournal journal, ContentHash id)
     {

@@ -8,9 +8,9 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Node.Commands.Spaces;
 
 /// <summary>
-/// Formats the explanation of why an entry of a space is committed or rolled back, as text or as JSON. The wording is from <see cref="SpaceText"/>.
+/// Formats, as text or as JSON, why an entry of a space (such as a transaction) is committed or rolled back. The wording comes from <see cref="SpaceText"/>.
 /// </summary>
-/// <param name="members">The objects of the space, which supply the names for their ids.</param>
+/// <param name="members">The objects of the space, used to show names instead of ids.</param>
 internal sealed class ExplanationText(IReadOnlyList<SpaceMember> members)
 {
     public static string Fate(Fate fate) => fate switch { Model.Settling.Fate.Live => "live", Model.Settling.Fate.Void => "void", _ => "pending" };

@@ -6,7 +6,10 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Implements <c>hhs review</c>, <c>hhs explain</c> and <c>hhs seal</c>, and <c>hhs resolve</c> for spaces.</summary>
+/// <summary>
+/// Implements the commands that inspect and finalize the transactions of a space: <c>hhs review</c>, <c>hhs explain</c>, <c>hhs seal</c>
+/// and <c>hhs resolve</c>.
+/// </summary>
 internal static class ReviewCommands
 {
     public static Command Review()
@@ -43,7 +46,8 @@ internal static class ReviewCommands
                 ])]);
                 Console.Out.WriteLine("decide with 'hhs resolve SPACE ENTRY retry' or '... dismiss'; 'hhs explain SPACE ENTRY' tells more");
             }
-            // In JSON mode the warning is written to standard error, because scripts expect one transaction on each output line, and the list may be empty.
+            // With --json, the warning goes to standard error, because scripts expect each line of standard output to be a transaction.
+            // Each of those lines includes the warning too, but there may be no lines.
             if (contradiction is not null && context.Report.Json) Failure.Warn(Console.Error, json: true, contradiction.Text);
             else if (contradiction is not null) Console.Out.WriteLine(contradiction.Text);
             return ExitCode.Ok;

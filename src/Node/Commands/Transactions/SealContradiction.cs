@@ -9,7 +9,9 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Node.Commands.Spaces;
 
 /// <summary>
-/// A set of contradicting seals by a space's seal authority. The commands that report whether transactions are final print it as a warning.
+/// A warning that a space has seals which contradict each other.
+/// A seal is an entry that makes earlier transactions final, and only one key, the seal authority, may write seals.
+/// Commands that report whether transactions are final print this warning.
 /// </summary>
 internal sealed record SealContradiction(string SealAuthority, IReadOnlyList<ContentHash> Seals)
 {
@@ -24,7 +26,10 @@ internal sealed record SealContradiction(string SealAuthority, IReadOnlyList<Con
         ["says"] = SpaceText.Contradiction(SealAuthority, Seals),
     };
 
-    /// <summary>Returns the contradicting seals of a space, or null in the normal case that there are none.</summary>
+    /// <summary>
+    /// Returns the seals of a space that contradict each other, or null in the normal case that there are none.
+    /// A seal is an entry that makes earlier transactions final.
+    /// </summary>
     public static async Task<SealContradiction?> FindAsync(ObjectHandle space, Position? at = null) =>
         await space.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at) is { Count: > 0 } seals
             ? new((await space.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate())).SealAuthority!, seals) : null;

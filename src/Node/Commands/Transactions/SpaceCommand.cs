@@ -4,7 +4,9 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Shared helpers of the commands for spaces, which open the space and resolve entry arguments.</summary>
+/// <summary>
+/// Helpers for the commands that work on a space (a group of objects that change together in transactions). They open the space and resolve ENTRY arguments.
+/// </summary>
 internal static class SpaceCommand
 {
     public static Argument<string> Target() => new("SPACE") { Description = "Name, id, or the first 6 or more characters of an id" };

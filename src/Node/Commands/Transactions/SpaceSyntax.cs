@@ -14,7 +14,10 @@ namespace Hhs.Node.Commands.Spaces;
 /// <param name="isJson">Whether values are parsed as JSON.</param>
 internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJson)
 {
-    /// <summary>Parses a precondition. The text is <c>MEMBER KIND [ARGUMENT]</c>, several such alternatives separated by <c>||</c>, or JSON.</summary>
+    /// <summary>
+    /// Parses a precondition of a transaction. The text has the form <c>OBJECT KIND [ARGUMENT]</c>, such as <c>stock atLeast 1</c>, with
+    /// <c>||</c> between alternatives. JSON is accepted too.
+    /// </summary>
     public Requirement Condition(string text)
     {
         if (text.TrimStart().StartsWith('{')) return new(WithIds(Values.ParseJson(text, $"'{text}'"), text));
@@ -23,7 +26,8 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
     }
 
     /// <summary>
-    /// Parses an operation, and adds it to the transaction. The text is <c>MEMBER VERB [ARGUMENT]</c>, or a member followed by a JSON payload.
+    /// Parses an operation, and adds it to the transaction.
+    /// The text has the form <c>OBJECT VERB [ARGUMENT]</c>, such as <c>stock add -1</c>, or is an object's name followed by a JSON payload.
     /// </summary>
     public void Operation(string text, Transaction transaction)
     {
@@ -90,7 +94,8 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
             + $"it has {OperationParser.ConditionsOf(member.TypeId)}, or any as JSON");
     }
 
-    // Splits the text into the object and the rest. A name can contain spaces, so the longest matching name wins.
+    // Splits a text such as "stock add -1" into the object that it begins with and the remaining words.
+    // Object names can contain spaces, so the longest matching name wins.
     private (SpaceMember Member, string Says) SplitMember(string text, string option)
     {
         var spellings = members.SelectMany(member => (string[])[.. NameNormalizer.Spellings(member.Name), member.Id.ToString()]);

@@ -27,7 +27,7 @@ internal sealed class ClusterDemo
         _endpoints = _nodes.Zip(places).ToDictionary();
         foreach (var (node, place) in _endpoints) node.ConfigFile = place.WriteConfig(places, connectionString, stage.ConfigFile);
         var key = IdentityFile.LoadOrCreate(Path.Combine(stage.Folder, "identity.json")).PublicKey.KeyId;
-        // Each peer knows two of the nodes.
+        // Each peer connects to two of the three cluster nodes.
         _peers = [stage.Add("peer 1", $"{DemoNode.Serve} {Peer(0)} {Peer(1)}"), stage.Add("peer 2", $"{DemoNode.Serve} {Peer(1)} {Peer(2)}")];
         _load = new(_nodes);
         _report = new(stage, _nodes, _endpoints, objects, seed);
@@ -71,7 +71,7 @@ internal sealed class ClusterDemo
 
     private async Task PlayAsync()
     {
-        // The victim is the oldest node, which decides where the objects are placed.
+        // The node to kill is the oldest one. That is the hardest case, because the oldest node decides which node hosts each object.
         var (victim, leaver) = (_nodes[0], _nodes[1]);
         await _stage.PhaseAsync("start", "Three nodes start as a cluster. Then two plain peers start, with stores of their own.", StartAsync);
         await _stage.PhaseAsync("make and sync", $"The cluster creates {_ids.Length} objects, and the peers join them.", CreateAsync);
@@ -152,7 +152,8 @@ internal sealed class ClusterDemo
     private async Task RestartAsync(DemoNode node)
     {
         var clock = Stopwatch.StartNew();
-        // The node is removed from its own seed list. As the first seed, it would start a second cluster if the other nodes respond slowly.
+        // Restart the node with only the other nodes as its seed nodes.
+        // If it were first in its own seed list, it would form a second cluster whenever the others respond slowly.
         var seeds = _nodes.Except([node]).Select(other => $"\"{_endpoints[other].Node}\"");
         await File.AppendAllTextAsync(node.ConfigFile!, $"\nhhs.cluster.seeds = [{string.Join(", ", seeds)}]\n");
         await node.StartAsync();
@@ -160,7 +161,9 @@ internal sealed class ClusterDemo
         _report.Restarts.Add((node.Name, clock.Elapsed));
     }
 
-    // Comparing counts is enough: once the database has all writes of the peers, a peer with the same number of entries has the same entries.
+    // Returns whether the peers and the cluster's database have the same entries.
+    // Comparing counts is enough: once the database has all writes of the peers, it has every entry that exists, so a peer with the same
+    // count lacks none.
     private async Task<bool> AreSyncedAsync()
     {
         var stored = _database.Objects.ToDictionary(one => one.ObjectId.ToString(), one => one.EntryCount);

@@ -28,10 +28,13 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
         }
     }
 
-    /// <summary>Writes to each object until another node acknowledges a write. Returns each object's failover time, in ascending order.</summary>
+    /// <summary>
+    /// Measures how long the objects of a stopped node are unavailable, by writing to each until another node acknowledges the write.
+    /// Returns the times in ascending order.
+    /// </summary>
     /// <param name="ids">The objects of the node that is killed or leaves.</param>
     /// <param name="hasMoved">Returns whether an object has certainly left that node.</param>
-    /// <param name="sinceSignal">A stopwatch that was started when the node got its signal.</param>
+    /// <param name="sinceSignal">A stopwatch that was started when the node got SIGKILL or SIGTERM.</param>
     public async Task<TimeSpan[]> MeasureFailoverAsync(string[] ids, Func<string, bool> hasMoved, Stopwatch sinceSignal)
     {
         var waiting = new ConcurrentQueue<string>(ids);
@@ -66,8 +69,8 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
         return added.IsOk;
     }
 
-    // Starts writes at a fixed rate, even while earlier writes wait for an object that is moving.
-    // A write that throws stays in the list, and fails the demo at the end.
+    // Starts writes at a fixed rate until `end` is cancelled, without waiting for earlier writes.
+    // A write can be slow while an object moves to another node. If a write throws, its exception is rethrown at the end and fails the demo.
     private static async Task RepeatAsync(Func<int, Task> write, CancellationToken end)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / WritesPerSecond));
@@ -80,7 +83,7 @@ internal sealed class ClusterLoad(DemoNode[] nodes)
         await Task.WhenAll(pending);
     }
 
-    private const int WritesPerSecond = 20;   // The rate applies to each peer, and to all cluster nodes together.
+    private const int WritesPerSecond = 20;   // Each peer writes at this rate. The cluster nodes together write at this rate too.
     private const int WritesAtOnce = 64;
     private const int MovesAtOnce = 96;
     private const int MoveSecondsMax = 90;

@@ -37,7 +37,10 @@ internal sealed class ClusterLogs
 
     public int LostOfCluster { get; }
 
-    /// <summary>The number of the cluster's entries whose history lacks an entry that the cluster wrote earlier.</summary>
+    /// <summary>
+    /// The number of forks. A fork is an entry written by the cluster that is concurrent with an earlier entry of the cluster.
+    /// It shows that two nodes had the same object active.
+    /// </summary>
     public int Forks { get; }
 
     /// <summary>The number of entries that the cluster wrote, whether acknowledged or not.</summary>
@@ -46,15 +49,17 @@ internal sealed class ClusterLogs
     /// <summary>The number of records in the journal's quarantine.</summary>
     public int Damaged { get; }
 
-    /// <summary>Checks that the cluster's own entries form a linear history: each entry is based on all entries that the cluster wrote before.</summary>
+    /// <summary>Checks that the entries written by the cluster form a linear history, in which each entry descends from all earlier ones.</summary>
     /// <remarks>
-    /// If two nodes had the same object active, they would write concurrent entries. The order of arrival is a topological order.
-    /// So it is enough that each entry has the cluster's previous entry in its history. The rest follows by induction.
+    /// If two cluster nodes had the same object active, they would write concurrent entries.
+    /// The log lists every entry after its predecessors.
+    /// So it is enough to check that each cluster entry descends from the previous cluster entry in the log.
     /// </remarks>
     /// <returns>The number of entries at which the history forks, and the number of entries that the cluster wrote.</returns>
     internal static (int Forks, int Written) CountForks(IReadOnlyList<Header> log, IReadOnlySet<ContentHash> peers)
     {
-        // Maps each entry to the position, in arrival order, of the latest cluster entry in its history, including the entry itself.
+        // The entries that the cluster wrote are numbered 1, 2, 3 in log order.
+        // For each entry, this holds the highest such number among the entry and its ancestors.
         var reach = new Dictionary<ContentHash, int>();
         int forks = 0, written = 0;
         foreach (var entry in log)

@@ -14,7 +14,7 @@ internal sealed record DemoNodeConfig(string Folder, int ClusterPort, int PeerPo
     /// <summary>Chooses a folder and two currently free ports on 127.0.0.1 for each node.</summary>
     public static IReadOnlyList<DemoNodeConfig> Choose(string folder, int count)
     {
-        // All ports are bound at the same time, because the system may assign a released port a second time.
+        // Keep all listeners open until every port is chosen. If one were closed earlier, the system could assign its port again.
         TcpListener[] listeners = [.. Enumerable.Range(0, 2 * count).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
         foreach (var listener in listeners) listener.Start();
         int[] ports = [.. listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];

@@ -35,7 +35,7 @@ internal sealed class PostgresServer : IDisposable
     /// <summary>Returns the connection string for reaching the server through the given port.</summary>
     public static string ConnectionStringAt(int port) =>
         $"Host=127.0.0.1;Port={port.ToString(CultureInfo.InvariantCulture)};Username=postgres;Database=postgres;Timeout=30"
-        + ";SSL Mode=Disable;GSS Encryption Mode=Disable";   // This server supports neither, whatever PGSSLMODE requires of other servers.
+        + ";SSL Mode=Disable;GSS Encryption Mode=Disable";   // This server supports no encryption, so override any PGSSLMODE setting.
 
     /// <summary>Creates a new data directory with <c>initdb</c>, and starts a server on it.</summary>
     /// <exception cref="InvalidOperationException">The server did not start. The message contains its log, or names the missing prerequisite.</exception>
@@ -146,7 +146,8 @@ internal sealed class PostgresServer : IDisposable
         process.WaitForExit();
     }
 
-    // The shell only redirects both outputs to the log file, and then replaces itself with the program by exec.
+    // Starts a PostgreSQL program with its output redirected to the log file.
+    // A shell sets up the redirection and then calls exec, so the returned process is the program itself.
     private Process Launch(string program, params string[] arguments)
     {
         string[] unprivileged = _user is null ? [] : ["setpriv", $"--reuid={_user}", $"--regid={_user}", "--clear-groups"];

@@ -12,13 +12,15 @@ internal sealed class ArchiveCards(int count)
 {
     private sealed record Card(string Title, string Place);
 
-    /// <summary>The keys of the cards from the year that the phone syncs.</summary>
+    /// <summary>The keys of the archive's cards from one year. The phone's partial copy holds only these cards.</summary>
     public string[] OfYear { get; } = [.. Enumerable.Range(0, count).Where(card => card % Years == Year - FirstYear).Select(KeyOf)];
 
     /// <summary>The keys of the cards that the phone changes.</summary>
     public string[] OfPhone => [.. OfYear.Take(EditedMax)];
 
-    /// <summary>The keys of the cards that the archive changes. They overlap with half of the phone's changes.</summary>
+    /// <summary>
+    /// The keys of the cards that the archive node edits. They include half of the cards that the phone edits, so that the edits are concurrent.
+    /// </summary>
     public string[] OfArchive => [.. OfYear.Skip(OfPhone.Length / 2).Take(EditedMax)];
 
     public static string AddedBy(string node) => $"{Year}-by-the-{node}";
@@ -40,8 +42,8 @@ internal sealed class ArchiveCards(int count)
     }
 
     /// <summary>
-    /// Hashes the cards of the synced year, and separately the cards that only the phone wrote.
-    /// <c>hhs show</c> and <c>hhs query</c> are not used, because they would read all cards.
+    /// Returns two hashes for comparing nodes: one of all cards from the year that the phone syncs, and one of the cards that only the
+    /// phone edited. It reads those cards directly, because <c>hhs show</c> and <c>hhs query</c> would read the whole archive.
     /// </summary>
     public static async Task<JsonObject> ReadAsync(ObjectHandle archive, int count)
     {

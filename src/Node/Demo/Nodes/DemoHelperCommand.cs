@@ -27,7 +27,7 @@ internal static class DemoHelperCommand
             {
                 case ["watch", var name]: await WatchAsync(io, name, cancel); break;
                 case ["trace"]: await TraceAsync(io, cancel); break;
-                case ["bytes"]: Print(io, new() { ["sent"] = DemoNodeCommand.BytesSent }); break;   // 'hhs top' shows only rates, not a total.
+                case ["bytes"]: Print(io, new() { ["sent"] = DemoNodeCommand.BytesSent }); break;   // Total bytes sent. 'hhs top' has only rates.
                 case ["settled", var name]: await PrintSettledAsync(io, await OpenAsync(io.Node, name)); break;
                 case ["fill", var count]: await ArchiveCards.FillAsync(io.Node, Number(count), cancel); break;
                 case ["cards", var count]: Print(io, await ArchiveCards.ReadAsync(await OpenAsync(io.Node, ArchiveCards.Name), Number(count))); break;
@@ -38,7 +38,9 @@ internal static class DemoHelperCommand
         return command;
     }
 
-    // Prints each new state of an object. The status line of 'hhs serve' is too infrequent for killing a node in the middle of a sync.
+    // Prints the object's entry count, heads and peer count whenever the counts change.
+    // A demo uses this output to pick the moment to kill a node in the middle of a sync.
+    // The status line of 'hhs serve' is updated too rarely for that.
     private static async Task WatchAsync(CommandIo io, string name, CancellationToken cancel)
     {
         while (new ObjectNames(io.Node.Journal).Find(name) is null) await Task.Delay(IdlePauseMs, cancel);
@@ -55,7 +57,8 @@ internal static class DemoHelperCommand
         }
     }
 
-    // Prints which peer delivers each entry, because the log does not record that. The first, empty line signals that the trace is active.
+    // Prints each arrival of entries with the peer that delivered them, which the log does not record.
+    // It first prints a line without entries, to tell the demo that tracing has started.
     private static async Task TraceAsync(CommandIo io, CancellationToken cancel)
     {
         var listener = io.Node.System.ActorOf(Props.Create(() => new Arrivals(io)));
@@ -65,7 +68,8 @@ internal static class DemoHelperCommand
         await Task.Delay(Timeout.InfiniteTimeSpan, cancel);
     }
 
-    // Prints the output of 'hhs explain' for all entries, in their total order. 'hhs log' has only the order of arrival.
+    // Prints the explanation (as from 'hhs explain') of every entry of a space, in the total order on which all nodes agree.
+    // 'hhs log' is not enough, because it uses the local order of arrival.
     private static async Task PrintSettledAsync(CommandIo io, ObjectHandle handle)
     {
         var text = new ExplanationText(await (await SpaceCommand.OpenAsync(handle)).MembersAsync());

@@ -37,7 +37,10 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
 
     public string? ConfigFile { get; set; }
 
-    /// <summary>Whether the node has a long, heavy workload. If false, its process delays tiered compilation to save processor time.</summary>
+    /// <summary>
+    /// Whether the node has a long, heavy workload. If false, the node's process postpones JIT optimization, which would cost more
+    /// processor time than it saves.
+    /// </summary>
     public bool IsLong { get; set; }
 
     /// <summary>The name of the object whose state <see cref="State"/> tracks, or null for no tracking.</summary>
@@ -121,7 +124,9 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     public async Task<CommandReply> QueryAsync(string command) => (await RunAsync(command)).EnsureSuccess();
 
     /// <summary>
-    /// Echoes and runs a write command that may fail. Each entry counts as acknowledged once it is printed, even if the node is killed afterwards.
+    /// Prints and runs a write command that may fail.
+    /// Each entry hash that the command outputs is recorded in <c>Acknowledged</c> at once, so it stays recorded even if the node is killed
+    /// during the command.
     /// </summary>
     public Task<CommandReply> TryWriteAsync(string command, string? input = null) => TryAsync(command, input, line => _acknowledged[line.Text("entry")] = true);
 
@@ -147,7 +152,8 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     }
 
     /// <summary>
-    /// Returns the bytes that the node has sent to peers, over all its restarts. For a killed process, the last value read before the kill counts.
+    /// Returns the total bytes that the node has sent to peers, across restarts.
+    /// For a process that was killed, the total includes only what this method had read before the kill.
     /// </summary>
     public async Task<long> BytesSentAsync()
     {

@@ -69,7 +69,7 @@ internal sealed partial class DemoScreen(Report report, bool isVerbose)
 
     public static string Bytes(long bytes) => bytes < 1 << 20 ? $"{Number(bytes / 1024.0)} KiB" : $"{Number(bytes / 1048576.0)} MiB";
 
-    // Only AnsiConsole can write above a live table.
+    // In a terminal, write through AnsiConsole, because plain console output would garble the progress table that it keeps redrawing.
     private void Write(string line)
     {
         if (report.Terminal) AnsiConsole.WriteLine(line);

@@ -101,7 +101,8 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, bo
         if (!keep || _nodes.Count == 0) Directory.Delete(Folder, recursive: true);
     }
 
-    // Wraps the user's configuration and clears its peers, trackers and cluster, because a demo must not contact real nodes.
+    // Writes a configuration file for the demo's nodes, and returns its path.
+    // The file includes the user's configuration, but clears its peers, trackers and cluster, because a demo must not contact real nodes.
     private string WriteConfig()
     {
         string file = Path.Combine(Folder, "demo.conf");

@@ -23,7 +23,8 @@ internal sealed class NodeProcess : IAsyncDisposable
             start.Environment["DOTNET_TC_CallCountThreshold"] = "200";   // The value is hexadecimal: methods are recompiled after 512 calls.
             start.Environment["DOTNET_TC_CallCountingDelayMs"] = "1000";
         }
-        start.Environment["DOTNET_EnableDiagnostics"] = "0";   // Otherwise a killed process would leave the debugger's pipes in the temporary folder.
+        // Turn off .NET diagnostics, because a killed process would leave their pipes in the temporary folder.
+        start.Environment["DOTNET_EnableDiagnostics"] = "0";
         start.Environment["HHS_LAN"] = "off";   // A demo must not contact other machines on the local network.
         _process = Process.Start(start)!;
         _reading = ReadOutputAsync(ReadErrorsAsync(logFile));
