@@ -47,7 +47,8 @@ internal static class FieldArray
         {
             if (!TryReadLength(bytes, offset, out uint length)) return RejectTruncated(out why);
             var rest = bytes[(offset + 4)..];
-            // As in the TypeScript version, a length that runs past the end truncates the field. Only the last field can be truncated without an error.
+            // If a field's declared length runs past the end of the message, the field is truncated, as in the TypeScript implementation.
+            // If another field follows, reading that one fails.
             if (length > rest.Length) hasExactFields = false;
             read[i] = rest[..(int)Math.Min(length, (uint)rest.Length)];
             offset += 4 + read[i].Length;

@@ -20,7 +20,9 @@ namespace Hhs.Protocols.Handshake;
     /// <remarks>The TypeScript version has no such limit. Source: docs/protocol/handshake.md#checks.</remarks>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
-    /// <summary>The delay between message 3 and the initiator's first frame, if the peer may run the TypeScript version.</summary>
-    /// <remarks>The TypeScript version loses a frame that it reads together with message 3. Source: docs/protocol/original.md#first-frames.</remarks>
+    /// <summary>The delay between handshake message 3 and the initiator's first encrypted frame, if the peer may run the TypeScript implementation.</summary>
+    /// <remarks>
+    /// That implementation loses a frame that arrives in the same socket read as message 3. Source: docs/protocol/original.md#first-frames.
+    /// </remarks>
     public static readonly TimeSpan FirstFrameHold = TimeSpan.FromMilliseconds(100);
 }

@@ -12,7 +12,9 @@ namespace Hhs.Protocols.Handshake;
     public IReadOnlyList<KeyAgreement> Agreements { get; } =
         Agreements.Count > 0 ? Agreements : throw new ArgumentException("a handshake needs a key agreement", nameof(Agreements));
 
-    /// <summary>Creates settings that prefer the native key agreement, with that of the TypeScript version as an optional fallback.</summary>
+    /// <summary>
+    /// Creates settings that prefer this library's key agreement. The key agreement of the TypeScript implementation is an optional fallback.
+    /// </summary>
     /// <param name="own">The secret key of this node.</param>
     /// <param name="refuseOriginal">True to disable the fallback, in which an eavesdropper can learn the initiator's identity.</param>
     public static HandshakeSettings For(SecretKey own, bool refuseOriginal = false) =>

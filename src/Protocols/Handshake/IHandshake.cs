@@ -17,7 +17,8 @@ namespace Hhs.Protocols.Handshake;
 /// <summary>State machine for one side of the handshake. It uses no clock, socket or thread; the caller performs the effects.</summary>
 /// <remarks>
 /// Pass frames in the order of arrival, and perform each step's effects before passing the next frame.
-/// Then a frame that arrives together with message 3 is not lost, as it is in the TypeScript version. Source: docs/protocol/handshake.md.
+/// This ensures that a frame which arrives together with the last handshake message is not lost.
+/// The TypeScript implementation loses such a frame. Source: docs/protocol/handshake.md.
 /// </remarks>
 [EditorBrowsable(Never)] public interface IHandshake
 {

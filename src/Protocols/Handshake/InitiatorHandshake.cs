@@ -58,7 +58,7 @@ namespace Hhs.Protocols.Handshake;
         var keys = agreement.Derive(secret, t3);
         byte[] msg3 = FieldArray.Write(ciphertext, IdentityBox.Seal(keys.Identity, settings.Own, t3));
 
-        // The TypeScript version loses a frame that it reads together with message 3, so delay the first frame.
+        // Delay the first encrypted frame, because the TypeScript implementation loses a frame that arrives in the same socket read as message 3.
         var firstFrameDelay = agreement.Kind == PeerKind.Original ? HandshakeLimits.FirstFrameHold : TimeSpan.Zero;
         return new(
             new HandshakeState.Established(), new HandshakeEffect.SendFrame(msg3),

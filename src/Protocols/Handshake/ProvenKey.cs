@@ -5,7 +5,9 @@ namespace Hhs.Protocols.Handshake;
 
 /// <summary>Verifies that a peer owns the public key in handshake message 2 or 3, by checking its signature of the transcript.</summary>
 /// <remarks>
-/// Weak signatures are rejected, as in newer TypeScript versions. This is safe because, unlike with entries, no stored data depends on the result.
+/// Weak signatures are rejected, as in newer releases of the TypeScript implementation.
+/// Being strict is safe here, because the result affects only this connection.
+/// For an entry's signature, it would also decide which stored data is valid.
 /// </remarks>
 internal static class ProvenKey
 {

@@ -34,10 +34,10 @@ namespace Hhs.Protocols.Invitation;
     /// <summary>The maximum length of the type name, in characters.</summary>
     public const int TypeNameCharsMax = 64;
 
-    /// <summary>The format version of an invitation without an access link.</summary>
+    /// <summary>The format version of an invitation that contains no secret key for access.</summary>
     public const byte Version = 1;
 
-    /// <summary>The format version of an invitation with a link that gives access to a private object.</summary>
+    /// <summary>The format version of an invitation that contains a secret key, which gives access to an end-to-end encrypted object.</summary>
     public const byte VersionWithLink = 2;
 
     /// <summary>Encodes an invitation. Returns false if the invitation exceeds a limit of the format.</summary>

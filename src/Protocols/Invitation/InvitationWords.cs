@@ -11,7 +11,10 @@ namespace Hhs.Protocols.Invitation;
 /// </remarks>
 [EditorBrowsable(Never)] public static class InvitationWords
 {
-    /// <summary>The number of words shown for comparing two invitations. They contain 40 bits of the object's id.</summary>
+    /// <summary>
+    /// The number of leading words that are shown so that people can check that they have the same invitation.
+    /// These words contain 40 bits of the object's id.
+    /// </summary>
     public const int HintWords = 4;
 
     /// <summary>Encodes the bytes of an invitation as words. The number of bytes must be a multiple of three.</summary>
@@ -36,7 +39,10 @@ namespace Hhs.Protocols.Invitation;
     /// <summary>Decodes invitation words into bytes. Returns false and the reason, such as the position of a mistyped word, if the text is invalid.</summary>
     public static bool TryRead(string text, out byte[] bytes, out Reject why) => TryRead(text, InvitationCodec.BytesMin / 3 * 2, out bytes, out why);
 
-    /// <summary>Decodes other data that uses the same word encoding but has a different minimum number of words.</summary>
+    /// <summary>
+    /// Decodes words into bytes, and requires at least <paramref name="wordsMin"/> words.
+    /// This serves data other than invitations that uses the same word encoding.
+    /// </summary>
     internal static bool TryRead(string text, int wordsMin, out byte[] bytes, out Reject why)
     {
         bytes = [];

@@ -1,8 +1,11 @@
 namespace Hhs.Protocols.Mux;
 
-/// <summary>Rank of a node's copies of attachments. A full device deletes a file only if a peer of higher rank has a copy. Keys break ties.</summary>
+/// <summary>
+/// How far other nodes may rely on a node's copies of attachments.
+/// A device that is out of space deletes a file only if a peer of higher rank has a copy. Between equal ranks, the order of the keys decides.
+/// </summary>
 /// <remarks>
-/// This prevents two devices from each relying on the other's copy. The numeric values are sent in the hello frame.
+/// This prevents two devices from each deleting a file because the other has it. The numeric values are sent in the hello frame.
 /// Source: docs/protocol/quiet-topics.md#ranks.
 /// </remarks>
 internal enum CopyRank : byte

@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Mux;
 {
     private MuxFrame() { }   // The private constructor limits the frames to the nested types.
 
-    /// <summary>Accepts a requested topic.</summary>
+    /// <summary>Accepts the peer's request to sync a topic (an object's id).</summary>
     public sealed record Accept(string Topic) : MuxFrame;
 
     /// <summary>Represents bytes that are not a valid frame. An open connection ignores them.</summary>
@@ -22,7 +22,7 @@ namespace Hhs.Protocols.Mux;
     /// <summary>The first frame that Hhs.Actors nodes send each other. It identifies the node among all nodes that share its key.</summary>
     public sealed record Hello(NodeInstance Instance) : MuxFrame
     {
-        /// <summary>Whether the node can read messages of packed entries.</summary>
+        /// <summary>Whether the node can read the compact binary messages that carry complete entries.</summary>
         internal bool TakesEntries { get; init; }
 
         /// <summary>Whether the node can read the messages of partial sync.</summary>
@@ -31,10 +31,13 @@ namespace Hhs.Protocols.Mux;
         /// <summary>Whether the node accepts entries with more than <see cref="Model.Limits.PrevEntryHashesMax"/> predecessors.</summary>
         internal bool TakesWide { get; init; }
 
-        /// <summary>Whether the node accepts payloads hashed in the JSON spelling of RFC 8785.</summary>
+        /// <summary>Whether the node accepts payloads whose hash is computed over RFC 8785 canonical JSON.</summary>
         internal bool TakesRfc8785 { get; init; }
 
-        /// <summary>Whether the node supports introductions (peer exchange), and prefers a direct connection to one through a blind relay.</summary>
+        /// <summary>
+        /// Whether the node supports introductions (peer exchange).
+        /// Such a node also prefers a direct connection to one through a relay that only forwards traffic.
+        /// </summary>
         internal bool TakesIntroductions { get; init; }
 
         /// <summary>Whether the node reads and forwards presence frames.</summary>
@@ -47,7 +50,7 @@ namespace Hhs.Protocols.Mux;
         internal CopyRank Rank { get; init; }
     }
 
-    /// <summary>Requests a topic.</summary>
+    /// <summary>Asks the peer to sync a topic (an object's id).</summary>
     public sealed record Interest(string Topic) : MuxFrame;
 
     /// <summary>Introduces another peer (peer exchange).</summary>
@@ -67,7 +70,7 @@ namespace Hhs.Protocols.Mux;
     /// <param name="Encoded">The encoded object id and states. In a decoded frame, it is a slice of the input.</param>
     internal sealed record Presence(ReadOnlyMemory<byte> Encoded) : MuxFrame;
 
-    /// <summary>Declines a requested topic. Between Hhs.Actors nodes, it also leaves a joined topic.</summary>
+    /// <summary>Declines a request to sync a topic (an object's id). Between Hhs.Actors nodes, it also means that the sender stops syncing a topic.</summary>
     public sealed record Reject(string Topic) : MuxFrame;
 
     /// <summary>Carries one message of a topic, such as a sync message.</summary>

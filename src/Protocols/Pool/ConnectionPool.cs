@@ -11,7 +11,7 @@ namespace Hhs.Protocols.Pool;
 /// <param name="At">The time at which the connection was opened.</param>
 [EditorBrowsable(Never)] public sealed record PooledConnection(PeerId Peer, KeyId KeyId, NodeInstance? Instance, string? Dialled, TimeSpan At)
 {
-    /// <summary>Whether the connection runs through a blind relay. Both ends prefer a direct connection.</summary>
+    /// <summary>Whether the connection runs through a blind relay, which only forwards encrypted traffic. Both ends prefer a direct connection.</summary>
     internal bool IsRelayed { get; init; }
 }
 
@@ -72,8 +72,8 @@ namespace Hhs.Protocols.Pool;
         if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(BlockedReason);
         if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(SelfReason);
         var others = Of(made.KeyId);
-        // Compare with an outbound connection first. Otherwise a second outbound connection could replace an inbound one, and neither side
-        // would close the remaining duplicate.
+        // If the new connection duplicates several others, compare it with an outbound one first.
+        // Otherwise a new outbound connection could replace an inbound one and leave two outbound connections, which neither side would close.
         if (others.Where(other => IsDuplicate(other, made)).OrderBy(other => other.Dialled is null).FirstOrDefault() is { } same)
         {
             if (!PrefersNew(same, made)) return new PoolVerdict.Duplicate(same.Peer);
@@ -106,8 +106,9 @@ namespace Hhs.Protocols.Pool;
         else _byKey.Add(connection.KeyId, [connection]);
     }
 
-    // Returns true if two connections are duplicates that this node must resolve. The TypeScript version sends no instance id,
-    // so its connections match only if both were dialled at the same address. The remote node resolves two inbound connections itself.
+    // Returns true if two connections lead to the same node, and it is up to this node to close one.
+    // If both are inbound, the remote node dialled them and closes one itself.
+    // A TypeScript peer sends no instance id, so its connections count as duplicates only if this node dialled both at the same address.
     private static bool IsDuplicate(PooledConnection one, PooledConnection other)
     {
         bool hasOriginal = one.Instance is null || other.Instance is null;
@@ -119,7 +120,7 @@ namespace Hhs.Protocols.Pool;
     private bool PrefersNew(PooledConnection old, PooledConnection candidate)
     {
         if (old.IsRelayed != candidate.IsRelayed) return old.IsRelayed;
-        if (old.Dialled is not null && candidate.Dialled is not null) return false;   // This node dialled both, so keep the first.
+        if (old.Dialled is not null && candidate.Dialled is not null) return false;   // This node dialled both connections, so keep the older one.
         if (candidate.At - old.At >= SimultaneousWithin) return true;
         bool isLocalSmaller = Compare(self, instance, candidate.KeyId, candidate.Instance!.Value) < 0;
         bool isOutbound = candidate.Dialled is not null;

@@ -26,12 +26,14 @@ internal abstract record DialEffect
     /// <summary>Ping the peer, because the session may be dead.</summary>
     public sealed record Probe(PeerId Session) : DialEffect;
 
-    /// <summary>Let discovery retry the key at once, because the key was unblocked or this machine changed networks.</summary>
+    /// <summary>
+    /// Tell peer discovery that it may dial the peer with this key again at once, because the key was unblocked or this machine changed networks.
+    /// </summary>
     public sealed record Reachable(KeyId KeyId) : DialEffect;
 
     /// <summary>Report to the user that a peer that the user configured or named is not connected.</summary>
     public sealed record ReportFailure(Destination Where, Reject? Why, string Detail, bool IsRefusedLocally) : DialEffect;
 
-    /// <summary>Notify discovery that a topic that it requested at this destination could not be synced.</summary>
+    /// <summary>Tell peer discovery that its request to sync this topic (an object's id) with this destination has failed.</summary>
     public sealed record TopicUnreachable(Destination Where, string Topic) : DialEffect;
 }

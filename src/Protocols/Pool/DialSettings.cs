@@ -4,15 +4,20 @@ namespace Hhs.Protocols.Pool;
 internal sealed record DialSettings(TimeSpan RedialMin, TimeSpan RedialMax, int DialsMax, int DialsPerSecondMax, int SessionsPerKeyMax)
 {
     /// <summary>
-    /// The maximum number of concurrent one-time dials, such as those for discovery. Further dials fail at once. Null means that they are queued.
+    /// The maximum number of concurrent dials to addresses that are tried only once, such as those that discovery finds.
+    /// Further dials fail at once. If null, further dials are queued instead.
     /// </summary>
     public int? OneTimeDialsMax { get; init; }
 
     /// <summary>
-    /// Whether to skip redialling a failed address while its key is connected. If false, the redial can find a second device with that key.
+    /// Whether to skip redialling a failed address while a peer with the same key is connected by another route.
+    /// If false, the redial can find a second device that shares the key.
     /// </summary>
     public bool SkipsFailedAddresses { get; init; }
 
-    /// <summary>Returns these settings adjusted for a web page. In a browser, a dead address takes 15 seconds to fail and delays other connections.</summary>
+    /// <summary>
+    /// Returns these settings adjusted for running in a web page.
+    /// They allow more concurrent dials and avoid needless ones, because in a browser a dead address takes 15 seconds to fail and delays other connections.
+    /// </summary>
     public DialSettings ForPage() => this with { DialsMax = 64, OneTimeDialsMax = 16, SkipsFailedAddresses = true };
 }

@@ -10,13 +10,13 @@ internal sealed class DialTarget(Destination where)
 {
     public Destination Where => where;
 
-    /// <summary>Whether the target is persistent: the dialler stays connected to it and offers it every topic.</summary>
+    /// <summary>Whether the dialler stays connected to this address, and asks the peer there to sync all objects.</summary>
     public bool IsPersistent { get; set; }
 
     /// <summary>Whether a failure to reach the target is reported to the user.</summary>
     public bool ReportsFailures { get; set; }
 
-    /// <summary>The topics that discovery has requested from this target.</summary>
+    /// <summary>The topics (object ids) that peer discovery wants to sync with the peer at this address.</summary>
     public HashSet<string> Topics { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Whether a dial to this target is queued or in progress.</summary>
@@ -33,7 +33,7 @@ internal sealed class DialTarget(Destination where)
     /// <summary>The time of the next dial, or null if none is scheduled.</summary>
     public TimeSpan? DueAt { get; set; }
 
-    /// <summary>The earliest time for the next dial. Unlike the ordinary back-off, new topics do not shorten this delay.</summary>
+    /// <summary>The earliest time for the next dial. Opening a new object can cut the ordinary back-off short, but not this delay.</summary>
     public TimeSpan NotBefore { get; set; }
 
     /// <summary>Whether the last connection to this address reached this node itself.</summary>
@@ -45,7 +45,10 @@ internal sealed class DialTarget(Destination where)
     /// <summary>The reason why the last dial or session ended.</summary>
     public string? LastError { get; set; }
 
-    /// <summary>The topics that a TypeScript peer has declined in the current round. Such a peer disconnects if it lacks the first topic requested.</summary>
+    /// <summary>
+    /// The topics (object ids) that a TypeScript peer has declined.
+    /// Such a peer disconnects if it lacks the first topic requested, so each dial tries another topic. The set is cleared when all have been tried.
+    /// </summary>
     public HashSet<string> DeclinedTopics { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Whether the last session ended because a TypeScript peer declined the first topic.</summary>

@@ -3,7 +3,10 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Pool;
 
-/// <summary>Connection manager of a node or page. It decides which addresses to dial and when, which sessions to keep, and which topics to offer.</summary>
+/// <summary>
+/// Connection manager of a node or web page. It decides which addresses to dial and when, which sessions to keep, and which topics (object
+/// ids) to request from each peer.
+/// </summary>
 /// <remarks>
 /// A persistent address (see <see cref="AddPersistent"/>) is redialled with back-off. An address passed to <see cref="RequestTopic"/> is dialled only once,
 /// because discovery has its own back-off.
@@ -42,7 +45,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     public bool TryTake(out DialEffect effect) => _effects.TryDequeue(out effect!);
 
-    /// <summary>Makes an address persistent: the dialler stays connected to it and offers it every topic.</summary>
+    /// <summary>Makes an address persistent: the dialler stays connected to it, and asks the peer there to sync all objects.</summary>
     public void AddPersistent(Destination where, TimeSpan now)
     {
         var target = TargetAt(where);
@@ -66,11 +69,11 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         if (!served.Exists(other => other.IsPersistent)) Close(session, Declined("the peer was removed"));
     }
 
-    /// <summary>Requests a topic from a peer over the existing connections, or dials the peer if there are none.</summary>
+    /// <summary>Asks a peer to sync a topic (an object's id) over the existing connections, or dials the peer if there are none.</summary>
     /// <param name="where">The peer's key id and address.</param>
     /// <param name="topic">The topic to request.</param>
     /// <param name="isFresh">True to reuse only a connection to exactly this address.</param>
-    /// <param name="isQuiet">True if a third party supplied the address, so that a failure is not reported to the user.</param>
+    /// <param name="isQuiet">True if a third party supplied the address. A failure is then not reported to the user.</param>
     /// <param name="now">The current time.</param>
     public void RequestTopic(Destination where, string topic, bool isFresh, bool isQuiet, TimeSpan now)
     {
@@ -90,7 +93,9 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     }
 
     /// <summary>
-    /// Redials TypeScript peers that declined earlier topics, because new topics are available. The node's first topics end the back-off of all peers.
+    /// Called when this node has opened new objects.
+    /// Redials the TypeScript peers that declined the earlier objects, because they may have a new one.
+    /// If <paramref name="areFirst"/> says that the node had no objects before, all persistent peers are redialled.
     /// </summary>
     public void TopicsOpened(bool areFirst, TimeSpan now) => ScheduleDials(_persistent.Where(target => areFirst || target.IsDeclined), now);
 
@@ -113,7 +118,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     public void Failed(Destination where, string why, TimeSpan now)
     {
         var target = EndDial(where);
-        target.IsDeclined = false;   // The peer is unreachable, so a new topic must not trigger a redial.
+        // Clear the flag that makes a newly opened object trigger a redial. The peer is unreachable, so that would not help.
+        target.IsDeclined = false;
         Report(target, null, why, isRefusedLocally: false);
         ScheduleRedial(target, target.Failures + 1, now);
         StartDueDials(now);
@@ -122,14 +128,14 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     /// <summary>Registers a session on an inbound connection.</summary>
     public void Accepted(PeerId session) => _sessions.Add(session, new(null, []));
 
-    /// <summary>Admits or closes a session after its peer has been authenticated.</summary>
+    /// <summary>Decides whether to keep or close a session, after its peer has been authenticated.</summary>
     public void Identified(PeerId session, KeyId key, NodeInstance? node, bool isRelayed, TimeSpan now)
     {
         if (!_sessions.TryGetValue(session, out var tracked) || tracked.IsClosedLocally) return;
         if (tracked.Dialled is { } dialled)
         {
             dialled.IsAttemptStale = false;
-            // The address is retried later, because it may then lead to another device with the same key.
+            // If the address led back to this node, try it again later. By then it may lead to another device with the same key.
             dialled.IsSelf = _pool.IsSelf(key, node);
             if (dialled.IsSelf) dialled.NotBefore = now + SelfRedialDelay;
         }
@@ -142,7 +148,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
                 if (replaced is { } old) Replace(old, session, "a newer connection to the same node serves both ways");
                 break;
             case PoolVerdict.Duplicate(var other):
-                Emit(new DialEffect.Probe(other));   // The peer may have dialled again because it lost the existing connection.
+                // Check that the existing connection is alive. The peer may have dialled again because it lost that connection.
+                Emit(new DialEffect.Probe(other));
                 Replace(session, other, "another connection to the same node serves both ways");
                 break;
             case PoolVerdict.Refused(var why): Close(session, why); break;
@@ -174,9 +181,10 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     /// <summary>Pings all sessions and resets the back-off, because the network has changed or the device has woken from sleep.</summary>
     public void Woken(TimeSpan now)
     {
-        (_wokenAt, _timerAt) = (now, null);   // Restart the timer, which may have been suspended.
+        (_wokenAt, _timerAt) = (now, null);   // Forget the timer, so that it is set again below. It may have been suspended while the device slept.
         foreach (var session in _sessions.Keys) Emit(new DialEffect.Probe(session));
-        // Retry the keys lost in earlier network changes too, because a machine is often offline between two networks, for seconds or days.
+        // Let discovery retry the peers that were lost in earlier network changes too.
+        // A machine is often offline between two networks, for seconds or days, so the earlier retry may have had no network.
         foreach (var key in _lostInNetworkChange) Emit(new DialEffect.Reachable(key));
         foreach (var target in _persistent.Where(target => !target.IsSelf))
         {
@@ -219,7 +227,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     }
 
     /// <summary>
-    /// Closes all sessions and delays redialling, because received data cannot be stored at present. Persistent peers resend the data later.
+    /// Closes all sessions and delays redialling, because received data cannot be stored at present.
+    /// Peers at persistent addresses send the data again after they are redialled.
     /// </summary>
     public void Suspend(Reject why, TimeSpan now)
     {
@@ -248,7 +257,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
             bool isSkipped = settings.SkipsFailedAddresses && target.Failures > 0 && target.Topics.Count == 0;
             if (now < target.NotBefore)
             {
-                // Report the error again, because a node that had no topics did not show it the first time.
+                // Report again that the address leads to this node itself. The first report is not shown to the user if the node had no objects to sync then.
                 if (target.IsSelf) Report(target, ConnectionPool.SelfReason, ConnectionPool.SelfReason.Detail, isRefusedLocally: true);
                 target.DueAt = target.NotBefore;
             }
@@ -298,7 +307,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         if (!target.IsPersistent) _targets.Remove(target.Where);
     }
 
-    // Moves all targets and their topics to the surviving session, and closes the other session.
+    // Closes a duplicate session, after moving the addresses that used it, and their requested topics, to the surviving session.
     private void Replace(PeerId replaced, PeerId surviving, string why)
     {
         foreach (var target in _sessions[replaced].Targets)
@@ -322,14 +331,15 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         string detail = end.Why?.Detail ?? "closed by the remote";
         (target.Session, target.IsDeclined, target.LastError) = (null, end.IsDeclined, detail);
-        if (end.WasOfUse) target.Topics.Clear();   // Discovery has already seen the session leave these topics.
+        // The session did sync, so do not report its topics as unreachable. Discovery has already been notified that the peer left them.
+        if (end.WasOfUse) target.Topics.Clear();
         else Report(target, end.Why, detail, isRefusedLocally);
         if (target.IsPersistent && end.IsDeclined && HasNextTopic(target, end.FirstTopic)) target.DueAt = now + NextTopicDelay;
         else ScheduleRedial(target, FailuresAfter(end, target.Failures), now);
     }
 
-    // Returns true if another topic should be tried.
-    // A TypeScript peer is offered the topics one by one without back-off, and only a fully declined round counts as a failure.
+    // Records that a TypeScript peer declined a topic (an object's id), and returns true if the next topic should be tried.
+    // Such a peer is dialled for one topic after another, without back-off. Only when it has declined all topics does that count as a failure.
     private static bool HasNextTopic(DialTarget target, string? declined)
     {
         if (declined is not null && target.DeclinedTopics.Count < DeclinedMax && target.DeclinedTopics.Add(declined)) return true;
@@ -341,8 +351,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         if (end.IsExpelled) return FailuresMax;
         if (end.OpenFor >= StableSessionDuration) return 0;
-        // Limit the back-off, because short sessions on a bad network still deliver data.
-        // Some back-off remains, so that a peer that disconnects at once is not dialled twice a second forever.
+        // If the session synced anything, cap the failure count and so the back-off, because short sessions on a bad network still deliver
+        // data. Some back-off remains, so that a peer that disconnects at once is not dialled twice a second forever.
         return end.WasOfUse ? Math.Min(before + 1, BriefFailuresMax) : before + 1;
     }
 
@@ -384,10 +394,13 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     private static Reject Declined(string why) => new(RejectCode.Declined, why);
 
-    private const int FailuresMax = 32;   // This is more than enough to reach the longest back-off.
-    private const int BriefFailuresMax = 3;   // This gives four times the initial back-off.
-    private const int DeclinedMax = 100_000;   // At this count, a new round of topics starts.
-    private const int LostMax = 1024;   // Further keys wait for discovery's normal back-off.
+    private const int FailuresMax = 32;   // The cap on the failure count. It is more than enough to reach the longest back-off.
+    // The cap on the failure count after a short session that synced data. It gives four times the initial back-off.
+    private const int BriefFailuresMax = 3;
+    // The most declined topics remembered per address. At this count they are forgotten, and all topics are tried again.
+    private const int DeclinedMax = 100_000;
+    // The most peers remembered as lost in a network change. Further peers are retried only after discovery's normal back-off.
+    private const int LostMax = 1024;
     private static readonly TimeSpan StableSessionDuration = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan NetworkChangeWindow = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan NextTopicDelay = TimeSpan.FromMilliseconds(50);

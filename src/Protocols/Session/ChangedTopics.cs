@@ -2,7 +2,10 @@ using Hhs.Actors.Mesh;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Back-off for each topic that has recently changed on this node and that the peer has not joined.</summary>
+/// <summary>
+/// Schedules repeated sync requests for topics (object ids) that were recently opened or changed on this node, and that the peer does not
+/// sync yet. Each topic has its own back-off.
+/// </summary>
 /// <remarks>
 /// A peer may get a new object shortly after declining it, so such a topic is requested again sooner than the others.
 /// A topic is removed when its delay reaches the maximum, because the session requests all topics at that interval anyway.

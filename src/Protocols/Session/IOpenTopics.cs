@@ -1,6 +1,6 @@
 namespace Hhs.Protocols.Session;
 
-/// <summary>The topics of this node that the peer of one session may sync.</summary>
+/// <summary>The topics (object ids) on this node that the peer of one session is allowed to sync.</summary>
 internal interface IOpenTopics
 {
     /// <summary>All topics except those of attachments, in the order in which they are requested from the peer.</summary>
@@ -11,13 +11,16 @@ internal interface IOpenTopics
 
     bool Contains(string topic);
 
-    /// <summary>Returns whether the topic belongs to an attachment. Such a topic is requested from the peer only during a <see cref="Visit"/>.</summary>
+    /// <summary>
+    /// Returns whether the topic (an object's id) belongs to an attachment.
+    /// Such a topic is requested from the peer only on demand, during a <see cref="Visit"/>.
+    /// </summary>
     bool IsQuiet(string topic) => false;
 
-    /// <summary>Returns whether the peer may have the attachment of this topic. The check can read the store, so call it sparingly.</summary>
+    /// <summary>Returns whether the peer is allowed to receive the attachment with this id. The check can read the store, so call it sparingly.</summary>
     bool Shares(string topic, bool isVisited) => true;
 
-    /// <summary>Returns whether this node's relay may be asked to fetch a topic that does not exist locally.</summary>
+    /// <summary>Returns whether the peer may ask the relay running on this node to fetch and host an object that does not exist here.</summary>
     bool MayFetch(string topic);
 
     /// <summary>Returns whether the peer may use this node's relay, and the relay has stopped syncing the topic because the object is too large.</summary>

@@ -11,7 +11,8 @@ internal sealed class InterestQueue(Action<string> send, Func<string, bool> isOb
 {
     private readonly HashSet<string> _unanswered = new(StringComparer.Ordinal);
     private readonly HashSet<string> _queued = new(StringComparer.Ordinal);
-    private readonly Queue<string> _order = new();   // The queue may contain stale topics, which are skipped.
+    // The order of the requests. It may contain topics that are no longer in _queued, which are skipped.
+    private readonly Queue<string> _order = new();
 
     public int Count => _unanswered.Count + _queued.Count;
 

@@ -32,7 +32,10 @@ public sealed record MeshSettings
     /// <summary>A session without a shared topic is closed after this time, unless this node is configured to stay connected to the peer.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>The timeout for the handshake, and separately for the first exchange after it. On a timeout, the connection is closed.</summary>
+    /// <summary>
+    /// The timeout for the handshake. The same timeout applies again to the first exchange of frames after the handshake.
+    /// On a timeout, the connection is closed.
+    /// </summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The penalty points at which a peer is disconnected.</summary>
@@ -41,7 +44,10 @@ public sealed record MeshSettings
     /// <summary>The penalty points that are removed from a peer per minute.</summary>
     public int ChargesForgivenPerMinute { get; init; } = 10;
 
-    /// <summary>The maximum number of declined topics that a session remembers, to offer them to the peer if they become available later.</summary>
+    /// <summary>
+    /// The maximum number of topics (object ids) that a session remembers after this node has declined the peer's request for them.
+    /// If such an object becomes available later, this node asks the peer to sync it.
+    /// </summary>
     /// <remarks>Further topics are declined without being remembered.</remarks>
     public int DeclinedTopicsMax { get; init; } = 1024;
 
@@ -53,7 +59,8 @@ public sealed record MeshSettings
 
     internal DialSettings Dialling => new(RedialMin, RedialMax, DialsMax, DialsPerSecondMax, SessionsPerKeyMax);
 
-    // The interval of a session's periodic check: half of the shortest interval that the check has to measure.
+    // The interval of a session's periodic check for pings, idleness and repeated requests.
+    // It is half of the shortest of those settings, so that none is noticed much too late.
     internal TimeSpan CheckEvery
     {
         get

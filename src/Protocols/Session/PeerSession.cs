@@ -65,7 +65,9 @@ internal sealed class PeerSession : SecureLink
     public SessionPhase Phase => IsClosed ? SessionPhase.Closed : _phase;
 
     /// <summary>
-    /// The peer's hello frame. Packed entries, introductions, presence and attachments are set only if both sides support them. Empty for a TypeScript peer.
+    /// The features that the peer announced in its hello frame.
+    /// The flags for binary entries, introductions, presence and attachments are set only if this node supports them too.
+    /// No flag is set for a TypeScript peer.
     /// </summary>
     public MuxFrame.Hello Abilities { get; private set; } = new(default(NodeInstance));
 
@@ -81,9 +83,10 @@ internal sealed class PeerSession : SecureLink
 
     private bool CanPing => Phase == SessionPhase.Open && Remote!.Kind == PeerKind.Native;
 
-    /// <summary>Describes the peer as a source of attachments, or returns null if it is not a suitable source.</summary>
+    /// <summary>Returns a description of the peer as a source of attachments, or null if it is not a suitable source.</summary>
     /// <remarks>
-    /// The peer must support attachments, and must have joined the topic. If the topic is null, this node must sync all topics with the peer.
+    /// A suitable peer supports attachments, and syncs the object whose id is <paramref name="topic"/>.
+    /// If <paramref name="topic"/> is null, this node must instead be set to sync all objects with the peer.
     /// </remarks>
     public NearPeer? AsSource(string? topic, bool isThroughDoor)
     {
@@ -168,7 +171,10 @@ internal sealed class PeerSession : SecureLink
         foreach (string topic in topics) Topics.OnChanged(topic, now);
     }
 
-    /// <summary>Reports that the local relay has fetched the topic or has refused it. A limit is given if the relay has no capacity for the topic.</summary>
+    /// <summary>
+    /// Tells the session that the relay on this node has fetched the object with this topic, or has refused it.
+    /// <paramref name="limit"/> is set if a quota caused the refusal.
+    /// </summary>
     public void OnRelayDone(string topic, TimeSpan now, RelayLimit? limit = null)
     {
         _now = now;
@@ -229,7 +235,10 @@ internal sealed class PeerSession : SecureLink
     }
 
     /// <summary>Adds penalty points to the peer, and closes the session if they reach the limit.</summary>
-    /// <remarks>The penalty for a timeout is postponed until the peer answers a ping, because a stalled connection is not the peer's fault.</remarks>
+    /// <remarks>
+    /// A timeout may be due to a stalled connection, which is not the peer's fault.
+    /// So the penalty for a timeout is postponed until the peer answers a ping, which shows that the connection works.
+    /// </remarks>
     public void Penalize(Reject why, int points, TimeSpan now)
     {
         bool mayBeConnectionFault = why.Code == RejectCode.TimedOut && CanPing;
@@ -242,10 +251,12 @@ internal sealed class PeerSession : SecureLink
         }
         else if (now - before.Since < _settings.PingEvery + _settings.PingTimeout)
         {
-            // A suspended phone lets one request per object time out. All of these count as one violation.
+            // Merge this timeout into the postponed penalty.
+            // When a phone is suspended, one request per object times out, and all those timeouts should count as one.
             _postponedPenalty = before with { Points = Math.Max(before.Points, points) };
         }
-        else ApplyPostponedPenalty(now);   // If the connection had really stalled for this long, the peer would have closed it.
+        // Stop waiting for the ping's answer, and apply the penalty. An honest peer would have closed a connection that had stalled for this long.
+        else ApplyPostponedPenalty(now);
     }
 
     private void ApplyPostponedPenalty(TimeSpan now)
@@ -313,13 +324,14 @@ internal sealed class PeerSession : SecureLink
             {
                 case NegotiationEffect.ArmDeadline(var after): ArmDeadline(after); break;
                 case NegotiationEffect.AskVerdict(var topic):
-                    // The decision waits for the relay, while the deadline keeps running.
+                    // If the relay on this node may fetch the object, accept or reject the topic only after the relay has answered.
+                    // The negotiation's deadline keeps running meanwhile.
                     if (_openTopics.MayFetch(topic)) Emit(new SessionEffect.AskRelay(topic));
                     else Decide(topic);
                     break;
                 case NegotiationEffect.CloseTransport(var why, _): Close(why, isFault: true); break;
                 case NegotiationEffect.Opened(var topic):
-                    // A TypeScript peer loses frames that it reads together with the accept frame.
+                    // Delay the next frames, because a TypeScript peer loses frames that arrive in the same socket read as the accept frame.
                     if (!_hasDialled) Hold(HandshakeLimits.FirstFrameHold);
                     Open(topic);
                     break;
@@ -380,7 +392,8 @@ internal sealed class PeerSession : SecureLink
                 ApplyPostponedPenalty(_now);
                 break;
             case MuxFrame.Dropped(var reason): Emit(new SessionEffect.Dropped(reason)); break;
-            // A TypeScript peer that reuses a pooled connection sends data without requesting the topic first.
+            // Treat data for an unknown topic as a request that the relay fetch the object.
+            // A TypeScript peer that reuses a connection sends data without requesting the topic first.
             case MuxFrame.TopicData(var unknown, _)
                 when Remote!.Kind == PeerKind.Original && Topics.TryAskRelay(unknown, needsResponse: false):
                 break;
@@ -388,7 +401,8 @@ internal sealed class PeerSession : SecureLink
         }
     }
 
-    // Unlike a sync message, presence never joins a topic. An object that is closed to the peer must look like an object that does not exist.
+    // Delivers a presence frame only if the peer already syncs its object. Unlike a sync message, the frame never starts syncing.
+    // Other frames are all dropped alike, so the peer cannot tell a forbidden object from one that does not exist.
     private bool OnPresence(ReadOnlyMemory<byte> encoded, int frameBytes)
     {
         if (!Abilities.TakesPresence) Emit(new SessionEffect.Dropped("unknown control frame"));

@@ -67,7 +67,7 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
     }
 
     /// <summary>
-    /// Delays outgoing messages for the given time, because a TypeScript peer can lose a frame that it reads together with the previous frame.
+    /// Delays outgoing messages for the given time, because a TypeScript peer can lose a frame that arrives in the same socket read as the previous frame.
     /// </summary>
     public void Hold(TimeSpan hold)
     {

@@ -60,7 +60,8 @@ internal abstract record SessionEffect
     public sealed record Message(string Topic, ReadOnlyMemory<byte> Payload, int FrameBytes) : SessionEffect;
 
     /// <summary>
-    /// Reports that the peer is a relay without capacity for the object. A null limit clears the report: the topic was joined, or closed locally.
+    /// Reports that the peer is a relay that has no capacity for the object.
+    /// A null <paramref name="Limit"/> withdraws an earlier report, because the peer now syncs the object or this node has closed it.
     /// </summary>
     public sealed record NoRoom(string Topic, RelayLimit? Limit) : SessionEffect;
 
@@ -75,7 +76,10 @@ internal abstract record SessionEffect
     /// <param name="From">The token that the caller passed in with the message.</param>
     public sealed record Send(ReadOnlyMemory<byte> Frame, int MessageBytes = 0, object? From = null) : SessionEffect;
 
-    /// <summary>Reports that the peer has requested an attachment, or an unavailable topic that may be an attachment.</summary>
+    /// <summary>
+    /// Reports that the peer has requested an attachment.
+    /// It is also reported for an object that is not available here, because that object may be an attachment.
+    /// </summary>
     public sealed record AttachmentRequested(ContentHash Id) : SessionEffect;
 }
 

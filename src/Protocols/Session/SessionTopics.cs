@@ -5,12 +5,12 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Tracks the topics of one session: which topics each side has requested, and which the peer has joined.</summary>
+/// <summary>Tracks the topics (object ids) of one session: which topics each side has requested, and which are joined, that is, being synced.</summary>
 /// <remarks>
-/// A topic that does not exist and a topic that is closed to the peer are treated alike, so a request reveals nothing. This node names a topic only
-/// to a peer that it is meant to sync with, or that has named the topic itself. Sending salted hashes of all topics would be cheaper than requesting
-/// each topic, but would reveal their number and let a peer test guessed ids.
-/// Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
+/// A topic that does not exist and a topic that the peer may not sync get the same response, so the peer learns nothing by asking.
+/// This node reveals a topic only to a peer that it is meant to sync with, or that has sent that topic itself.
+/// Sending salted hashes of all topics would be cheaper than requesting each topic, but would reveal their number and let a peer test
+/// guessed ids. Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
 /// </remarks>
 internal sealed class SessionTopics
 {
@@ -24,7 +24,8 @@ internal sealed class SessionTopics
     private readonly Dictionary<string, int> _leaveCounts = new(StringComparer.Ordinal);
     // The topics that the local relay is fetching. The value is true if the peer is waiting for an accept or reject frame.
     private readonly Dictionary<string, bool> _awaitingRelay = new(StringComparer.Ordinal);
-    // The local topics for which the peer has no capacity. Other topics are ignored, which bounds the set.
+    // The topics for which the peer, a relay, has reported that it has no capacity.
+    // Only topics that exist on this node are added, so the peer cannot grow the set without limit.
     private readonly HashSet<string> _noCapacity = new(StringComparer.Ordinal);
     private IOpenTopics? _openTopics;
     private bool _hasDeclinedAll;
@@ -39,7 +40,7 @@ internal sealed class SessionTopics
     /// <summary>The number of joined topics.</summary>
     public int Count => _joined.Count;
 
-    /// <summary>Whether all current and future topics that the peer may sync are requested from it.</summary>
+    /// <summary>Whether this node asks the peer to sync every object that the peer is allowed to sync, including objects opened later.</summary>
     public bool WantsAll { get; private set; }
 
     /// <summary>The requested or queued topics that the peer has not answered.</summary>
@@ -89,7 +90,8 @@ internal sealed class SessionTopics
         foreach (string topic in _changed.TakeDue(now)) Request(topic);
     }
 
-    // Joins the topic if it is open to the peer. No earlier request is needed, because a TypeScript peer sends on all its topics without one.
+    // Starts to sync the topic if the peer is allowed to.
+    // The peer need not have requested the topic, because a TypeScript peer sends messages on all its topics without a request.
     private bool TryJoin(string topic)
     {
         if (_joined.Contains(topic)) return true;
@@ -107,7 +109,8 @@ internal sealed class SessionTopics
     {
         if ((IsQuiet(topic) || !IsOpen(topic)) && ContentHash.TryParse(topic, out var id)) _session.Emit(new SessionEffect.AttachmentRequested(id));
         if (MayJoin(topic)) Accept(topic);
-        else if (!ContentHash.TryParse(topic, out _)) return false;   // Do not remember the topic, because it could be text of any length.
+        // Do not remember a topic that is not an object id, because it could be text of any length.
+        else if (!ContentHash.TryParse(topic, out _)) return false;
         else if (!TryAskRelay(topic, needsResponse: true)) Decline(topic);
         return true;
     }
@@ -116,13 +119,15 @@ internal sealed class SessionTopics
     public void OnAccept(string topic)
     {
         bool isTransfer = _visits.OnAccepted(topic);
-        // An accept frame that arrives after a visit has ended is ignored, because the peer has already been sent a reject frame.
+        // Do not start to sync an attachment if this node has already ended the transfer.
+        // This node has then sent a reject frame, which cancels the peer's late acceptance.
         if (!IsQuiet(topic) || _requests.Contains(topic) || isTransfer) TryJoin(topic);
         _requests.OnAnswered(topic);
     }
 
     /// <summary>
-    /// Handles a peer that declines or leaves a topic. Returns false if the peer has left the topic so often that it wastes this node's work.
+    /// Handles a reject frame, by which the peer declines or stops syncing a topic.
+    /// Returns false if the peer has started and stopped syncing the topic so often that it wastes this node's work.
     /// </summary>
     public bool OnReject(string topic)
     {
@@ -138,7 +143,8 @@ internal sealed class SessionTopics
     }
 
     /// <summary>
-    /// Handles a relay's notice that it has no capacity for the topic. The relay repeats the notice at each request, but it is reported only once.
+    /// Handles a relay's notice that it has no capacity for the topic.
+    /// The relay repeats the notice at each request, but this method emits an effect only for the first one.
     /// </summary>
     public void OnNoCapacity(string topic, RelayLimit limit)
     {
@@ -147,7 +153,9 @@ internal sealed class SessionTopics
         _session.Emit(new SessionEffect.NoRoom(topic, limit));
     }
 
-    /// <summary>Resets the counts of how often the peer has left topics, and ends idle visits. Called at each periodic check.</summary>
+    /// <summary>
+    /// Resets the counts of how often the peer has stopped syncing each topic, and ends idle attachment transfers. Called at each periodic check.
+    /// </summary>
     public void OnPeriodicCheck(TimeSpan elapsed)
     {
         _leaveCounts.Clear();
@@ -179,7 +187,9 @@ internal sealed class SessionTopics
         else Decline(topic, limit);
     }
 
-    /// <summary>Joins, requests or leaves a topic after it was opened or closed on this node, or its allow list has changed.</summary>
+    /// <summary>
+    /// Starts, requests or stops syncing a topic (an object's id), after the object was opened or closed on this node, or its allow list has changed.
+    /// </summary>
     public void OnChanged(string topic, TimeSpan now)
     {
         if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
@@ -189,21 +199,26 @@ internal sealed class SessionTopics
         if (_awaitingRelay.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
-            if (IsQuiet(topic)) _visits.Track(topic);   // A relay learns only from the first entry that an object is an attachment.
+            // Start tracking an attachment here too. A relay can start to sync an object before the first entry reveals that it is an attachment.
+            if (IsQuiet(topic)) _visits.Track(topic);
             if (IsOpen(topic)) return;
-            _declinedByUs.Add(topic);   // The peer knows the topic, so offer it again if it reopens.
+            // Remember the topic, so that the peer is asked to sync it again if it becomes available again. The peer already knows the id.
+            _declinedByUs.Add(topic);
             SendNoCapacity(topic, null);
             LeaveAndNotify(topic);
         }
-        // A topic that the peer has requested earlier can be offered without revealing anything.
+        // Ask the peer to sync the topic if this node wants it, or if the peer requested it earlier.
+        // In the second case the peer already knows the id, so asking reveals nothing.
         else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Request(topic);
         _visits.RequestIfVisited(topic);
     }
 
-    /// <summary>Leaves the topic, and stops requesting it. Does nothing if all topics are wanted from the peer.</summary>
+    /// <summary>
+    /// Stops syncing the topic (an object's id) with the peer, and stops requesting it. Does nothing if this node syncs all objects with the peer.
+    /// </summary>
     public void StopSyncing(string topic)
     {
-        // The TypeScript version has no way to leave a topic.
+        // A TypeScript peer is skipped too, because its protocol has no way to stop syncing a topic.
         if (!_joined.Contains(topic) || WantsAll || _session.Remote!.Kind != PeerKind.Native) return;
         _wanted.Remove(topic);
         LeaveAndNotify(topic);
@@ -215,8 +230,13 @@ internal sealed class SessionTopics
     /// <inheritdoc cref="TopicVisits.End"/>
     public void EndVisit(string topic, VisitKind kind) => _visits.End(topic, kind);
 
-    /// <summary>Handles a message on a topic, and joins the topic if necessary. Returns false if the message must be dropped.</summary>
-    /// <remarks>A message never joins an attachment's topic. It may have been in transit when this node left, and would make both sides rejoin.</remarks>
+    /// <summary>
+    /// Handles a message on a topic (an object's id), and starts to sync the topic if necessary. Returns false if the message must be dropped.
+    /// </summary>
+    /// <remarks>
+    /// A message never starts the sync of an attachment.
+    /// The message may have been in transit when this node ended the transfer, and would make both sides start again.
+    /// </remarks>
     public bool OnMessage(string topic, ReadOnlyMemory<byte> message)
     {
         _visits.OnMessage(topic, message);
@@ -226,14 +246,20 @@ internal sealed class SessionTopics
     /// <inheritdoc cref="TopicVisits.OnSending"/>
     public bool OnSending(string topic, int bytes) => _visits.OnSending(topic, bytes);
 
-    /// <summary>Returns whether the topic exists on this node and the peer may sync it.</summary>
-    /// <remarks>An attachment is closed to a peer without attachment support, because an older relay would count it as an ordinary object.</remarks>
+    /// <summary>Returns whether the topic (an object's id) exists on this node and the peer may sync it.</summary>
+    /// <remarks>
+    /// A peer without attachment support may not sync an attachment.
+    /// That peer could be an older relay, which would count the attachment against its quota of ordinary objects.
+    /// </remarks>
     public bool IsOpen(string topic) => _openTopics?.Contains(topic) == true && (_session.Abilities.TakesAttachments || !IsQuiet(topic));
 
     /// <summary>Returns whether the topic belongs to an attachment.</summary>
     public bool IsQuiet(string topic) => _openTopics?.IsQuiet(topic) == true;
 
-    /// <summary>Returns whether the topic is open to the peer and, for an attachment, whether the peer may have that attachment.</summary>
+    /// <summary>
+    /// Returns whether the peer is allowed to sync the topic (an object's id).
+    /// For an attachment, this also checks that the peer is allowed to receive that file.
+    /// </summary>
     public bool MayJoin(string topic) =>
         IsOpen(topic) && (!IsQuiet(topic) || _openTopics!.Shares(topic, isVisited: _visits.IsTransfer(topic)));
 
@@ -251,7 +277,7 @@ internal sealed class SessionTopics
         _session.Emit(new SessionEffect.Left(topic));
     }
 
-    // Send the accept frame first, so that it precedes the messages that joining triggers.
+    // Accepts the peer's request for a topic. The accept frame is sent before syncing starts, so that it precedes the first sync messages.
     private void Accept(string topic)
     {
         _session.Send(new MuxFrame.Accept(topic));
@@ -263,7 +289,7 @@ internal sealed class SessionTopics
         SendNoCapacity(topic, limit);
         _session.Send(new MuxFrame.Reject(topic));
         _session.Emit(new SessionEffect.Dropped("interest in a topic that is not here"));
-        // There is no penalty, because a peer with many objects may offer all of them.
+        // Declining causes no penalty, because an honest peer with many objects may request all of them.
         if (_declinedByUs.Count >= _declinedMax || !_declinedByUs.Add(topic)) return;
         if (_declinedByUs.Count == _declinedMax)
             _session.Emit(new SessionEffect.Issue($"has requested {_declinedMax} unavailable topics; further ones are not remembered"));
@@ -288,6 +314,7 @@ internal sealed class SessionTopics
 
     private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);
 
-    // The limit applies between two periodic checks. An honest peer that joins only briefly still stays for half a minute.
+    // How often a peer may stop syncing one topic between two periodic checks without a penalty.
+    // An honest peer stays far below this, because even its briefest syncs last half a minute.
     private const int LeavesMax = 8;
 }

@@ -4,16 +4,20 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>State of the attachment topics of one session.</summary>
+/// <summary>Tracks the attachments that are being requested or synced in one session.</summary>
 /// <remarks>
-/// The topic of an attachment is called quiet, because it is not offered to peers as other topics are. It is requested from a peer only
-/// during a visit, which lasts until the caller ends it or it times out. Source: docs/protocol/quiet-topics.md.
+/// Unlike other objects, an attachment is not synced with peers automatically, so its topic (its id on the connection) is called quiet.
+/// It is requested from a peer only on demand. Such a request is called a visit, and lasts until the caller ends it or it times out.
+/// Source: docs/protocol/quiet-topics.md.
 /// </remarks>
 internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
 {
     private readonly Dictionary<string, VisitedTopic> _visited = new(StringComparer.Ordinal);
 
-    /// <summary>Starts or continues a visit, and returns its state. The visit ends by itself after five minutes without a call or a data transfer.</summary>
+    /// <summary>
+    /// Starts or continues a visit (an on-demand request to the peer for one attachment), and returns its state.
+    /// The visit ends by itself after five minutes without a call to this method or a data transfer.
+    /// </summary>
     public Visit Visit(string topic, VisitKind kind)
     {
         var visited = GetOrAdd(topic);
@@ -27,7 +31,9 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         return visited.State;
     }
 
-    /// <summary>Ends a visit of the given kind. After a transfer, the topic is left.</summary>
+    /// <summary>
+    /// Ends a visit (an on-demand request for one attachment) if it is of the given kind. Ending a transfer also stops syncing the attachment with the peer.
+    /// </summary>
     public void End(string topic, VisitKind kind)
     {
         if (!_visited.TryGetValue(topic, out var visited) || visited.Kind != kind) return;
@@ -35,12 +41,16 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         if (!topics.IsJoined(topic))
         {
             _visited.Remove(topic);
-            if (visited.IsRequested) session.Send(new MuxFrame.Reject(topic));   // The peer's accept frame may be in transit.
+            // Withdraw the request, because the peer may already have accepted it, with the accept frame still in transit.
+            if (visited.IsRequested) session.Send(new MuxFrame.Reject(topic));
         }
         else if (kind == VisitKind.Transfer && topics.IsQuiet(topic)) topics.LeaveAndNotify(topic);
     }
 
-    /// <summary>Records a received message. A large message resets the idle time, and a small message may carry the peer's frontier.</summary>
+    /// <summary>
+    /// Records a message received for an attachment. A large message counts as a data transfer, and resets the idle time.
+    /// If a small message announces the peer's frontier, that frontier is saved.
+    /// </summary>
     public void OnMessage(string topic, ReadOnlyMemory<byte> message)
     {
         if (!_visited.TryGetValue(topic, out var visited)) return;
@@ -59,7 +69,7 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         return topics.IsQuiet(topic);
     }
 
-    /// <summary>Ends the visits and leaves the topics that have been idle too long, because the peer or the caller may be gone.</summary>
+    /// <summary>Ends the requests and transfers of attachments that have been idle too long, because the peer or the local caller may be gone.</summary>
     public void EndIdle(TimeSpan elapsed)
     {
         foreach (var (topic, visited) in _visited.ToArray())
@@ -80,7 +90,9 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         else visited.State = visited.State with { Answer = VisitAnswer.Rejected };
     }
 
-    /// <summary>Records that the peer has accepted the topic. Returns true if a transfer was waiting for that answer.</summary>
+    /// <summary>
+    /// Records that the peer has agreed to sync an attachment. Returns true if this node had requested the attachment in order to transfer it.
+    /// </summary>
     public bool OnAccepted(string topic)
     {
         bool isVisited = _visited.TryGetValue(topic, out var visited) && visited.IsRequested;
@@ -93,14 +105,18 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         if (!_visited.TryGetValue(topic, out var visited)) return;
         visited.IsRequested = false;
         if (visited.State.Answer == VisitAnswer.NoRoom) return;
-        // Request the topic again, because the peer may have ended its own visit before it confirmed that it has the whole attachment.
+        // If the peer stopped a running sync, request the attachment again a few times.
+        // The peer may have finished its own download and stopped before it confirmed that it has the whole attachment.
         bool shouldRetry = wasJoined && visited.State.Told is not null && visited.Retries++ < RetriesMax;
         visited.State = visited.State with { Answer = shouldRetry ? VisitAnswer.None : VisitAnswer.Rejected };
         RequestIfVisited(topic);
     }
 
     /// <summary>Records that the peer has no capacity for an attachment. Returns false if the topic is not that of an attachment.</summary>
-    /// <remarks>The caller of the visit reports this, so that it does not look like an ordinary object that fails to sync.</remarks>
+    /// <remarks>
+    /// The code that requested the attachment reports the refusal.
+    /// The session does not, because the attachment would then look like an ordinary object that fails to sync.
+    /// </remarks>
     public bool TryRecordNoCapacity(string topic)
     {
         if (!_visited.TryGetValue(topic, out var visited)) return topics.IsQuiet(topic);
@@ -117,13 +133,15 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         if (visited.State.Answer == VisitAnswer.Accepted) visited.State = visited.State with { Answer = VisitAnswer.None };
     }
 
-    /// <summary>Returns whether this node is visiting the peer to transfer the attachment.</summary>
+    /// <summary>Returns whether this node has started a transfer of the attachment with the peer, and has not ended it yet.</summary>
     public bool IsTransfer(string topic) => _visited.GetValueOrDefault(topic)?.Kind == VisitKind.Transfer;
 
-    /// <summary>Starts to track an attachment topic that the peer has joined, so that the topic is left when it becomes idle.</summary>
+    /// <summary>Starts to track an attachment that the peer syncs, so that the sync is stopped when it becomes idle.</summary>
     public void Track(string topic) => GetOrAdd(topic);
 
-    /// <summary>Leaves the attachments that the peer may no longer have, even during a transfer. Called when an object closes to the peer.</summary>
+    /// <summary>
+    /// Stops syncing the attachments that the peer is no longer allowed to receive, even during a transfer. Called when the peer loses access to an object.
+    /// </summary>
     public void LeaveUnshared()
     {
         string[] unshared = [.. _visited.Keys.Where(topic => topics.IsJoined(topic) && topics.IsOpen(topic) && !topics.MayJoin(topic))];
@@ -139,12 +157,12 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         return EntriesMessage.TryOpen(message, out var announcement, out _) && announcement.TryRead(out _, out var frontier, out _) ? frontier : null;
     }
 
-    /// <summary>The state of an attachment topic that the peer has joined, or that this node is visiting.</summary>
+    /// <summary>The state of one attachment that the peer syncs, or that this node is requesting from the peer.</summary>
     private sealed class VisitedTopic
     {
         public Visit State { get; set; } = new();
 
-        /// <summary>The purpose of this node's visit, or null if this node is not visiting.</summary>
+        /// <summary>The purpose for which this node is requesting the attachment from the peer, or null if it is not requesting it.</summary>
         public VisitKind? Kind { get; set; }
 
         /// <summary>Whether the topic was requested from the peer, and the peer has not rejected it.</summary>
@@ -155,7 +173,8 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         public TimeSpan IdleFor { get; set; }
     }
 
-    private const int FrontierBytesMax = 256;   // An attachment is a chain of entries, so its frontier has only one head.
+    // The maximum size of a message that only announces a frontier. It is small, because an attachment is a chain of entries and so has only one head.
+    private const int FrontierBytesMax = 256;
     private const int RetriesMax = 2;
     private static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(5);
 }

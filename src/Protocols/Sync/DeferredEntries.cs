@@ -3,36 +3,44 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Cache of deferred entries, which cannot be validated until another object has received more entries.</summary>
+/// <summary>
+/// Cache of deferred entries: entries that cannot be validated until another object, such as one that holds permissions, has received more entries.
+/// </summary>
 /// <remarks>
-/// Evicting an entry only delays it, because the peers that have the entry keep announcing it. The cache has its own size limit, separate from that
-/// of other pending entries. When the cache is full, it evicts the entries of the peer that uses the most space.
-/// The hashes of evicted entries, and of the successors of deferred entries, are remembered so that they are not requested again too early.
+/// Evicting an entry only delays it, because the peers that have the entry keep announcing it.
+/// The cache has its own size limit, separate from that of other pending entries.
+/// When the cache is full, it evicts the entries of the peer that uses the most space.
+/// The cache also remembers the hashes of evicted entries, and of the successors of deferred entries, so that those entries are not
+/// requested again too early.
 /// </remarks>
 internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudget nodeBudget)
 {
     private readonly Dictionary<ContentHash, DeferredEntry> _entries = [];
     private readonly Dictionary<PeerId, int> _bytesByPeer = [];   // The bytes cached for each peer that has supplied an entry.
-    // Maps the hash of an entry that is not cached to the deferred entry that blocks it.
+    // The entries that cannot be validated yet and are remembered only by hash.
+    // Each maps to the entry that it waits for, or to itself if it was evicted from the cache.
     private readonly Dictionary<ContentHash, ContentHash> _blockedHashes = [];
     private readonly Queue<ContentHash> _order = [];
-    private bool _mayBeUnblocked;   // True if some of the remembered hashes may no longer be blocked.
+    private bool _mayBeUnblocked;   // True if some entries in _blockedHashes may have become possible to validate.
 
-    /// <summary>The number of cached entries plus the number of remembered hashes.</summary>
+    /// <summary>The number of cached entries, plus the number of waiting entries that are remembered only by hash.</summary>
     public int Count => _entries.Count + _blockedHashes.Count;
 
     public IReadOnlyCollection<DeferredEntry> Entries => _entries.Values;
 
     public bool Contains(ContentHash hash) => _entries.ContainsKey(hash) || _blockedHashes.ContainsKey(hash);
 
-    /// <summary>Returns the deferred entry that blocks the given entry, which may be that entry itself. Returns null if the entry is not blocked.</summary>
+    /// <summary>
+    /// Returns the deferred entry (one that waits for another object) that keeps the given entry from being validated.
+    /// That may be the given entry itself. Returns null if there is none.
+    /// </summary>
     public ContentHash? BlockerOf(ContentHash hash)
     {
         if (_entries.ContainsKey(hash)) return hash;
         return _blockedHashes.TryGetValue(hash, out var blocker) ? blocker : null;
     }
 
-    /// <summary>Caches a deferred entry. If no space can be freed for the entry, only its hash is remembered.</summary>
+    /// <summary>Caches an entry that must wait for another object. If no space can be freed for the entry, only its hash is remembered.</summary>
     public void Add(Entry entry, PeerId from, int bytes, TimeSpan now)
     {
         while (!TryReserve(bytes))
@@ -50,7 +58,10 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
         _blockedHashes.Remove(entry.Hash);
     }
 
-    /// <summary>Remembers the hash of a blocked entry, together with the deferred entry that blocks it.</summary>
+    /// <summary>
+    /// Remembers that the entry <paramref name="hash"/> cannot be validated before the entry <paramref name="blocker"/>, so that it is not
+    /// requested again too early.
+    /// </summary>
     public void RememberBlocked(ContentHash hash, ContentHash blocker)
     {
         if (_entries.ContainsKey(hash) || !_blockedHashes.TryAdd(hash, blocker)) return;
@@ -58,7 +69,7 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
         if (_order.Count > settings.DeferredEntriesMax) _blockedHashes.Remove(_order.Dequeue());
     }
 
-    /// <summary>Removes an entry that the object has admitted or refused. Returns the peer that supplied the entry, or null if it was not cached.</summary>
+    /// <summary>Removes an entry that has been found valid or invalid. Returns the peer that supplied the entry, or null if it was not cached.</summary>
     public PeerId? Remove(ContentHash hash)
     {
         _blockedHashes.Remove(hash);
@@ -69,11 +80,14 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
         return entry.From;
     }
 
-    /// <summary>Records that another object has grown, so entries that are remembered only by hash may be worth requesting again.</summary>
+    /// <summary>
+    /// Records that another object has received new entries. Entries that were waiting for that object and were evicted may now be worth requesting again.
+    /// </summary>
     public void OnOtherObjectGrew() => _mayBeUnblocked = true;
 
     /// <summary>
-    /// Forgets the hashes whose blocking entry is no longer cached, so that they are requested again. Returns true if any hash was forgotten.
+    /// Forgets each remembered hash that waits for an entry which is no longer in the cache, so that the hash is requested again.
+    /// Returns true if any hash was forgotten.
     /// </summary>
     public bool ForgetUnblocked()
     {
@@ -85,7 +99,8 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
     }
 
     /// <summary>
-    /// Limits the remaining lifetime of the entries from a peer that has left to one minute. Other peers that have them still announce them.
+    /// Makes the entries from a peer that has left expire within one minute.
+    /// Nothing is lost if other peers have those entries, because they keep announcing them.
     /// </summary>
     public void OnPeerLeft(PeerId peer, TimeSpan now)
     {
@@ -117,7 +132,7 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
     private static readonly TimeSpan LifetimeAfterLeaving = TimeSpan.FromMinutes(1);
 }
 
-/// <summary>A cached deferred entry, with the peer that supplied it and its size in bytes.</summary>
+/// <summary>A cached entry that waits for another object, with the peer that supplied it and its size in bytes.</summary>
 internal sealed record DeferredEntry(Entry Entry, PeerId From, int Bytes)
 {
     /// <summary>The time at which the entry is evicted, so that only its hash remains.</summary>

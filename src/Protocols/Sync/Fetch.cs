@@ -9,7 +9,7 @@ internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
 
     public string RequestId { get; } = requestId;
 
-    /// <summary>The number of items announced by the response's meta message. Negative until that message arrives.</summary>
+    /// <summary>The number of items that the response's first message says will follow. Negative until that message arrives.</summary>
     public int AnnouncedCount { get; set; } = -1;
 
     public int ReceivedCount { get; set; }
@@ -30,7 +30,8 @@ internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
         public int MaxHeaders { get; } = maxHeaders;
 
         /// <summary>
-        /// Whether this is a long request, during which no other header request starts. Short requests find out whether a long one is needed.
+        /// Whether this request downloads a long stretch of history. No other header request starts while it runs.
+        /// Small requests are sent first, to find out whether a long one is needed.
         /// </summary>
         public bool IsLong { get; set; }
 
@@ -42,17 +43,22 @@ internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
 
         public bool HasDeferredEntries { get; set; }
 
-        /// <summary>The size in bytes of the packed entries received so far.</summary>
+        /// <summary>The size in bytes of the complete entries received so far. Zero for a response that contains only headers.</summary>
         public int Bytes { get; set; }
 
-        /// <summary>Whether no other header request was running when this one was sent. Only then may it ask for the largest response.</summary>
+        /// <summary>
+        /// Whether no other header request was running when this one was sent. Only such a request may ask for the maximum number of entries.
+        /// </summary>
         public bool IsAlone { get; init; }
 
         public bool Complete { get; set; }
 
         public int PayloadsAnnounced { get; set; }
 
-        /// <summary>The hashes that the response may contain: the start hashes and the predecessors of received headers. True means received.</summary>
+        /// <summary>
+        /// The hashes that the response may contain: the start hashes and the predecessors of received headers.
+        /// The value is true once the hash's header has arrived.
+        /// </summary>
         public Dictionary<ContentHash, bool> Reachable { get; } = start.ToDictionary(hash => hash, _ => false);
 
         /// <summary>The pending entries whose headers first arrived in this response.</summary>
@@ -64,7 +70,10 @@ internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
     {
         public bool IsAutomatic { get; } = isAutomatic;
 
-        /// <summary>The entries whose payloads have not arrived, oldest last. The set keeps its insertion order, because items are only removed.</summary>
+        /// <summary>
+        /// The entries whose payloads have not arrived, oldest last.
+        /// The code relies on this order, which the set keeps because items are never added after its creation.
+        /// </summary>
         public HashSet<ContentHash> Expected { get; init; } = [];
     }
 }

@@ -42,7 +42,10 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     /// <summary>Makes the next <see cref="SendDueRequests"/> check for entries to request.</summary>
     public void OnAnnounced() => _headers.IsDue = _payloads.IsDue = _deadlinesDue = true;
 
-    /// <summary>Ends the back-off of peers that had only deferred entries, so that those entries are requested again immediately.</summary>
+    /// <summary>
+    /// Ends the back-off of peers whose last response had only entries that wait for another object.
+    /// The entries may be valid now, so they are requested again immediately.
+    /// </summary>
     public void OnDeferredReleased()
     {
         foreach (var peer in context.Peers.Values)
@@ -87,7 +90,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         }
         fetch.LastMessageAt = context.Now;
         fetch.AnnouncedCount = meta.PayloadCount;
-        // A TypeScript peer's timer for this request fires once more, 100 ms after this message, and cancels any other header request that is running.
+        // Pause header requests to a TypeScript peer. That peer's timer for this request fires once more, 100 ms after this message, and
+        // would cancel any header request that is running then.
         if (fetch.IsAutomatic && peer.Kind == PeerKind.Original) peer.NoWalkBefore = context.Now + _settings.OriginalWalkGap;
         if (meta.PayloadCount == 0) Finish(fetch);
     }
@@ -136,7 +140,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
                 || pending.Find(entry.Hash) is { State: PendingState.AwaitingPayload };
             if (isNew && FailIfWrongSpelling(peer, entry)) return false;
             hasNewEntries |= isNew;
-            // An entry that does not fit also counts as wasted work, because the peer could send it again immediately.
+            // An entry that is not kept is charged to the peer as wasted work.
+            // This includes an entry that does not fit into memory, because the peer could send it again immediately.
             bool isTaken = isNew && pending.IsLinked(entry.Header) && TryAddEntry(peer, share, entry, bytes);
             if (!isTaken) wastedBytes += bytes + PendingEntries.SizeOf(entry.Header);
         }
@@ -146,7 +151,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         return hasNewEntries;
     }
 
-    /// <summary>Handles one message of a response that consists of packed entries.</summary>
+    /// <summary>Handles one message of a response that carries complete entries in the compact binary format.</summary>
     public void OnPackedResponse(SyncPeer peer, EntriesMessage message)
     {
         peer.Speed.AddReceivedBytes(message.Length);
@@ -180,7 +185,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
             Fail(peer, "the response has more entries than were requested, or is empty although entries remain");
             return;
         }
-        // True if the object has validated all earlier entries, and so was waiting for this peer.
+        // True if no received entry is waiting for validation, which means that this peer is the bottleneck of the download.
         bool objectWasIdle = pending.PayloadBytes == pending.HeldBytes;
         var share = pending.ShareOf(peer.Id);
         foreach (var (entry, bytes) in entries)
@@ -201,8 +206,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         else if (message.Number == 0) FinishEntries(walk);
         else if (objectWasIdle && IsTooSlow(walk, message.Number))
         {
-            // Large entries are now downloaded from all peers that have them. For small entries, the headers alone would take as long,
-            // so another peer is asked for the complete entries.
+            // This peer is too slow. If the entries are large, switch to requesting headers, so that the payloads can come from all peers.
+            // If they are small, the headers alone would take about as long, so another peer is asked for the complete entries.
             _headers.SharesPayloads = walk.Bytes / walk.ReceivedCount >= SharedBytesMin;
             peer.Speed.OnTimedOut(walk.ReceivedCount, walk.SentAt, context.Now);
             CancelWalk(walk);
@@ -211,11 +216,11 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         else walk.IsLong = true;
     }
 
-    /// <summary>Resumes a paused download if half of the payload memory is free again. Called after entries were admitted or dropped.</summary>
+    /// <summary>Resumes a paused download if half of the payload memory is free again. Called after entries were validated or dropped.</summary>
     public void ResumeIfPossible()
     {
         if (_payloads.IsPaused && pending.PayloadBytes > _settings.PendingPayloadBytesMax / 2) return;
-        _headers.IsDue |= _payloads.IsPaused;   // Requests for packed entries were paused too.
+        _headers.IsDue |= _payloads.IsPaused;   // The pause also held back header requests that ask for complete entries, so make those due again.
         _payloads.IsPaused = false;
         _payloads.IsDue = true;
     }
@@ -230,7 +235,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         foreach (var fetch in _payloads.Fetches.ToArray())
         {
             if (!_payloads.Fetches.Contains(fetch) || context.Now < DeadlineOf(fetch)) continue;
-            // The automatic payloads may have been lost, so request them explicitly.
+            // The peer should have sent these payloads unasked after the headers. They may have been lost, so request them explicitly.
             if (fetch is { IsAutomatic: true, AnnouncedCount: < 0 }) CancelAndRequeue(fetch);
             else if (_payloads.HasAlternative(fetch)) Reassign(fetch);
             else OnTimedOut(fetch);
@@ -238,7 +243,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         OnAnnounced();
     }
 
-    /// <summary>Drops the incomplete entries from peers that left more than one keep-alive interval ago, unless a connected peer has them.</summary>
+    /// <summary>
+    /// Drops the partly downloaded entries from peers that left more than one keep-alive interval ago, unless a connected peer has those entries.
+    /// </summary>
     public void ForgetOrphans() => pending.ForgetOrphans(context.Now - _settings.KeepAliveEvery);
 
     /// <summary>Penalizes the peer and cancels all requests to it. The peer is asked again only after a back-off.</summary>
@@ -249,7 +256,10 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         BackOff(peer);
     }
 
-    /// <summary>Cancels all requests to the peer. Incomplete entries that only this peer has are dropped, or stay for a while if the peer has left.</summary>
+    /// <summary>
+    /// Cancels all requests to the peer. Partly downloaded entries that only this peer has are dropped.
+    /// If <paramref name="hasLeft"/> is true, they stay for a while instead, so that the download can resume.
+    /// </summary>
     public void Abandon(SyncPeer peer, bool hasLeft)
     {
         foreach (var fetch in _payloads.Fetches.Where(f => f.Peer == peer).ToArray()) CancelAndRequeue(fetch);
@@ -257,7 +267,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         {
             SendCancel(walk);
             _headers.Remove(walk);
-            _payloads.Enqueue(walk.Added);   // These are added last and so requested first, because they are older.
+            // Queue the entries of header requests last, because they are older than the entries queued above.
+            // The queue is a stack, so they are requested first.
+            _payloads.Enqueue(walk.Added);
         }
         pending.Orphan(peer.Id, context.Now, hasLeft);
         if (!hasLeft && peer.Announced is { } announced)
@@ -282,7 +294,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     {
         if (entry.MissingPredecessors > 0 && pending.HeldBytes + bytes > pending.HeldBytesMax)
         {
-            _payloads.Enqueue([entry]);   // The peers that deliver the predecessors may be lagging behind.
+            // Too many payloads already wait for predecessors, which slower peers may still be delivering. Discard this payload, and request it again later.
+            _payloads.Enqueue([entry]);
             if (!fetch.IsAutomatic) return true;
             bool isWithinShare = entry.Source.HeldBytes + bytes <= _settings.PendingPayloadBytesMax / 4;
             if (isWithinShare) return true;
@@ -323,8 +336,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         else if (entries.Count == 0) Fail(fetch.Peer, "the response is empty although entries remain");
     }
 
-    // Fails the peer and returns true if the payload was hashed in a JSON spelling that the object does not accept.
-    // The entry can still be requested, because another peer may have the right payload for that hash.
+    // Returns true, and treats the peer as failed, if the entry's hash was computed with a canonical JSON form that the object does not
+    // accept. The hash is not marked as invalid, because another peer may have the right payload for it.
     private bool FailIfWrongSpelling(SyncPeer peer, Entry entry)
     {
         if (entry.CheckSpelling(context.Replica.Spelling) is not { } why) return false;
@@ -342,12 +355,13 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (!pending.HasCapacityFor(bytes)) return false;
         bool hasHeader = pending.Find(entry.Hash) is not null;
         var pendingEntry = pending.Find(entry.Hash) ?? pending.Add(entry.Header, share);
-        if (pendingEntry is null) return true;   // The entry is already known, refused or deferred.
+        if (pendingEntry is null) return true;   // The entry is already stored, is invalid, or waits for another object.
         if (hasHeader) pending.MarkHeld(entry.Hash, peer.Id);
         if (pendingEntry.State != PendingState.AwaitingPayload) return true;
         bool mayKeepPayload = pendingEntry.MissingPredecessors == 0 || pending.HeldBytes + bytes <= pending.HeldBytesMax;
         if (mayKeepPayload) pending.AddPayload(pendingEntry, entry, bytes, peer.Id);
-        else if (!hasHeader) _payloads.Enqueue([pendingEntry]);   // A payload far ahead of its predecessors would use up the memory that they need.
+        // Keep only the header, and request the payload later. Payloads that wait for predecessors must not use up the memory that those predecessors need.
+        else if (!hasHeader) _payloads.Enqueue([pendingEntry]);
         return true;
     }
 
@@ -357,7 +371,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (walk.ReceivedCount > 0) walk.Peer.Speed.OnCompleted(walk.ReceivedCount, walk.SentAt, context.Now);
         if (walk.HasDeferredEntries && !walk.IsUseful)
         {
-            BackOff(walk.Peer);   // This is no penalty. The back-off only lets other peers be asked first.
+            // The peer sent only entries that wait for another object. It gets no penalty, only a back-off, so that other peers are asked first.
+            BackOff(walk.Peer);
             walk.Peer.HasOnlyDeferred = true;
         }
         Finish(walk);
@@ -370,7 +385,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         _deadlinesDue = true;
     }
 
-    // Returns true if the response has taken a second, will take at least another second, and a possibly faster peer has missing entries.
+    // Returns true if it is worth switching to another peer.
+    // That is so if the response has taken a second and will take at least one more, and a possibly faster peer has entries that this node lacks.
     private bool IsTooSlow(Fetch.Headers walk, int remaining)
     {
         var elapsed = context.Now - walk.SentAt;
@@ -385,8 +401,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         bool HasMissingEntries(SyncPeer other) => other.Announced?.Any(pending.IsUnknown) == true;
     }
 
-    // Drops the pending entries of the peer that has the most, without a penalty, so that headers that never connect to the local history
-    // cannot block other peers. If only one peer has pending entries, its download continues.
+    // Frees memory by dropping the pending entries of the peer that has supplied the most, without a penalty.
+    // Otherwise one peer could fill the buffer with headers that never connect to the local history, and block other peers.
+    // Nothing is dropped if only one peer has pending entries.
     private void EvictLargestShare()
     {
         var shares = pending.Shares.Where(share => share.Weight > 0).ToArray();
@@ -400,7 +417,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         pending.Drop(largest);
     }
 
-    // Each received message postpones a deadline without changing the timer. The timer then fires early, and is set again.
+    // Sets the timer to the earliest deadline of the running requests.
+    // A received message postpones its request's deadline but not the timer, so the timer may fire early and is then set again.
     private void ArmDeadlines()
     {
         _deadlinesDue = false;
@@ -441,8 +459,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         context.Penalize(peer, TooSlow, peer.Speed.Strikes < StrikesMax ? Penalties.Timeout : Penalties.RepeatedlySlow);
     }
 
-    // Bytes are counted only when a whole message has arrived. On a slow connection, a piece of an attachment can still be in transit
-    // after it was requested from another peer.
+    // Returns true if a silent peer may still be sending a piece of an attachment. Progress is seen only when a whole message has arrived.
+    // On a slow connection, one piece can take longer than this node waits before it asks another peer.
     private bool MayBeInTransit(TimeSpan lastMessageAt) =>
         context.Replica.IsAttachment && context.Now - lastMessageAt < _settings.RequestTimeout;
 
@@ -457,8 +475,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private bool MustDelayWalk(SyncPeer peer) =>
         IsStreaming(peer) || (_payloads.IsPaused && _headers.UsesPackedEntries(peer));
 
-    // A TypeScript peer starts sending payloads 100 ms after the headers. A header request in that gap loses all but its first batches,
-    // as both the traffic and its source code show. So the next header request waits until the payloads have arrived.
+    // Returns true while a TypeScript peer still owes the payloads that follow its headers.
+    // Such a peer starts sending them 100 ms after the headers, and drops all but the first batches of a header request made in that gap.
+    // So the next header request waits until the payloads have arrived.
     private bool IsStreaming(SyncPeer peer) =>
         peer.Kind == PeerKind.Original && _payloads.Fetches.Any(f => f.IsAutomatic && f.Peer == peer);
 
@@ -492,7 +511,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (fetch.ReceivedCount > 0) peer.Speed.OnCompleted(fetch.ReceivedCount, fetch.SentAt, context.Now);
         _payloads.Enqueue(missing);
         if (fetch.IsAutomatic || missing.Count == 0) return;
-        // The peer may have lost some payloads, so ask other peers for them. Penalize the peer only if no other peer has one of them.
+        // The peer may have lost the payloads that it did not send, so ask other peers for them.
+        // Penalize the peer only if some payload is available from no other peer.
         ulong bit = pending.BitOf(peer.Id);
         foreach (var entry in missing) entry.Holders &= ~bit;
         if (missing.Exists(e => e.Holders == 0))
@@ -518,7 +538,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private void Pause()
     {
         _payloads.IsPaused = true;
-        // The first request has the oldest entries, so it is queued last, on top of the stack.
+        // Requeue in reverse order. The first request has the oldest entries, which must end up on top of the stack to be requested first.
         for (int i = _payloads.Fetches.Count - 1; i >= 0; i--) CancelAndRequeue(_payloads.Fetches[i]);
     }
 
@@ -550,7 +570,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
             context.Send(fetch.Peer, new SyncMessage.CancelRequest(fetch.RequestId));
     }
 
-    // Other requests wait for a header request to end, so its deadline is shorter if another peer could be asked. Each received header extends it.
+    // Returns the deadline of a header request. The deadline is shorter if another peer could be asked, because other requests wait for
+    // this one to end. Each received header extends the deadline.
     private TimeSpan DeadlineOf(Fetch.Headers walk)
     {
         var others = context.Peers.Values.Where(p => p != walk.Peer && CanBeAsked(p)).ToArray();
@@ -558,7 +579,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         bool isKnownElsewhere = walk.Peer.Kind == PeerKind.Native
             && others.Any(p => walk.Start.Take(StartHashesChecked).Any(hash => Knows(p, hash)));
         var idleDeadline = walk.LastMessageAt + (isKnownElsewhere ? _settings.Patience : _settings.StallTimeout);
-        if (walk.IsPacked) return idleDeadline;   // A slow packed response is detected separately, as its messages arrive.
+        // A response with complete entries needs no deadline for its speed, because IsTooSlow checks that as each message arrives.
+        if (walk.IsPacked) return idleDeadline;
         var rateDeadline = walk.SentAt + _settings.StallTimeout + (TimePerHeader * walk.ReceivedCount);
         return rateDeadline < idleDeadline ? rateDeadline : idleDeadline;
 
@@ -584,8 +606,11 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private static readonly Reject TooSlow = new(RejectCode.TimedOut, "the peer delivered almost none of the requested entries, which other peers have");
 
     private const int StartHashesChecked = 64;
-    private const int InheritedMax = 8;   // A few more than the requests that one object sends to one peer at a time.
+    // How many unknown request ids a newly joined peer may respond to without a penalty, because the requests may predate a restart of the object.
+    // It is a few more than one object sends to one peer at a time.
+    private const int InheritedMax = 8;
     private const int StrikesMax = 3;
-    // The average bytes per entry from which several peers share a download. A packed header takes 33 bytes.
+    // The minimum average entry size, in bytes, at which it pays to get headers from one peer and payloads from several.
+    // A header alone takes 33 bytes in the binary format.
     private const int SharedBytesMin = 100;
 }

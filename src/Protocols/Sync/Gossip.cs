@@ -30,7 +30,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         if (!announced.Equals(peer.Announced)) peer.Repeats = 0;
         var delay = HasMissedAnnouncement(peer, announced) ? _settings.RetellEvery : RepeatDelay(peer, _settings.PushBackEvery);
         tree.OnFrontier(peer, announced, hasUnknown);
-        if (peer.Announced is not null) peer.LastAnnouncedAt = context.Now;   // Every peer sends a first frontier when it joins, so that one does not count.
+        // Record when the peer last announced a frontier. Its first frontier does not count, because every peer sends one on joining.
+        if (peer.Announced is not null) peer.LastAnnouncedAt = context.Now;
         peer.Announced = announced;
         foreach (var tip in announced.Hashes) peer.ExchangedHeads.Add(tip);
         if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.KnownHeads = known;
@@ -50,7 +51,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         foreach (var peer in context.Peers.Values) peer.NeedsResend |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
         _partInterval = PartIntervalMin;
-        // The sender of an attachment waits for a receipt for the last piece, even if another peer delivered that piece.
+        // For an attachment, send every peer this node's frontier as a receipt.
+        // A peer that uploads the attachment waits for that receipt, even if another peer delivered the last piece.
         if (context.Replica.IsAttachment) foreach (var peer in context.Peers.Values) peer.NeedsReceipt = true;
         if (context.Peers.Values.Any(p => p.NeedsReceipt)) context.ScheduleTimer(ReceiptTimer, context.Now + ReceiptDelay);
         if (_lastAnnounced == TimeSpan.MinValue || context.Now - _lastAnnounced >= _settings.AnnounceEvery) AnnounceToAll();
@@ -61,7 +63,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         }
     }
 
-    // Pushes new entries to the peer without a delay. Entries that appear while an earlier message is still unsent go together in the next push.
+    // Sends new entries to the peer at once, without waiting for a request.
+    // If an earlier message is still in the send buffer, the entries wait and are sent together when it has drained.
     private void Push(SyncPeer peer)
     {
         peer.IsPushDue = false;
@@ -85,7 +88,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         }
     }
 
-    // Returns whether the peer needs an announcement. A peer that already has the entries, or was pushed them, needs at most a receipt.
+    // Returns whether the peer must be sent the local frontier.
+    // A peer that already has the new entries needs the frontier only as a receipt for entries that it sent.
     private bool NeedsAnnouncement(SyncPeer peer)
     {
         var target = FrontierFor(peer);
@@ -94,22 +98,28 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return !tree.AppliesTo(peer, target) || peer.Lacks(target) || IsReceiptDue(peer);
     }
 
-    /// <summary>Announces the frontier to a batch of the lazy peers (see <see cref="Plumtree"/>) that have not yet shown that they know it.</summary>
+    /// <summary>
+    /// Announces the frontier to a batch of lazy peers that are not known to have it yet.
+    /// Lazy peers get delayed announcements instead of new entries (see <see cref="Plumtree"/>).
+    /// </summary>
     public void AnnounceToLazyPeers()
     {
         tree.PruneUnusedLinks();
         if (!_isLazyRoundDue) return;
         if (context.Now < _lazyRoundAt)
         {
-            context.ScheduleTimer(Plumtree.Timer, _lazyRoundAt);   // The timer is shared, and has fired for another purpose.
+            context.ScheduleTimer(Plumtree.Timer, _lazyRoundAt);   // Too early: the timer is shared, and has fired for another purpose. Set it again.
             return;
         }
         _isLazyRoundDue = false;
         var lacking = context.Peers.Values.Where(p => !p.IsEager && FrontierFor(p) is var target && tree.AppliesTo(p, target) && p.Lacks(target)).ToList();
-        // Silent peers are all notified now, so that they cannot fill every batch. An honest peer with new entries announces them by the next keep-alive.
+        // Peers that have announced nothing recently are all notified now, outside the batch.
+        // Otherwise many such peers could fill every batch.
+        // An honest peer that gets new entries is not silent, because it announces them by the next keep-alive.
         foreach (var silent in lacking.Where(IsRecentlySilent)) AnnounceTo(silent);
         lacking.RemoveAll(IsRecentlySilent);
-        // The batch grows with the number of peers, because the centre of a star is their only source. Otherwise most would wait for the keep-alive.
+        // The batch grows with the number of peers that lack the entries.
+        // In a star topology this node is their only source, so with a fixed batch most would wait for the next keep-alive.
         int batchSize = Math.Max(_settings.LazyPeersMax, lacking.Count / 16);
         for (int sent = 0; sent < batchSize && lacking.Count > 0; sent++)
         {
@@ -117,10 +127,14 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
             AnnounceTo(lacking[chosen]);
             lacking.RemoveAt(chosen);
         }
-        if (lacking.Count > 0) ScheduleLazyRound(_lazyRoundDelay * 2);   // By then, most of the remaining peers will have the entries from others.
+        // Notify the remaining peers after twice the delay. By then, most will have the entries from other nodes.
+        if (lacking.Count > 0) ScheduleLazyRound(_lazyRoundDelay * 2);
     }
 
-    /// <summary>Sends the frontier as a receipt to peers whose entries have all arrived. A peer that wants to disconnect waits for this receipt.</summary>
+    /// <summary>
+    /// Sends the local frontier to each peer whose announced entries have all arrived here.
+    /// The frontier serves as a receipt, which a peer waits for before it disconnects.
+    /// </summary>
     public void SendReceipts()
     {
         foreach (var peer in context.Peers.Values)
@@ -139,7 +153,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         else if (!PushOrAnnounce(peer, target)) tree.OnEagerAnnouncement(peer);
     }
 
-    // A peer that announces a long history in stages waits for a receipt before it announces the next stage.
+    // Returns true if enough entries have arrived that the peer should get the local frontier as a receipt.
+    // A peer announces a long history one portion at a time, and waits for that receipt before the next portion.
     private bool IsReceiptDue(SyncPeer peer) =>
         context.Replica.Count - peer.LastSentCount >= ReceiptAfterEntries && peer.Announced is { } announced && announced.All(context.Replica.Contains);
 
@@ -171,7 +186,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         context.ScheduleTimer(Plumtree.Timer, _lazyRoundAt);
     }
 
-    /// <summary>Repeats the frontier to peers whose frontier differs, because a TypeScript peer can lose announcements. Called at each keep-alive.</summary>
+    /// <summary>
+    /// Sends the local frontier again to peers that announced a different one, because a TypeScript peer can lose announcements. Called at each keep-alive.
+    /// </summary>
     public void RepeatAnnouncements()
     {
         foreach (var peer in context.Peers.Values)
@@ -186,22 +203,27 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private bool NeedsRepeat(SyncPeer peer)
     {
         var frontier = context.ReplicaFor(peer).Frontier;
-        if (peer.Recovery.StalledSince > context.Now) return false;   // Repeated announcements have not helped this peer, so they are paused.
+        // Earlier repeats have not made this peer catch up, so repeating is paused for it.
+        if (peer.Recovery.StalledSince > context.Now) return false;
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
-        // An Hhs.Actors peer that announced the entries first does not yet know that this node has them. Such a peer loses no announcements.
+        // This is an Hhs.Actors peer, which loses no announcements. Send it the frontier if it has not been sent yet.
+        // Even a peer that supplied the entries does not otherwise know that this node has them.
         if (!frontier.Equals(peer.LastSent)) return true;
         return !frontier.Equals(peer.Announced) && context.Now - peer.LastSentAt >= RepeatDelay(peer, _settings.KeepAliveEvery);
     }
 
-    // Returns the delay before the same frontier is sent again. A relay cannot validate entries, so it may have hundreds of heads that no peer accepts.
-    // With the back-off, repeating such a frontier costs no more than repeating a small one.
+    // Returns the delay before the same frontier is sent again.
+    // For a frontier with many heads, the delay backs off in proportion to their number, so repeating it costs no more than repeating a
+    // small one. Such frontiers occur at relays, which cannot validate entries and may have hundreds of heads that no peer accepts.
     private static TimeSpan RepeatDelay(SyncPeer peer, TimeSpan delay)
     {
         if (peer.Kind == PeerKind.Original || peer.LastSent is not { Count: > NarrowTipsMax } wide) return delay;
         return Backoff.After(peer.Repeats, delay, delay * wide.Count / NarrowTipsMax);
     }
 
-    /// <summary>Announces the next part of a frontier that is too large for one message. The interval doubles as long as no entries are added.</summary>
+    /// <summary>
+    /// Announces the next part of a frontier that is too large for one message. The interval between parts doubles each time, until new entries are added.
+    /// </summary>
     public void AnnounceNextPart()
     {
         _partInterval = Backoff.Next(_partInterval, _settings.KeepAliveEvery);
@@ -219,9 +241,10 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         else if (peer.IsPushDue) Push(peer);
     }
 
-    // Returns whether a TypeScript peer seems to have missed the local frontier. Such a peer drops messages while it is not syncing the object,
-    // and then announces the same or an older frontier. The peer gets a faster reply only if this node has all of its heads.
-    // Two peers cannot both be behind each other, so the replies cannot loop.
+    // Returns whether a TypeScript peer seems to have missed the local frontier, and so should get it again sooner.
+    // Such a peer drops messages while it is not syncing the object, and afterwards announces its previous frontier or an older one.
+    // The result is true only if this node has all of the peer's heads.
+    // That cannot hold in both directions for different frontiers, so two nodes never answer each other endlessly.
     private bool HasMissedAnnouncement(SyncPeer peer, Position announced)
     {
         if (peer.Kind != PeerKind.Original || peer.Announced is not { } before) return false;
@@ -229,11 +252,14 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return announced.Equals(before) || NewestIndexOf(announced) < NewestIndexOf(before);
     }
 
-    // Returns the highest local index among the heads, or -1. The newest entry is always a head, so this number cannot fall while a replica grows.
+    // Returns the highest index that any of the heads has in the local replica, or -1 if none is known.
+    // A replica's newest entry is always a head, so this number does not fall as long as that replica only grows.
     private int NewestIndexOf(Position tips) =>
         tips.Aggregate(-1, (newest, tip) => context.Replica.TryIndex(tip, out int index) ? Math.Max(newest, index) : newest);
 
-    /// <summary>Announces the local frontier to the peer, or the current stage if the peer is far behind.</summary>
+    /// <summary>
+    /// Announces the local frontier to the peer. A peer that is far behind is sent an intermediate frontier instead, so that it catches up in stages.
+    /// </summary>
     public void AnnounceTo(SyncPeer peer) => AnnounceTo(peer, FrontierFor(peer));
 
     /// <summary>Sends the given hashes as a frontier, without recording an announcement. They need not be the real heads.</summary>
@@ -248,8 +274,14 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         context.SendBuffer(peer);
     }
 
-    /// <summary>Sends a frontier without new entries to a peer that follows an incompatible TypeScript version, so that it stops requesting.</summary>
-    /// <remarks>An Hhs.Actors peer also gets the first entries that it lacks, so that it can find out why its requests are no longer answered.</remarks>
+    /// <summary>
+    /// Makes an incompatible peer stop requesting entries, by announcing a frontier that the peer already has.
+    /// A peer is incompatible if it follows the rules of another release of the TypeScript implementation for this object.
+    /// </summary>
+    /// <remarks>
+    /// An Hhs.Actors peer is also sent the first few entries that it lacks.
+    /// From those entries it can detect the incompatibility, which explains why its requests are no longer answered.
+    /// </remarks>
     public void WithdrawFromIncompatible(SyncPeer peer)
     {
         var tips = FrontierKnownTo(peer, context.Replica.Id);
@@ -280,7 +312,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return FrontierKnownTo(peer, context.Replica.Id);
     }
 
-    // A TypeScript peer with an allow list announces nothing to nodes that are not on the list, but it still accepts their entries.
+    // Returns true for a TypeScript peer that has announced no frontier for a while after joining.
+    // Such a peer announces nothing to nodes that are not on its allow list, but it still accepts their entries.
     private bool IsSilent(SyncPeer peer) =>
         peer.Kind == PeerKind.Original && peer.Announced is null && peer.KnownHeads.Count == 0 && context.Now - peer.JoinedAt >= SilentAfter;
 
@@ -289,7 +322,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private void AnnounceTo(SyncPeer peer, Position target)
     {
-        // Frontiers must not pile up for a peer that does not read. The peer gets the latest frontier when it reads again.
+        // Send nothing while the peer's send buffer is full, so that frontiers do not pile up. The peer gets the latest frontier when the buffer drains.
         peer.IsFrontierPending = peer.InFlight >= _settings.InFlightBytesPerPeerMax;
         if (peer.IsFrontierPending || context.IsBlocked(peer)) return;
         RecordAnnouncement(peer, target);
@@ -298,7 +331,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private void RecordAnnouncement(SyncPeer peer, Position target)
     {
-        // A peer that is still downloading the create entry drops this frontier. It later announces its own frontier, which needs a reply.
+        // A peer that has announced nothing yet may still be downloading the object's first entry, and then drops this frontier.
+        // Remember to reply when it announces its own frontier.
         peer.MayHaveMissedFrontier = peer.Announced is null;
         if (peer.NeedsReceipt && IsReceipt(peer, target)) peer.NeedsReceipt = false;
         peer.NeedsResend = false;
@@ -310,7 +344,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         if (target.Count == WireLimits.HashesMax) context.ScheduleTimer(PartTimer, context.Now + _partInterval);
     }
 
-    // Returns whether the frontier confirms all of the peer's heads. The log grows on another thread, so it may be newer than that frontier.
+    // Returns whether the frontier being sent (target) confirms that this node has all of the peer's heads.
+    // It is not enough that the replica has those heads, because another thread may have added them after target was computed.
     private bool IsReceipt(SyncPeer peer, Position target) =>
         peer.Announced is { } announced && announced.All(context.Replica.Contains) && NewestIndexOf(announced) <= NewestIndexOf(target);
 
@@ -321,7 +356,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private const int NarrowTipsMax = 64;
     private const int FinalEntriesMax = 4, FinalBytesMax = 16 << 10;
 
-    /// <summary>The delay before a receipt is sent, so that one receipt covers entries that arrive in quick succession.</summary>
+    /// <summary>
+    /// The delay before this node confirms received entries by sending its frontier. One confirmation then covers entries that arrive in quick succession.
+    /// </summary>
     public static readonly TimeSpan ReceiptDelay = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A TypeScript peer that has announced no frontier within this time is assumed never to announce one.</summary>

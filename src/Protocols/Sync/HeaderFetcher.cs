@@ -5,17 +5,15 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Requests headers, or complete entries, from the heads that peers announce back to the local history.</summary>
+/// <summary>Requests the missing history between a peer's announced heads and the local replica, either as headers or as complete entries.</summary>
 /// <remarks>
-/// <para>
-/// An Hhs.Actors peer is asked for all missing entries in packed form, oldest first, so one peer is usually enough.
-/// If that peer is slow and the entries are large, or the entries exceed one response, the download switches to headers.
-/// </para>
-/// <para>
-/// Headers are also requested from older releases. Several peers at a time are first asked for a few headers with their payloads.
-/// If a response ends before it reaches the local history, the rest is requested in long requests, one at a time, from the fastest peer.
-/// Long requests bring no payloads, because <see cref="PayloadFetcher"/> spreads those over all peers. A TypeScript peer gets a long request immediately.
-/// </para>
+/// <para>An Hhs.Actors peer is asked for all missing entries in the compact binary format, oldest first, so one peer is usually enough.
+/// The download switches to headers if that peer is slow and the entries are large, or if the entries exceed one response.</para>
+/// <para>Peers of older releases are always asked for headers.
+/// First, several peers at a time are asked for a few headers with their payloads.
+/// If a response ends before it reaches the local history, the remaining headers come from the fastest peer, in long requests that run one
+/// at a time. Long requests bring no payloads, because <see cref="PayloadFetcher"/> spreads those over all peers.
+/// A TypeScript peer gets a long request immediately.</para>
 /// <para>Source: docs/protocol/sync-messages.md#headers, docs/sync.md#long-histories.</para>
 /// </remarks>
 internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending, Plumtree tree)
@@ -27,7 +25,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     public bool IsDue { get; set; }
 
     /// <summary>
-    /// Whether peers are asked for headers instead of complete entries, so that all peers share the payloads. Reset when nothing is missing.
+    /// Whether peers are asked for headers instead of complete entries, so that the payloads can be downloaded from all peers in parallel.
+    /// Reset when no entry is missing.
     /// </summary>
     public bool SharesPayloads { get; set; }
 
@@ -42,7 +41,9 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
 
     public Fetch.Headers? Find(SyncPeer peer, string requestId) => _walks.Find(w => w.Peer == peer && w.RequestId == requestId);
 
-    /// <summary>Handles the meta message that starts a response. Returns an error message, or null if the message is valid.</summary>
+    /// <summary>
+    /// Handles the first message of a response, which says how many headers and payloads follow. Returns an error message, or null if the message is valid.
+    /// </summary>
     public string? OnMeta(Fetch.Headers walk, SyncMessage.HeaderResponseMeta meta)
     {
         if (walk.AnnouncedCount >= 0) return "a second header-response-meta";
@@ -90,7 +91,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     {
         _walks.Remove(walk);
         IsDue = true;
-        // Other peers may have announced these entries before their headers were known. Record that those peers have them.
+        // Other peers may have announced these entries while their headers were still unknown, when that could not be recorded.
+        // Record now which peers have the entries.
         if (walk.Added.Count > 0 || walk.IsPacked)
         {
             foreach (var peer in context.Peers.Values)
@@ -99,7 +101,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
                 foreach (var tip in announced.Hashes) pending.MarkHeld(tip, peer.Id);
             }
         }
-        // A complete response must contain all start hashes that are still unknown. A truncated response must contain at least one header.
+        // If the peer marked the response as complete, it must include every requested start hash that is still unknown here.
+        // Otherwise it must include at least one header.
         return walk.Complete ? !walk.Start.Any(tip => !walk.Reachable[tip] && pending.IsUnknown(tip)) : walk.ReceivedCount > 0;
     }
 
@@ -113,7 +116,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     public bool SendRequests(Func<SyncPeer, bool> isBusy)
     {
         int capacity = _settings.PendingEntriesMax - pending.Weight;
-        if (capacity <= 0 || _walks.Exists(w => w.IsLong)) return false;   // The requests stay due until they can be sent.
+        // No request can be sent now. IsDue stays true, so that a later call tries again.
+        if (capacity <= 0 || _walks.Exists(w => w.IsLong)) return false;
         IsDue = false;
         SyncPeer[] peers = [.. context.Peers.Values.Where(peer => IsAvailable(peer) && (pending.MissingHeaders.Count > 0 || HasNewEntries(peer)))];
         if (peers.Length > 1)
@@ -132,7 +136,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         foreach (var peer in peers)
         {
             if (_walks.Exists(w => w.Peer == peer) || isBusy(peer)) continue;
-            // Requests to peers that have never delivered do not delay a peer that has.
+            // Limit the number of concurrent requests. For a peer that has delivered entries before, requests to peers that have not do not
+            // count, so unresponsive peers cannot delay it.
             if (_walks.Count(w => w.Peer.HasDelivered || !peer.HasDelivered) >= WalksMax) break;
             var start = StartFor(peer, out bool isContinuation);
             if (start.Length == 0) continue;
@@ -145,14 +150,16 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
             }
             if (UsesPackedEntries(peer))
             {
-                // Ask no other peer in the meantime. Otherwise many unresponsive peers could keep a request running forever, and starve this peer.
+                // This peer's response is large, so its request must run alone. Ask no further peers until the running requests have ended.
+                // Otherwise unresponsive peers could keep some request running forever, and this peer would never be asked.
                 if (peer.NeedsExclusiveRequest && _walks.Count > 0) return hasSent;
                 RequestEntries(peer, start, capacity);
                 hasSent = true;
                 continue;
             }
             bool isLong = isContinuation || peer.Kind == PeerKind.Original;
-            if (isLong && _walks.Count > 0) return hasSent;   // A long request waits until the running requests have ended.
+            // A request for a long stretch of history must run alone, so wait until the running requests have ended.
+            if (isLong && _walks.Count > 0) return hasSent;
             SendRequests(peer, start, isLong, capacity);
             hasSent = true;
             if (isLong) break;
@@ -164,12 +171,15 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     /// <summary>Returns whether the peer is asked for complete entries instead of headers.</summary>
     public bool UsesPackedEntries(SyncPeer peer) => peer.TakesEntries && !SharesPayloads;
 
-    // The first request may bring all entries. A concurrent request brings only a few, or reports that there are more, because most would be duplicates.
+    // Requests complete entries from a peer. If no other request is running, it asks for as many as possible.
+    // Otherwise it asks for only a few, because most would duplicate the other response.
     private void RequestEntries(SyncPeer peer, ContentHash[] start, int capacity)
     {
         bool isAlone = _walks.Count == 0;
         int max = Math.Min(capacity, isAlone ? _settings.HeadersPerResponseMax : FirstHeaders);
-        // A response has no flow control, so a large file would pile up in memory if the disk is slow. Its pieces are requested by hash instead.
+        // Limit the pieces of an attachment per response.
+        // A response has no flow control, so a large file would pile up in memory if the disk is slow.
+        // The pieces of a larger file are requested by hash instead.
         if (context.Replica.IsAttachment) max = Math.Min(max, PiecesPerResponseMax);
         peer.NeedsExclusiveRequest = false;
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsPacked = true, IsAlone = isAlone });
@@ -184,7 +194,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         Remove(walk);
     }
 
-    // Caches a negative result, because this runs for every peer after each response, and each peer may have announced thousands of heads.
+    // Returns whether the peer has announced heads that still need to be requested.
+    // It remembers when all heads are stored, because this runs for every peer after each response, and a peer may have thousands of heads.
     private bool HasNewEntries(SyncPeer peer)
     {
         if (peer.IsAnnouncedStored) return false;
@@ -199,7 +210,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
 
     private void SendRequests(SyncPeer peer, ContentHash[] start, bool isLong, int capacity)
     {
-        // A TypeScript peer throttles each response, so one request asks for everything. An Hhs.Actors peer applies its own limit.
+        // Ask a TypeScript peer for as many headers as fit in one request, because it throttles each response.
+        // An Hhs.Actors peer is asked for fewer, and also applies its own limit.
         int max = capacity;
         if (peer.Kind != PeerKind.Original)
         {
@@ -209,7 +221,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsLong = isLong });
     }
 
-    // Packed headers are requested in larger numbers, because each is at most a third of the size of an entry in a shared download.
+    // Returns the number of headers to ask for in one long request. A peer that sends binary headers is asked for four times as many.
+    // Its speed was measured in entries, and such a header is at most a third of an entry's size here.
     private static int LongWalkSize(SyncPeer peer) =>
         peer.TakesEntries ? (int)Math.Min(peer.Speed.HeadersPerWalk * 4L, int.MaxValue) : peer.Speed.HeadersPerWalk;
 
@@ -219,7 +232,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         _walks.Add(walk);
         peer.LastRequestAt = context.Now;
         tree.OnNewEntriesFrom(peer);
-        // Include the peer's own heads in the limits. If this node has written since, the peer knows none of the local heads, and would walk to the root.
+        // The limits tell the peer where to stop walking back through its history. Include the peer's heads that this node already has.
+        // If this node has written since, the peer knows none of the local heads, and would otherwise walk back to the first entry.
         var limits = peer.KnownHeads.Union(context.Replica.Frontier).Concat(peer.Kind == PeerKind.Native
             ? SampleLimits(peer)
             : []).Take(WireLimits.HashesMax).ToArray();
@@ -230,8 +244,10 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         });
     }
 
-    // Returns some older local entries as further limits, because with many concurrent writers the peer may know none of the local heads.
-    // An Hhs.Actors peer omits the whole history of each limit. A TypeScript peer would walk around the limits, so it gets no samples.
+    // Returns a sample of older local entries, at which the peer can stop walking back through its history.
+    // With many concurrent writers, the peer may know none of the local heads.
+    // Only an Hhs.Actors peer gets the sample, because it omits the whole history of each such entry.
+    // A TypeScript peer would reach that history by other paths.
     private IEnumerable<ContentHash> SampleLimits(SyncPeer peer)
     {
         if (context.Replica.Frontier.All(peer.KnownHeads.Contains)) yield break;
@@ -239,7 +255,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
             yield return context.Replica.HashAt(context.Replica.Count - 1 - back);
     }
 
-    // Returns the start hashes for a request: first the missing predecessors that the peer has, then the peer's unknown heads.
+    // Returns the hashes from which the peer should walk back through its history: first the missing predecessors that the peer has, then
+    // its heads that are unknown here.
     private ContentHash[] StartFor(SyncPeer peer, out bool isContinuation)
     {
         var start = new List<ContentHash>();

@@ -5,10 +5,13 @@ namespace Hhs.Protocols.Sync;
 /// <summary>Traversals of a replica's history from newer to older entries. They return the entries' indices.</summary>
 internal static class HistoryTraversal
 {
-    /// <summary>Traverses breadth first, as the TypeScript version does. It skips the limits, but can reach their predecessors by other paths.</summary>
+    /// <summary>
+    /// Traverses the history breadth first from <paramref name="start"/>, as the TypeScript implementation does.
+    /// It stops at the entries in <paramref name="limits"/>, but can still reach their predecessors by other paths.
+    /// </summary>
     public static int[] BreadthFirst(ISyncReplica replica, IReadOnlyList<ContentHash> start, IReadOnlyList<ContentHash> limits, int max)
     {
-        // The limits start as visited, so the traversal neither returns them nor passes through them.
+        // Mark the entries in `limits` as visited, so that the traversal neither returns them nor passes through them.
         var visited = new HashSet<int>();
         foreach (var limit in limits) { if (replica.TryIndex(limit, out int index)) visited.Add(index); }
         var walked = new List<int>();
@@ -25,11 +28,15 @@ internal static class HistoryTraversal
         }
     }
 
-    /// <summary>Returns the history of the start entries without the history of the limits, newest first.</summary>
+    /// <summary>
+    /// Returns the entries that a peer lacks, newest first: the history of <paramref name="start"/>, minus the history of
+    /// <paramref name="limits"/>, which the peer has.
+    /// </summary>
     /// <remarks>
-    /// With many concurrent writers, a path around the limits would lead into everything that the peer already has. So both histories are traversed by
-    /// descending index, and when an entry is reached, it is already known whether the peer has it.
-    /// The cost is bounded, and depends on how far the two differ.
+    /// Merely stopping at the limits is not enough: with many concurrent writers, other paths lead into the history that the peer already
+    /// has. So both histories are traversed together by descending index.
+    /// When an entry is reached, it is then already known whether the peer has it.
+    /// The cost is bounded, and depends on how much the two histories differ.
     /// The <paramref name="stops"/> are entries that the peer is only assumed to have. They stop the traversal, but their history is not excluded.
     /// </remarks>
     public static int[] Difference(ISyncReplica replica, IEnumerable<ContentHash> start, IEnumerable<ContentHash> limits,
@@ -37,7 +44,8 @@ internal static class HistoryTraversal
         Difference(replica, start, limits, stops, max, out _);
 
     /// <summary>
-    /// Returns the history of the start entries without the history of the limits. <paramref name="steps"/> is the number of visited entries.
+    /// Returns the entries that are in the history of <paramref name="start"/> but not in the history of <paramref name="limits"/>.
+    /// <paramref name="steps"/> is the number of visited entries.
     /// </summary>
     public static int[] Difference(
         ISyncReplica replica,
@@ -56,7 +64,8 @@ internal static class HistoryTraversal
         var walked = new List<int>();
         while (wanted > 0 && walked.Count < max && queue.TryDequeue(out int index, out _))
         {
-            peerHas.Remove(index, out bool isExcluded);   // All successors have been visited, so the entry cannot be reached again.
+            // The entry can be removed from the map. All its successors have been visited, so it cannot be reached again.
+            peerHas.Remove(index, out bool isExcluded);
             if (isExcluded)
             {
                 if (++excludedCount > ExcludedMax) continue;
@@ -82,7 +91,7 @@ internal static class HistoryTraversal
             if (peerHas.TryAdd(index, true)) queue.Enqueue(index, -index);
             else if (!peerHas[index])
             {
-                peerHas[index] = true;   // The entry is already queued.
+                peerHas[index] = true;   // The entry was queued as one that the peer lacks. It stays queued, but is now known to be at the peer.
                 wanted--;
             }
         }

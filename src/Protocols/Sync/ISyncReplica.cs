@@ -16,10 +16,10 @@ namespace Hhs.Protocols.Sync;
     /// <summary>The object's id. It is the hash of the object's first entry, and also the object's topic on a connection.</summary>
     ContentHash Id { get; }
 
-    /// <summary>The number of admitted entries. It is 0 until the create entry has arrived.</summary>
+    /// <summary>The number of validated and stored entries. It is 0 until the object's first entry has arrived.</summary>
     int Count { get; }
 
-    /// <summary>The heads: the admitted entries that have no successor.</summary>
+    /// <summary>The heads: the validated entries that have no successor.</summary>
     Position Frontier { get; }
 
     /// <summary>Returns whether the replica contains the entry.</summary>
@@ -37,19 +37,22 @@ namespace Hhs.Protocols.Sync;
     /// <summary>Reads the payload of an entry as UTF-8 JSON, possibly from disk. Returns false if the payload is unavailable.</summary>
     bool TryReadPayload(ContentHash entry, out ReadOnlyMemory<byte> json);
 
-    /// <summary>The JSON spelling in which the object's payloads must be hashed, or null if both spellings are accepted.</summary>
+    /// <summary>The canonical JSON form over which the object's payloads must be hashed, or null if both supported forms are accepted.</summary>
     internal Spelling? Spelling => Model.Json.Spelling.Ours;
 
     /// <summary>Whether the object is an attachment. Each entry of an attachment can take seconds on a slow connection.</summary>
     internal bool IsAttachment => false;
 
     /// <summary>
-    /// The ascending indices of the entries whose payloads are hashed in the JSON spelling of RFC 8785. Earlier releases cannot verify them.
+    /// The ascending indices of the entries whose payloads are hashed as RFC 8785 canonical JSON.
+    /// Earlier releases of this library know only another canonical form, and cannot verify these entries.
     /// </summary>
     internal ReadOnlySpan<int> Respelled => default;
 
     /// <summary>Returns the hash of the entry at the index, which must be less than <see cref="Count"/>.</summary>
-    /// <remarks>This method and the next two make long traversals cheap, because a replica can implement them without building headers.</remarks>
+    /// <remarks>
+    /// This method, <c>PrevAt</c> and <c>TryReadPayloadAt</c> make long traversals cheap, because a replica can implement them without building headers.
+    /// </remarks>
     internal ContentHash HashAt(int index) => HeaderAt(index).Hash;
 
     /// <summary>Returns the indices of the predecessors of the entry at the index.</summary>

@@ -3,13 +3,18 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Back-off, by key, for peers that follow a different TypeScript version for an object than this node does.</summary>
+/// <summary>
+/// Back-off, by key id, for peers that cannot sync an object with this node, because they follow the rules of another release of the
+/// TypeScript implementation.
+/// </summary>
 /// <remarks>Such peers are honest. A later connection tries again, because the object's rules or the peer's release may have changed.</remarks>
 internal sealed class IncompatiblePeers
 {
     private readonly OrderedDictionary<KeyId, (int Times, TimeSpan Until, Reject Why)> _keys = [];
 
-    /// <summary>Starts the next back-off for a peer that has sent data of another version. Does nothing if the key is null.</summary>
+    /// <summary>
+    /// Starts or lengthens the back-off for a peer that has sent data in the format of an incompatible release. Does nothing if the key is null.
+    /// </summary>
     public void Add(KeyId? key, Reject why, TimeSpan now)
     {
         if (key is not { } peer) return;

@@ -19,7 +19,7 @@ namespace Hhs.Protocols.Sync;
 /// <param name="within">The timeout of the whole download. The TypeScript version uses 10 seconds.</param>
 [EditorBrowsable(Never)] public sealed class InitFetch(ContentHash id, TimeSpan every, TimeSpan within)
 {
-    private readonly List<PeerId> _peers = [];   // The peers to ask next come first.
+    private readonly List<PeerId> _peers = [];   // The connected peers, in the order in which they will be asked.
     private readonly byte[] _request = Encode(new SyncMessage.InitRequest(id));
     private TimeSpan? _deadline;
     private readonly TimeSpan _firstDelay = every;
@@ -56,7 +56,8 @@ namespace Hhs.Protocols.Sync;
     {
         if (EntriesMessage.IsEntriesMessage(input.Message.Span) || PartMessage.IsPartMessage(input.Message.Span))
         {
-            ResetBackOff(input.Now, effects);   // The content is ignored, because it matters only once the object syncs.
+            // The message shows that the peer has the object. Its content is ignored, because it is of no use without the object's first entry.
+            ResetBackOff(input.Now, effects);
             return;
         }
         if (!SyncMessage.TryDecode(input.Message.Span, out var message, out var why))
@@ -75,17 +76,18 @@ namespace Hhs.Protocols.Sync;
         }
         _isFinished = true;
         effects.Add(new SyncEffect.CancelTimer(Timer));
-        // The hash matches, so no other peer could send a better create entry, even if this one is invalid.
+        // The entry matches the object's id, so every peer would send the same entry. If it is invalid, give up instead of asking other peers.
         bool hasType = response.CreatePayload is Literal.Map map && map.Text("type") is not null;
         effects.Add(hasType
             ? new SyncEffect.Found(create)
             : new SyncEffect.GaveUp(new(RejectCode.InvalidOperation, "the object's create payload names no type")));
     }
 
-    // Resets the back-off, because the message shows that a peer has the object. Peers that are also searching send only requests.
+    // Resets the back-off after a message has shown that a peer has the object. Requests do not lead here, because peers that lack the object send those too.
     private void ResetBackOff(TimeSpan now, List<SyncEffect> effects)
     {
-        if (_delay == default || now >= _deadline) return;   // There is no back-off to reset, or the final timer input is about to arrive.
+        // Do nothing if there is no back-off to reset, or if the deadline has passed and the timer is about to end the download.
+        if (_delay == default || now >= _deadline) return;
         _delay = default;
         effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_firstDelay, _deadline!.Value - now)));
     }

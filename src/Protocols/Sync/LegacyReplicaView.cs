@@ -5,16 +5,19 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>View of a replica for peers of earlier releases. It hides the entries that they cannot read, and all successors of those entries.</summary>
+/// <summary>
+/// View of a replica for peers that run earlier releases of this library.
+/// It hides the entries that those peers cannot read, and all successors of those entries.
+/// </summary>
 /// <remarks>
-/// Earlier releases reject entries with very many predecessors, and treat payloads hashed in the spelling of RFC 8785 as forged.
+/// Earlier releases reject entries with very many predecessors, and treat payloads hashed as RFC 8785 canonical JSON as forged.
 /// Visible entries keep their indices. Most objects have no hidden entries, and then callers use the full replica.
 /// </remarks>
 /// <param name="inner">The full replica.</param>
 /// <param name="hidesWide">Whether entries with more than <see cref="Limits.PrevEntryHashesMax"/> predecessors are hidden.</param>
 internal sealed class LegacyReplicaView(ISyncReplica inner, bool hidesWide) : ISyncReplica
 {
-    private readonly List<int> _hidden = [];   // The indices are in ascending order.
+    private readonly List<int> _hidden = [];   // The indices of the hidden entries, in ascending order.
     private readonly HashSet<int> _tips = [];
     private Position? _frontier;
     private int _scannedCount, _frontierCount;
@@ -24,7 +27,7 @@ internal sealed class LegacyReplicaView(ISyncReplica inner, bool hidesWide) : IS
     {
         get
         {
-            if (!hidesWide && inner.Respelled.Length == 0) return _hidden;   // In the common case, no scan is needed.
+            if (!hidesWide && inner.Respelled.Length == 0) return _hidden;   // Usually no entry can be hidden, and then the scan is skipped.
             for (int count = inner.Count; _scannedCount < count; _scannedCount++)
             {
                 var prev = inner.PrevAt(_scannedCount);

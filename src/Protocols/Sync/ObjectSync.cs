@@ -24,7 +24,8 @@ internal sealed class ObjectSync(ContentHash id)
     {
         if (_fetch is not null || _machine is not null) return [];
         _fetch = new(id, RequestInterval, timeout ?? Never);
-        List<SyncEffect> effects = [.. _fetch.Advance(new SyncInput.TimerFired(FetchTimer, now))];   // The first input starts the timeout.
+        // The download's timeout starts with its first input, so pass a timer input now.
+        List<SyncEffect> effects = [.. _fetch.Advance(new SyncInput.TimerFired(FetchTimer, now))];
         foreach (var joined in _bufferedPeers.Values) effects.AddRange(_fetch.Advance(joined with { Now = now }));
         return effects;
     }
@@ -35,7 +36,8 @@ internal sealed class ObjectSync(ContentHash id)
     public IReadOnlyList<SyncEffect> Start(Func<SyncInput, IReadOnlyList<SyncEffect>> machine, TimeSpan now)
     {
         List<SyncEffect> effects = [];
-        if (_fetch is not null) effects.Add(new SyncEffect.CancelTimer(FetchTimer));   // The object may have come from another source.
+        // Cancel the download of the first entry if it is still running. The object may have come from another source.
+        if (_fetch is not null) effects.Add(new SyncEffect.CancelTimer(FetchTimer));
         (_fetch, _machine) = (null, machine);
         foreach (var joined in _bufferedPeers.Values) effects.AddRange(machine(joined with { Now = now }));
         foreach (var (peer, frontier) in _frontiers) effects.AddRange(machine(new SyncInput.MessageArrived(peer, frontier, now)));
@@ -82,9 +84,10 @@ internal sealed class ObjectSync(ContentHash id)
     }
 
     private const int FrontiersMax = 64;
-    private const int FrontierBytesMax = 256 << 10;   // This is enough for the largest valid frontier.
+    private const int FrontierBytesMax = 256 << 10;   // The maximum size of a buffered frontier message. It is enough for the largest valid frontier.
 
     private static readonly SyncTimer FetchTimer = new(SyncTimerKind.Fetch);
     private static readonly TimeSpan RequestInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Never = TimeSpan.MaxValue / 2;   // Half of the maximum, so that adding the current time cannot overflow.
+    // Stands for "no timeout". It is half of the maximum, so that adding the current time cannot overflow.
+    private static readonly TimeSpan Never = TimeSpan.MaxValue / 2;
 }

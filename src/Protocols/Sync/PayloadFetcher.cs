@@ -45,7 +45,10 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         return missing;
     }
 
-    /// <summary>Queues the entries, given newest first, for a later request. They are requested before the entries that are already queued.</summary>
+    /// <summary>
+    /// Queues entries whose payloads must be requested. Pass them newest first.
+    /// They are requested oldest first, and before the entries that are already queued.
+    /// </summary>
     public void Enqueue(List<PendingEntry> entries)
     {
         foreach (var entry in entries)
@@ -67,7 +70,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
     /// <summary>Sends the payload requests that are due, skipping busy peers. Returns true if any request was sent.</summary>
     public bool SendRequests(Func<SyncPeer, bool> isBusy)
     {
-        if (IsPaused || IsDiskBehind) return false;   // The requests stay due.
+        if (IsPaused || IsDiskBehind) return false;   // No request can be sent now. IsDue stays true, so that a later call tries again.
         IsDue = false;
         if (pending.Count == 0) return false;
         bool hasSent = false;
@@ -90,7 +93,8 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         return hasSent;
     }
 
-    // True if too much of an attachment is waiting to be stored. Pieces that lack predecessors do not count, because those must still be requested.
+    // True if too many bytes of an attachment are waiting to be written to disk, which pauses requests.
+    // Pieces that wait for a predecessor do not count, because a pause would keep that predecessor from being requested.
     private bool IsDiskBehind => context.Replica.IsAttachment && pending.PayloadBytes - pending.HeldBytes > UnstoredBytesMax;
 
     private bool IsAvailable(SyncPeer peer) => !context.IsBlocked(peer) && !peer.HasPartialCopy && peer.NotBefore <= context.Now;
@@ -120,7 +124,8 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
             if (!NeedsRequest(entry)) continue;
             if (hashes.Count == 0 && entry.MissingPredecessors > 0 && pending.HeldBytes > pending.HeldBytesMax / 2)
             {
-                // Payloads far ahead of their predecessors would use up the memory that those need. Request the predecessors instead.
+                // This entry lacks predecessors, and many payloads already wait for theirs.
+                // More such payloads would use up the memory that the predecessors need, so request the predecessors instead.
                 skipped.Push(entry);
                 hashes = TakeWithSuccessors(pending.OldestBlocker(entry), peerBit, countMax);
                 break;
@@ -132,7 +137,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         return hashes;
     }
 
-    // Selects the given entry and its successors for a request, regardless of the queue that they are in.
+    // Selects the given entry and its successors for a payload request, regardless of which peer supplied their headers.
     private static List<ContentHash> TakeWithSuccessors(PendingEntry? lowest, ulong peerBit, int countMax)
     {
         var hashes = new List<ContentHash>();

@@ -1,18 +1,22 @@
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Limits the active peers of one object to <see cref="SyncSettings.PeersMax"/> slots. Further peers wait, and replace idle peers.</summary>
+/// <summary>
+/// Limits how many peers sync one object at a time. Each active peer holds one of <see cref="SyncSettings.PeersMax"/> slots.
+/// Further peers wait, and replace idle peers.
+/// </summary>
 /// <param name="context">The sync state, which contains the peers that have a slot.</param>
 /// <param name="onActivated">Called when a peer gets a slot.</param>
 /// <param name="onDeactivated">Called when a peer loses its slot or its connection.</param>
 internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.PeerJoined> onActivated, Action<SyncPeer> onDeactivated)
 {
     private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _waiting = [];
-    // The unsent messages of peers that have lost their slot or left. They still count, because the peer can return on the same connection.
+    // The messages still in the send buffers of peers that are no longer active.
+    // They count against the peer's send limit again if the peer becomes active on the same connection.
     private readonly OrderedDictionary<PeerId, UnsentMessages> _unsent = [];
     private readonly SavedWorkBudgets _savedBudgets = new(context.Settings.PeersMax);
 
-    /// <summary>Gives a slot to a peer that has joined the topic, or queues the peer if all slots are in use.</summary>
+    /// <summary>Makes a newly joined peer active, or queues the peer if the maximum number of peers is already active.</summary>
     public void Join(SyncInput.PeerJoined joined)
     {
         if (context.Peers.ContainsKey(joined.Peer)) return;
@@ -24,7 +28,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         }
     }
 
-    /// <summary>Removes a peer that has left the topic. Returns true if the peer had a slot.</summary>
+    /// <summary>Removes a peer that has stopped syncing the object. Returns true if the peer was active rather than waiting.</summary>
     public bool Leave(PeerId id)
     {
         if (_waiting.Remove(id, out var waiting) && waiting.Reputation?.WastedWork is { } budget) _savedBudgets.Save(waiting.KeyId, budget);
@@ -34,7 +38,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         return true;
     }
 
-    /// <summary>Gives a free slot to the peer that has waited longest.</summary>
+    /// <summary>Makes the peer that has waited longest active. Call this after an active peer has left.</summary>
     public void FillFreeSlot()
     {
         if (_waiting.Count == 0) return;
@@ -43,14 +47,14 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         Activate(next);
     }
 
-    /// <summary>Gives the slots of idle peers to waiting peers, so that an attacker with many connections cannot block other peers for long.</summary>
+    /// <summary>Replaces idle active peers with waiting peers, so that an attacker with many connections cannot block other peers for long.</summary>
     public void RotateIdlePeers()
     {
         for (int remaining = _waiting.Count; remaining > 0 && TryReplaceIdle(_waiting.GetAt(0).Key); remaining--) { }
         if (_waiting.Count > 0) context.ScheduleTimer(new(SyncTimerKind.Fetch), context.Now + MinSlotTime);
     }
 
-    /// <summary>Gives a waiting peer the slot of an idle peer. Returns false if the peer is not waiting, or no peer is idle.</summary>
+    /// <summary>Makes a waiting peer active in place of an idle peer. Returns false if the given peer is not waiting, or no peer is idle.</summary>
     public bool TryReplaceIdle(PeerId id)
     {
         if (!_waiting.TryGetValue(id, out var joined)) return false;
@@ -67,7 +71,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         return true;
     }
 
-    /// <summary>Records that bytes were written to the socket of a peer without a slot.</summary>
+    /// <summary>Records that queued bytes were written to the socket of a peer that is no longer active.</summary>
     public void OnDrained(PeerId id, int bytes)
     {
         if (_unsent.TryGetValue(id, out var unsent)) SaveUnsent(id, unsent.Without(bytes));
@@ -76,9 +80,11 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
     private TimeSpan ProtectedUntil(SyncPeer peer)
     {
         bool isInUse = peer.UsefulAt > peer.JoinedAt || peer.CurrentResponse is not null || peer.HasPartialCopy || peer.PartRequests.IsFollowing;
-        isInUse |= peer == context.NextToAsk;   // Otherwise many waiting peers could evict this peer each time just before it is asked.
+        // Protect the peer that gets the next request. Otherwise waiting peers could replace it each time just before it is asked.
+        isInUse |= peer == context.NextToAsk;
         var until = peer.UsefulAt + (isInUse ? context.Settings.KeepAliveEvery : MinSlotTime);
-        return peer.LastRequestAt + MinSlotTime > until ? peer.LastRequestAt + MinSlotTime : until;   // The peer may be about to respond.
+        // Also protect a peer that was just sent a request, because it may be about to respond.
+        return peer.LastRequestAt + MinSlotTime > until ? peer.LastRequestAt + MinSlotTime : until;
     }
 
     private void Activate(SyncInput.PeerJoined joined)
@@ -112,5 +118,6 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         if (_unsent.Count > context.Settings.PeersMax) _unsent.RemoveAt(0);
     }
 
-    private static readonly TimeSpan MinSlotTime = TimeSpan.FromSeconds(5);   // This is long enough for both sides to exchange frontiers.
+    // The minimum time that a peer stays active. It is long enough for both sides to exchange frontiers.
+    private static readonly TimeSpan MinSlotTime = TimeSpan.FromSeconds(5);
 }

@@ -12,7 +12,8 @@ internal sealed class PeerSpeed
     public double EntriesPerSecond => _perSecond;
 
     /// <summary>
-    /// The number of entries per request. It is about a quarter of a second of work, so that another peer can quickly take over a late request.
+    /// The number of entries to ask for in one request.
+    /// The peer can deliver them in about a quarter of a second, so another peer can quickly take over a late request.
     /// </summary>
     public int EntriesPerRequest => (int)Math.Clamp(_perSecond * RequestSeconds, EntriesMin, EntriesMax);
 
@@ -21,19 +22,25 @@ internal sealed class PeerSpeed
     /// </summary>
     public int ConcurrentRequests => !_isKnown || EntriesPerRequest <= EntriesSlow ? 1 : RequestsMax;
 
-    /// <summary>The number of headers per long request. It is about two seconds of work, so that the next request can go to another peer.</summary>
+    /// <summary>
+    /// The number of headers to ask for in one request for a long history.
+    /// The peer can deliver them in about two seconds, after which another peer can be chosen.
+    /// </summary>
     public int HeadersPerWalk => (int)Math.Clamp(_perSecond * WalkSeconds, WalkMin, int.MaxValue);
 
     /// <summary>The number of consecutive requests that timed out with almost no data received.</summary>
     public int Strikes { get; private set; }
 
-    /// <summary>Whether the last request timed out with only a few entries received, regardless of their size.</summary>
+    /// <summary>Whether the last request timed out after delivering only a few entries, however large those entries were.</summary>
     public bool IsBehind { get; private set; }
 
     /// <summary>Counts received bytes of a response, including a response that arrives too late.</summary>
     public void AddReceivedBytes(int bytes) => _bytes += bytes;
 
-    /// <summary>Returns when the peer could start on a request. The peer answers requests in order, so this may be later than the time of sending.</summary>
+    /// <summary>
+    /// Returns the earliest time at which the peer could have started on a request.
+    /// The peer answers requests in order, so this is the later of the sending time and the end of the previous request.
+    /// </summary>
     public TimeSpan StartTimeOf(TimeSpan sentAt) => sentAt > _doneAt ? sentAt : _doneAt;
 
     /// <summary>Records a request that was answered in full.</summary>
@@ -50,7 +57,8 @@ internal sealed class PeerSpeed
         UpdateEstimate(entries, sentAt, now);
         _doneAt = now;
         IsBehind = entries < EntriesMin;
-        Strikes = IsBehind && _bytes < BytesMin ? Strikes + 1 : 0;   // A few large entries on a slow connection still count as progress.
+        // Count a strike only if few bytes arrived too, because a few large entries on a slow connection are still progress.
+        Strikes = IsBehind && _bytes < BytesMin ? Strikes + 1 : 0;
         _bytes = 0;
     }
 

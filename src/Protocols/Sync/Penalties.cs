@@ -6,10 +6,16 @@ internal static class Penalties
     /// <summary>The data does not match its hash, which never happens by accident.</summary>
     public const int HashMismatch = 50;
 
-    /// <summary>The object's type refused an entry. This is only reported, because the peer that forwarded the entry may be unable to validate it.</summary>
+    /// <summary>
+    /// An entry failed the validation rules of the object's type.
+    /// This costs no points, because the peer that forwarded the entry may be unable to validate it.
+    /// </summary>
     public const int InvalidEntry = 0;
 
-    /// <summary>A payload uses the JSON spelling of another TypeScript version. This is only reported, because the sender has forged nothing.</summary>
+    /// <summary>
+    /// A payload was hashed with the canonical JSON form of another release of the TypeScript implementation.
+    /// This costs no points, because the sender has forged nothing.
+    /// </summary>
     public const int OtherVersion = 0;
 
     /// <summary>A message cannot be parsed.</summary>

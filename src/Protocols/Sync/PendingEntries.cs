@@ -6,10 +6,10 @@ namespace Hhs.Protocols.Sync;
 /// <summary>Buffer of incoming entries whose headers have arrived. Each waits for its payload, its predecessors and validation by the object.</summary>
 /// <remarks>
 /// At the size limit, <see cref="HeaderFetcher"/> stops requesting and <see cref="Fetcher"/> drops entries.
-/// Entries that wait for another object move to <see cref="Deferred"/>, and do not count towards that limit.
-/// A predecessor whose header has not arrived gets a placeholder, which is called wanted.
-/// <see cref="PendingOffers"/> queues the entries that are ready for validation, and <see cref="PendingHolders"/> tracks which peers have each entry.
-/// Adding an entry never scans the buffer.
+/// Entries that cannot be validated until another object has more entries move to <see cref="Deferred"/>, and do not count towards that
+/// limit. A predecessor whose header has not arrived is represented by a placeholder.
+/// <see cref="PendingOffers"/> queues the entries that are ready for validation, and <see cref="PendingHolders"/> tracks which peers have
+/// each entry. Adding an entry never scans the buffer.
 /// </remarks>
 internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings, WaitingEntriesBudget nodeBudget)
 {
@@ -17,7 +17,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     private readonly HashSet<ContentHash> _missingHeaders = [];
     private readonly BoundedSet<ContentHash> _refused = new(settings.RefusedEntriesMax);
     private readonly Dictionary<PeerId, PeerShare> _shares = [];
-    private readonly List<PeerShare> _orphans = [];   // The shares of peers that have left or failed, oldest first.
+    private readonly List<PeerShare> _orphans = [];   // The per-peer records of pending entries for peers that have left or failed, oldest first.
     private readonly PendingOffers _offers = new(nodeBudget);
     private PendingHolders? _holders;
 
@@ -30,25 +30,31 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// <summary>The size in bytes of all buffered payloads.</summary>
     public int PayloadBytes { get; private set; }
 
-    /// <summary>The size in bytes of the payloads that are waiting for predecessors, and so have not been offered to the object.</summary>
+    /// <summary>The size in bytes of the payloads that are waiting for predecessors, and so have not been passed to the object for validation.</summary>
     public int HeldBytes => _offers.HeldBytes;
 
     /// <summary>
-    /// The limit for <see cref="HeldBytes"/>. It stops a peer that withholds predecessors from filling the memory, even across many objects.
+    /// The limit for <see cref="HeldBytes"/>, which stops a peer that withholds predecessors from filling the memory.
+    /// It is much lower while all objects of the node together hold too many such bytes.
     /// </summary>
     public int HeldBytesMax => settings.PendingPayloadBytesMax / (nodeBudget.IsHeldOverLimit ? 128 : 4);
 
     /// <summary>Returns whether a payload of this size fits into the buffer.</summary>
-    /// <remarks>Any payload fits while the object has nothing to validate. Otherwise a payload above the limit would block the download forever.</remarks>
+    /// <remarks>
+    /// A payload of any size is accepted while no entry is waiting for validation.
+    /// Without this exception, a payload larger than the limit would block the download forever.
+    /// </remarks>
     public bool HasCapacityFor(int bytes) => PayloadBytes == HeldBytes || PayloadBytes + bytes <= settings.PendingPayloadBytesMax;
 
-    /// <summary>The shares of all peers: first the current peers, then the peers that have left or failed, most recent first.</summary>
+    /// <summary>
+    /// The per-peer records of pending entries. Current peers come first, followed by the peers that have left or failed, most recent first.
+    /// </summary>
     public IEnumerable<PeerShare> Shares => _shares.Values.Concat(_orphans.AsEnumerable().Reverse());
 
     /// <summary>The hashes of predecessors whose headers have not arrived.</summary>
     public IReadOnlyCollection<ContentHash> MissingHeaders => _missingHeaders;
 
-    /// <summary>The deferred entries, which wait for another object.</summary>
+    /// <summary>The entries that cannot be validated until another object has received more entries.</summary>
     public DeferredEntries Deferred { get; } = new(settings, nodeBudget);
 
     public bool HasOffers => _offers.Any;
@@ -68,7 +74,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     /// <summary>Returns the pending entry, or null if its header is not buffered.</summary>
     public PendingEntry? Find(ContentHash hash) => _entries.TryGetValue(hash, out var entry) && entry.Header is not null ? entry : null;
 
-    /// <summary>Returns true if the entry must be requested, because it is not admitted, refused, deferred or pending.</summary>
+    /// <summary>
+    /// Returns true if the entry must be requested: it is not stored, not known to be invalid, and not waiting in this buffer or for another object.
+    /// </summary>
     public bool IsUnknown(ContentHash hash) => !replica.Contains(hash) && !IsRefused(hash) && !Deferred.Contains(hash) && Find(hash) is null;
 
     /// <summary>Returns true if none of the header's direct predecessors is unknown.</summary>
@@ -78,7 +86,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return true;
     }
 
-    /// <summary>Returns whether the peer is known to have the pending entry, for example because it has a successor.</summary>
+    /// <summary>Returns whether the peer is known to have the pending entry, for example because the peer has a successor of that entry.</summary>
     public bool IsHeldBy(ContentHash hash, PeerId peer) => Holders.Has(peer, hash);
 
     /// <summary>Returns the peer's bit in <see cref="PendingEntry.Holders"/>.</summary>
@@ -88,8 +96,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     public void MarkHeld(ContentHash hash, PeerId peer) => Holders.Mark(hash, peer);
 
     /// <summary>
-    /// Follows the first blocking predecessor of each entry back to an entry that has none, which may be the given entry, and returns it.
-    /// Returns null if its payload is already requested or cannot be requested yet.
+    /// Walks back from the entry through predecessors that are not ready for validation, and returns the oldest entry on that path.
+    /// That may be the given entry. Returns null if the found entry's payload is already requested or cannot be requested yet.
     /// </summary>
     public PendingEntry? OldestBlocker(PendingEntry entry)
     {
@@ -107,7 +115,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return null;
     }
 
-    /// <summary>Returns the peer's share of the pending entries, creating it if necessary.</summary>
+    /// <summary>Returns the record of the pending entries whose headers came from this peer, creating it if necessary.</summary>
     public PeerShare ShareOf(PeerId peer)
     {
         if (!_shares.TryGetValue(peer, out var share)) _shares.Add(peer, share = new(peer));
@@ -115,7 +123,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     }
 
     /// <summary>
-    /// Adds a header whose hash was verified. Returns the new pending entry, or null if the entry is known or a predecessor is refused or deferred.
+    /// Adds a header whose hash was verified, and returns the new pending entry.
+    /// Returns null if the entry is already known, or if a predecessor is invalid or waits for another object.
     /// </summary>
     public PendingEntry? Add(Header header, PeerShare source)
     {
@@ -156,14 +165,15 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         Weight += entry.Weight;
         source.HeaderCount++;
         source.Weight += entry.Weight;
-        // The placeholder may already have holders from its successors. Mark them again, so that they propagate to the new predecessors.
+        // Some peers may already be known to have this entry, because they have a successor of it.
+        // Mark those peers again, so that they are also recorded for the predecessors that this header names.
         ulong holders = entry.Holders | BitOf(source.Peer);
         entry.Holders = 0;
         Holders.Mark(entry, holders);
         return entry;
     }
 
-    /// <summary>Completes a pending entry with its payload, and offers the entry to the object if no predecessor is missing.</summary>
+    /// <summary>Completes a pending entry with its payload, and queues the entry for validation if no predecessor is missing.</summary>
     public void AddPayload(PendingEntry entry, Entry complete, int bytes, PeerId from)
     {
         entry.CompleteEntry = complete;
@@ -186,8 +196,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return entry.PayloadFrom;
     }
 
-    /// <summary>Drops an entry that the object has refused, with all its successors. Returns its sender and size, or null if the sender is unknown.</summary>
-    /// <param name="hash">The refused entry.</param>
+    /// <summary>Drops an entry that failed validation, with all its successors. Returns its sender and size, or null if the sender is unknown.</summary>
+    /// <param name="hash">The invalid entry.</param>
     /// <param name="isPermanent">Whether to remember the dropped hashes, so that they are not requested again.</param>
     public (PeerId From, int Bytes)? Refuse(ContentHash hash, bool isPermanent = true)
     {
@@ -197,16 +207,21 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return (entry?.PayloadFrom ?? deferredFrom) is { } from ? (from, entry?.PayloadBytes ?? 0) : null;
     }
 
-    /// <summary>Moves an entry to the deferred entries. Its successors are dropped, and are downloaded again after the entry is admitted.</summary>
+    /// <summary>
+    /// Moves an entry to the cache of entries that wait for another object.
+    /// Its successors are dropped, and are downloaded again after the entry has been validated.
+    /// </summary>
     public void Defer(ContentHash hash, TimeSpan now)
     {
-        if (Find(hash) is not { State: PendingState.Offered } entry) return;   // The entry or one of its predecessors is already deferred.
+        // The entry has already left this buffer, because it or one of its predecessors waits for another object.
+        if (Find(hash) is not { State: PendingState.Offered } entry) return;
         Deferred.Add(entry.CompleteEntry!, entry.PayloadFrom!.Value, entry.PayloadBytes, now);
         Drop(hash, hash);
     }
 
     /// <summary>
-    /// Handles a peer that has failed or left. Entries that only this peer has are dropped after a failure, and stay for a while if it has left.
+    /// Handles a peer that has failed or left. After a failure, the pending entries that only this peer has are dropped.
+    /// If the peer has only left, those entries stay for a while.
     /// </summary>
     public void Orphan(PeerId peer, TimeSpan now, bool hasLeft)
     {
@@ -220,18 +235,18 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         while (_orphans.Count > 0 && _orphans.Sum(o => o.HeaderCount) > settings.PendingEntriesPerPeerMax && DropUnheld(_orphans[0])) { }
     }
 
-    /// <summary>Drops the incomplete entries from peers that left before the given time, unless a connected peer has them.</summary>
+    /// <summary>Drops the partly downloaded entries from peers that left before the given time, unless a connected peer has those entries.</summary>
     public void ForgetOrphans(TimeSpan leftBefore)
     {
         foreach (var share in _orphans.ToArray()) { if (share.OrphanedAt < leftBefore) DropUnheld(share); }
     }
 
-    /// <summary>Drops the incomplete entries of a share, even if other peers have them.</summary>
+    /// <summary>Drops the partly downloaded entries whose headers came from one peer, even if other peers have those entries.</summary>
     public void Drop(PeerShare share) => Drop(share, e => true);
 
     private bool DropUnheld(PeerShare share) => Drop(share, e => e.Holders == 0);
 
-    // Entries that were offered to the object are never dropped. Returns true if any entry was dropped.
+    // Drops one peer's pending entries that match the predicate, except those already queued for validation. Returns true if any entry was dropped.
     private bool Drop(PeerShare share, Func<PendingEntry, bool> predicate)
     {
         var dropped = _entries.Values
@@ -246,7 +261,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         }
         foreach (var entry in dropped)
         {
-            // If other pending entries depend on the dropped entry, it needs a placeholder again.
+            // If other pending entries have the dropped entry as a predecessor, put a placeholder in its place, so that its header is requested again.
             entry.Dependents.RemoveAll(d => !d.IsLive);
             if (entry.Dependents.Count == 0) continue;
             var wanted = GetOrAdd(entry.Hash);
@@ -276,7 +291,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return entry;
     }
 
-    // Drops the entry and all its successors. They are remembered as blocked by the given deferred entry, or as refused if that is null.
+    // Drops the entry and all its successors. If isRemembered is true, their hashes are remembered as waiting for the entry `blocker`, or
+    // as invalid if `blocker` is null.
     private void Drop(ContentHash hash, ContentHash? blocker, bool isRemembered = true)
     {
         if (isRemembered) Remember(hash, blocker);
@@ -324,5 +340,6 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
 
     private const int HeaderBytes = 150;
     private const int HashBytes = 32;
-    private const int PlaceholderBytes = 96;   // The extra bytes for the placeholder of an unknown predecessor.
+    // The estimated memory, in bytes, of the placeholder that stands for a predecessor whose header has not arrived.
+    private const int PlaceholderBytes = 96;
 }

@@ -11,7 +11,9 @@ namespace Hhs.Protocols.Login;
 /// <remarks>Format: the byte <see cref="Mark"/>, then a JSON array of strings. Source: docs/protocol/login.md.</remarks>
 internal abstract record LoginMessage
 {
-    /// <summary>The server's first message, with a hash of the user's id and the server's key id.</summary>
+    /// <summary>
+    /// The server's first message. <paramref name="User"/> is a hash of the user's id, and <paramref name="Server"/> is the server's key id.
+    /// </summary>
     public sealed record Welcome(string User, KeyId Server) : LoginMessage;
 
     /// <summary>
@@ -28,15 +30,20 @@ internal abstract record LoginMessage
     }
 
     /// <summary>
-    /// The server reports the current access to a collection. <c>Objects</c> has the ids of the data and permissions objects, and is empty without access.
+    /// The server reports the device's current access to a collection.
+    /// <c>Objects</c> has the ids of the objects that hold the collection's data and permissions. That list is empty if the device has no access.
     /// </summary>
     public sealed record Opened(string Name, Access Access, string Kind, IReadOnlyList<ContentHash> Objects) : LoginMessage;
 
-    /// <summary>The server reports that a writer key has permanently lost its permission. The device must switch to a new key and ask again.</summary>
+    /// <summary>
+    /// The server reports that the key which signs the device's writes to a collection has permanently lost its permission.
+    /// The device must switch to a new key and request the collection again.
+    /// </summary>
     public sealed record Retired(string Name, KeyId Writer) : LoginMessage;
 
     /// <summary>
-    /// The server cannot decide a request at present, and the access is unchanged. An empty name means that the server refuses the device altogether.
+    /// The server cannot decide the request for the named collection at present, so the device keeps the access that it had.
+    /// An empty <paramref name="Name"/> means that the server refuses the device altogether.
     /// </summary>
     public sealed record Trouble(string Name, string Why) : LoginMessage;
 

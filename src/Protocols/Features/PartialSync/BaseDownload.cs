@@ -10,37 +10,47 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Downloads the base of a partial copy from a trusted snapshot, and replaces the base with a newer snapshot when needed.</summary>
+/// <summary>
+/// Downloads the base of a partial copy: the trusted snapshot that the copy starts from. Replaces the base with a newer snapshot when needed.
+/// </summary>
 /// <remarks>
 /// One snapshot is downloaded at a time, from all peers that have signed it, with at most one pending request per peer.
-/// Every range is verified against the snapshot's Merkle root, so any of those peers may supply it.
+/// Every range of items is verified against the snapshot's Merkle root, so any of those peers may supply it.
 /// If no peer has the snapshot any more, the download restarts with a newer snapshot.
 /// </remarks>
 /// <param name="context">The state shared by the components of the sync machine.</param>
-/// <param name="rebaseAfter">The base is replaced when a snapshot has this many more entries, even if all of them could be applied to the old base.</param>
+/// <param name="rebaseAfter">
+/// The base is replaced when a snapshot has this many entries more than the base, even if those entries could be applied one by one.
+/// </param>
 internal sealed class BaseDownload(PartContext context, int rebaseAfter)
 {
     private readonly BoundedSet<ContentHash> _rejectedRoots = new(64);   // The roots of snapshots that were invalid or too large.
     private readonly Dictionary<int, SnapshotRequest> _requests = [];
-    private readonly HashSet<ContentHash> _own = [];   // The local entries that the target snapshot includes, or is being checked for.
+    // The locally written entries that the snapshot being downloaded must include. Some may still await that check.
+    private readonly HashSet<ContentHash> _own = [];
     private readonly List<ContentHash[]> _entriesToCheck = [];
     private readonly List<RangeDownload> _downloads = [];
-    // The ranges that the current base already has in full, by index. Only their changes are requested.
+    // The ranges that the partial copy already has in full from its current snapshot, keyed by their index in _wanted.
+    // Only the changes to these ranges are requested.
     private readonly Dictionary<int, SnapshotRange> _previousRanges = [];
     private readonly JsonBuffer _buffer = new();
     private IReadOnlyList<WantedRange> _wanted = [];
     private StateClaim? _target;
-    private ContentHash _root;   // The Merkle root of the target snapshot.
+    private ContentHash _root;   // The Merkle root of the snapshot being downloaded.
     private bool _isApplying;   // True while the replica is switching to the downloaded snapshot.
     private TimeSpan? _uncoveredSince;
     private bool _isAwaited;   // True while a caller waits for a snapshot that includes the local writes.
     private int _requestNumber;
     private TimeSpan _notBefore, _retryDelay;
 
-    /// <summary>Whether a new base is being downloaded or applied. New entries cannot be applied in the meantime.</summary>
+    /// <summary>
+    /// Whether a new base (the snapshot that the partial copy starts from) is being downloaded or applied. New entries cannot be applied in the meantime.
+    /// </summary>
     public bool IsReplacingBase => _target is not null || _isApplying;
 
-    /// <summary>Requests the next snapshot that includes the local writes without the usual delay, because a caller is waiting for it.</summary>
+    /// <summary>
+    /// Skips the usual delay before a snapshot is downloaded to confirm the local writes. Called when a caller waits for that confirmation.
+    /// </summary>
     public void Hurry() => _isAwaited = true;
 
     /// <summary>Records that the replica has switched to the downloaded snapshot. Returns false if no switch was pending.</summary>
@@ -48,12 +58,14 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
     {
         if (!_isApplying) return false;
         _retryDelay = default;
-        _isApplying = context.IsBehind = false;   // Following the new base will show whether the copy is still behind.
+        // Assume that the copy is up to date. IsBehind is set again if a later entry cannot be applied to the new snapshot.
+        _isApplying = context.IsBehind = false;
         return true;
     }
 
     /// <summary>
-    /// Schedules a retry, because the replica's store is full or a write happened during the switch. Returns false if this root was not the pending snapshot.
+    /// Schedules a retry after the replica could not switch to the downloaded snapshot, because its store was full or a local write
+    /// happened meanwhile. Returns false if <paramref name="root"/> is not the Merkle root of the snapshot being applied.
     /// </summary>
     public bool OnDeferred(ContentHash root)
     {
@@ -65,7 +77,10 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         return true;
     }
 
-    /// <summary>Penalizes the peers that signed a snapshot that the replica found invalid. Returns false if this root was not the pending snapshot.</summary>
+    /// <summary>
+    /// Penalizes the peers that signed a downloaded snapshot, after the replica found that snapshot invalid.
+    /// Returns false if <paramref name="root"/> is not the Merkle root of the snapshot being applied.
+    /// </summary>
     public bool OnRefused(ContentHash root, Reject why)
     {
         if (!_isApplying || root != _root) return false;
@@ -101,11 +116,12 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
             case PartMessage.Answer(_, var proofs) when request.Range >= 0: ApplyResponse(request, proofs); break;
             case PartMessage.Covered(_, var entries) when request.Covers is { } asked:
                 peer.Failures = 0;
-                // The snapshot lacks some required entries, so wait for a later one.
+                // The snapshot lacks some entries that this copy already has, so wait for a later snapshot.
                 if (BitOperations.PopCount(entries) < asked.Length) peer.States.Remove(_root);
                 else _entriesToCheck.Remove(asked);
                 break;
-            // The changes are too large, or the peer cannot compute them from the old base. Request the whole range instead.
+            // The peer declined to send only the changes to the range: they are too large, or it cannot compute them from this copy's old
+            // snapshot. Request the whole range instead.
             case PartMessage.Decline when request.Previous is not null: _previousRanges.Remove(request.Range); break;
             case PartMessage.Decline: peer.States.Remove(_root); break;
             default: context.Fail(peer, new(RejectCode.UnexpectedMessage, "a response that does not match its request"), Penalties.Unexpected); break;
@@ -156,8 +172,10 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         }
     }
 
-    // Any peer may supply ranges, because they come with proofs. The answer to whether a snapshot includes an entry has no proof,
-    // and a false answer would lose local writes. So only trusted peers receive that question.
+    // Returns whether the peer may be asked in the current phase of the download.
+    // Any peer with the snapshot may supply ranges of items, because they come with proofs.
+    // But only a trusted peer is asked whether the snapshot includes the local entries.
+    // That answer has no proof, and a false answer would lose local writes.
     private bool IsSource(PartPeer peer)
     {
         if (!peer.States.Contains(_root) || context.IsBanned(peer)) return false;
@@ -183,7 +201,8 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         return true;
     }
 
-    // Queues a check for entries written during the download, because they would vanish if the snapshot lacked them. Returns true if checks are pending.
+    // Queues a check that the snapshot includes the entries written locally during the download.
+    // Switching to a snapshot without those entries would lose them. Returns true if any check is pending.
     private bool QueueNewWrites()
     {
         if (_root == context.Replica.Base?.Root) return false;
@@ -247,7 +266,9 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         var (wanted, download) = (_wanted[request.Range], _downloads[request.Range]);
         if (request.Previous is { } before)
         {
-            // A failed verification causes no penalty, because the local copy of the range may be the wrong part. The whole range is requested next.
+            // The changes are merged into the local copy of the range, and the result is verified.
+            // A failure is not penalized, because the local copy may be at fault.
+            // Forgetting that copy makes the next request ask for the whole range.
             _previousRanges.Remove(request.Range);
             _buffer.Clear();
             if (!StateChanges.TryApply(proofs, before.Items, _buffer)
@@ -257,7 +278,7 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         }
         if (!StateAnswer.TryRead(_target!.Head, wanted.Collection, wanted.IsKeyed, proofs, out var proven, out var why) || !download.TryTake(proven, out why))
         {
-            request.Peer.States.Remove(_root);   // Other peers may still supply the correct data.
+            request.Peer.States.Remove(_root);   // Stop asking this peer for the snapshot. Other peers may still supply correct data.
             context.Fail(request.Peer, why, Penalties.HashMismatch);
             return;
         }
@@ -289,11 +310,13 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         _previousRanges.Clear();
     }
 
-    // A pending request: which entries the snapshot includes, the changes to a range, or the next chunk of a range.
+    // A pending request to a peer. It asks whether the snapshot includes some entries (Covers is set), for the changes to a range (Previous
+    // is set), or else for the next chunk of a range.
     private sealed record SnapshotRequest(PartPeer Peer, TimeSpan SentAt, ContentHash[]? Covers, int Range, SnapshotRange? Previous);
 
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromSeconds(1), RetryDelayMax = TimeSpan.FromMinutes(5);
-    // Use half of the limit, so that the old and the added items still fit into one proof.
+    // The most items that a range may have if only its changes are requested.
+    // This is half of the limit for one proof, so that the old and the added items fit into one proof together.
     private const int ItemsMax = StateLimits.ProofItemsMax / 2;
 
     private const long PartBytesMax = 256 << 20;

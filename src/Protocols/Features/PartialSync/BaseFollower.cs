@@ -6,16 +6,17 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Keeps a partial copy up to date with the entries that full replicas gossip after its base snapshot.</summary>
+/// <summary>Keeps a partial copy up to date by applying the entries written after its base, the snapshot that the copy starts from.</summary>
 /// <remarks>
-/// It receives entries, requests missing ones, and passes the entries that descend from the base to the replica.
+/// It receives entries from peers, requests missing ones, and passes the entries that descend from the base to the replica.
 /// A partial copy cannot validate an entry that is concurrent with the base, or that descends from such an entry.
 /// Such entries are dropped, because the next trusted snapshot includes them. So little is buffered, and no entry is requested twice.
 /// </remarks>
 internal sealed class BaseFollower(PartContext context)
 {
     private readonly Dictionary<ContentHash, OfferedEntry> _offered = [];
-    private readonly Queue<(PeerId From, Entry Entry, int Bytes)> _buffered = new();   // The entries that arrived while a new base was being downloaded.
+    // The entries that arrived while a new snapshot was being downloaded.
+    private readonly Queue<(PeerId From, Entry Entry, int Bytes)> _buffered = new();
     private BoundedSet<ContentHash> _skipped = new(SkippedMax);
     private int _bufferedBytes;
     private EntriesRequest? _request;
@@ -30,7 +31,8 @@ internal sealed class BaseFollower(PartContext context)
         var newEntries = entries.Where(one => !IsKnown(one.Entry.Hash)).ToList();
         if (isReplacingBase) foreach (var (entry, bytes) in newEntries) Buffer(peer.Id, entry, bytes);
         else if (context.Replica.Base is not null) Offer(peer.Id, newEntries.Select(one => one.Entry), isAll: false);
-        // Count the bytes of unused entries as wasted work, because a peer could send them again and again.
+        // Charge the bytes of entries that were not passed to the replica to the peer's budget for wasted work.
+        // Otherwise a peer could send such entries again and again at no cost.
         long wastedBytes = entries.Sum(one => (long)one.Bytes) - newEntries.Where(one => _offered.ContainsKey(one.Entry.Hash)).Sum(one => (long)one.Bytes);
         peer.WastedWork.Spend(WastedWorkBudget.ParseCost(wastedBytes), context.Now);
     }
@@ -61,34 +63,41 @@ internal sealed class BaseFollower(PartContext context)
         if (message.Number > 0 && !isTooMuch) return;
         _request = null;
         peer.Failures = 0;
-        // A requested head that is still missing is older than the base or concurrent with it.
+        // The response is complete. A requested head that is still missing must be older than the copy's snapshot, or concurrent with it.
+        // Such a head cannot be applied, so do not request it again.
         foreach (var tip in request.Start) if (!IsKnown(tip)) _skipped.Add(tip);
         foreach (var other in context.Peers.Values) OnClaim(other);
     }
 
-    /// <summary>Marks the copy as behind if the peer's latest snapshot is trusted and has a head that cannot be applied to the current base.</summary>
+    /// <summary>
+    /// Marks the partial copy as needing a newer snapshot if the peer's latest snapshot is trusted and has a head that this copy could not apply.
+    /// </summary>
     public void OnClaim(PartPeer peer)
     {
         if (peer.Claim is not { } claim || claim.Head.Entries <= (context.Replica.Base?.Entries ?? 0)) return;
         if (claim.Head.Tips.Any(_skipped.Contains)) context.IsBehind |= context.Replica.Trusts(claim);
     }
 
-    /// <summary>Records that the replica has admitted these entries.</summary>
+    /// <summary>Records that the replica has validated and added these entries.</summary>
     public void OnAdmitted(IReadOnlyList<ContentHash> entries)
     {
         foreach (var entry in entries) _offered.Remove(entry);
     }
 
-    /// <summary>Drops an offered entry that the replica cannot validate with its partial data, and marks the copy as behind.</summary>
+    /// <summary>Drops an entry that the replica could not validate with its partial data, and marks the partial copy as needing a newer snapshot.</summary>
     public void OnDeferred(ContentHash entry)
     {
         if (Drop(entry) is not null) context.IsBehind = true;
     }
 
-    /// <summary>Drops an offered entry that is invalid. Returns the peer that sent the entry, or null if the entry was not pending.</summary>
+    /// <summary>
+    /// Drops an entry that the replica found invalid. Returns the peer that sent the entry, or null if the entry was not awaiting validation.
+    /// </summary>
     public PeerId? OnRefused(ContentHash entry) => Drop(entry);
 
-    /// <summary>Resets the follower after the replica has switched to a new base, and offers the buffered entries.</summary>
+    /// <summary>
+    /// Resets this class after the replica has switched to a new snapshot. Then passes the entries that arrived during the download to the replica.
+    /// </summary>
     public void OnBaseReplaced()
     {
         _offered.Clear();
@@ -112,8 +121,13 @@ internal sealed class BaseFollower(PartContext context)
         context.Fail(request.Peer, PartContext.RequestTimedOut, Penalties.Timeout);
     }
 
-    /// <summary>Requests announced entries that are missing. Only one peer is asked at a time, because most peers have the same entries.</summary>
-    /// <remarks>A peer with a trusted snapshot is preferred. Its request replaces a pending request to an untrusted peer, which may never respond.</remarks>
+    /// <summary>
+    /// Requests the entries that peers have announced and this copy lacks. Only one peer is asked at a time, because most peers have the same entries.
+    /// </summary>
+    /// <remarks>
+    /// A peer that has sent a trusted snapshot is preferred.
+    /// A request to such a peer replaces a pending request to an untrusted peer, which may never respond.
+    /// </remarks>
     public void Pump()
     {
         if (_offered.Count > OfferedMax / 2 || (_request is { } request && IsTrusted(request.Peer))) return;
@@ -140,7 +154,8 @@ internal sealed class BaseFollower(PartContext context)
 
     private bool IsKnown(ContentHash entry) => context.Replica.Contains(entry) || _offered.ContainsKey(entry);
 
-    // Passes the entries whose predecessors are present to the replica. If isAll is true, missing predecessors will not arrive later.
+    // Passes to the replica each entry whose predecessors are all known.
+    // isAll means that the entries come from a response, oldest first, so a missing predecessor will not arrive later.
     private void Offer(PeerId from, IEnumerable<Entry> entries, bool isAll)
     {
         var run = new List<Entry>();
@@ -163,7 +178,8 @@ internal sealed class BaseFollower(PartContext context)
         if (run.Count > 0) context.Emit(new SyncEffect.Offer(from, run));
     }
 
-    // Drops an offered entry and its offered descendants, for which the replica reports no result. Returns the entry's sender.
+    // Drops an entry that was passed to the replica for validation, and returns its sender.
+    // Also drops the entry's descendants, because the replica reports no result for them.
     private PeerId? Drop(ContentHash entry)
     {
         if (!_offered.TryGetValue(entry, out var dropped)) return null;
@@ -183,13 +199,13 @@ internal sealed class BaseFollower(PartContext context)
         while (_bufferedBytes > BufferedBytesMax) _bufferedBytes -= _buffered.Dequeue().Bytes + EntryBytes;   // An evicted entry is requested again later.
     }
 
-    // An entry that the replica has not validated yet, with its sender and its offered successors.
+    // An entry that was passed to the replica and awaits validation, with its sender and the successors that also await validation.
     private sealed record OfferedEntry(PeerId From)
     {
         public List<ContentHash>? Successors { get; set; }
     }
 
-    // A pending request to a peer for the entries that lead to some heads.
+    // A pending request to a peer for the heads in Start and their missing history.
     private sealed record EntriesRequest(PartPeer Peer, string RequestId, ContentHash[] Start, TimeSpan SentAt)
     {
         public TimeSpan LastReceivedAt { get; set; } = SentAt;
@@ -198,7 +214,7 @@ internal sealed class BaseFollower(PartContext context)
     }
 
     private const int SkippedMax = 4_096;
-    private const int EntriesMax = 2_048;   // With more missing entries, downloading a new base is cheaper.
+    private const int EntriesMax = 2_048;   // The most entries to request at once. If more are missing, downloading a new snapshot is cheaper.
     private const int EntryBytes = 150;
     private const int BufferedBytesMax = 1 << 20;
     private const int OfferedMax = 8_192;

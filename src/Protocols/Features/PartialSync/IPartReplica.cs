@@ -15,13 +15,15 @@ internal interface IPartReplica
     /// <summary>The snapshot that the partial copy is based on, or null before the first download.</summary>
     StateHead? Base { get; }
 
-    /// <summary>The current heads: those of the base, or of the entries applied after it. Empty if there is no base.</summary>
+    /// <summary>
+    /// The current heads of the partial copy, taking into account its snapshot and the entries applied since. Empty before the first snapshot is downloaded.
+    /// </summary>
     Position Frontier { get; }
 
-    /// <summary>Returns true if the entry is a head of the base, or was admitted after the base.</summary>
+    /// <summary>Returns true if the entry is a head of the snapshot that the partial copy starts from, or was applied after that snapshot.</summary>
     bool Contains(ContentHash entry);
 
-    /// <summary>The entries admitted after the base, in order of admission.</summary>
+    /// <summary>The entries applied after the snapshot that the partial copy starts from, in the order applied.</summary>
     IReadOnlyList<Entry> Followed { get; }
 
     /// <summary>The locally written entries that no downloaded snapshot is known to include yet, in the order written.</summary>

@@ -5,10 +5,11 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Outbox of a partial copy. It sends local entries to full replicas until a trusted snapshot includes them.</summary>
+/// <summary>Outbox of a partial copy. It sends locally written entries to peers with a full copy, until a trusted snapshot includes those entries.</summary>
 /// <remarks>
-/// Retries also send received entries that a peer lacks. Otherwise a peer that sent an entry only to this node
-/// could keep all local writes that depend on that entry from reaching the other peers.
+/// A retry also sends entries that this node received from others, if the recipient lacks them.
+/// The reason is that a peer may send an entry to this node only.
+/// Later local writes depend on that entry, so no other peer could accept them without it.
 /// </remarks>
 internal sealed class Outbox(PartContext context)
 {
@@ -16,21 +17,23 @@ internal sealed class Outbox(PartContext context)
     public void Pump(PartPeer peer) => Send(peer, context.Replica.UnconfirmedWrites);
 
     /// <summary>
-    /// Resends the local entries, after any predecessors that the peer may lack. The peer may have dropped them for lack of capacity or predecessors.
+    /// Resends the unconfirmed local entries, preceded by any predecessors that the peer may lack.
+    /// The peer may have dropped the local entries earlier, because it had no capacity or lacked their predecessors.
     /// </summary>
     public void Resend(PartPeer peer)
     {
         var own = context.Replica.UnconfirmedWrites.Select(entry => entry.Hash).ToHashSet();
         var missing = IsPeerBehind(peer) ? MissingAt(peer, own) : context.Replica.UnconfirmedWrites;
         peer.SentEntries.ExceptWith(own);
-        // Every missing entry has been sent once, so start over.
+        // Every entry that the peer lacks has been sent once. Forget what was sent, so that all are sent again.
         if (missing.All(entry => own.Contains(entry.Hash) || peer.SentEntries.Contains(entry.Hash))) peer.SentEntries.Clear();
         Send(peer, missing);
     }
 
     /// <summary>Returns true if the peer is a full replica whose announced frontier suggests that it lacks entries of this copy.</summary>
     public bool IsPeerBehind(PartPeer peer) => peer is { IsPart: false, Announced.Count: > 0 } && !context.Replica.Frontier.All(peer.Announced.Contains)
-        // A peer that is ahead usually has the entries already.
+        // A peer that announces unknown heads is ahead of this copy, and usually has its entries.
+        // So such a peer counts as behind only while local writes are unconfirmed.
         && (context.Replica.UnconfirmedWrites.Count > 0 || peer.Announced.All(context.Replica.Contains));
 
     private List<Entry> MissingAt(PartPeer peer, HashSet<ContentHash> own)

@@ -154,7 +154,7 @@ internal static class PartCodec
     private static PartMessage.Decline? ReadDecline(int number, ref ReadOnlySpan<byte> rest)
     {
         if (rest.Length == 0) return null;
-        var why = (DeclineReason)rest[0];   // An unknown reason still counts as a refusal.
+        var why = (DeclineReason)rest[0];   // An unknown reason code is accepted, because the request is declined either way.
         rest = rest[1..];
         return new(number, why);
     }
@@ -198,7 +198,9 @@ internal static class PartCodec
         return true;
     }
 
-    /// <summary>The first byte of every partial sync message. Other messages on a topic start with a brace (JSON) or with 1 to 3 (packed entries).</summary>
+    /// <summary>
+    /// The first byte of every partial sync message. An object's other sync messages start with a brace (JSON), or with a byte from 1 to 3 (binary entries).
+    /// </summary>
     public const byte FirstByte = 4;
 
     private const byte Follow = 1, Claim = 2, Ask = 3, Answer = 4, Decline = 5, Covers = 6, Covered = 7, Stands = 8, AskChanges = 9;

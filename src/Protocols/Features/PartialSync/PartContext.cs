@@ -9,10 +9,12 @@ internal sealed class PartContext(IPartReplica replica, IRandomSource random, Sy
 {
     public IPartReplica Replica { get; } = replica;
 
-    // The peers are sorted, so that every choice between them is the same in a replay.
+    // The peers by id. They are sorted, so that the same inputs always lead to the same choice of peer.
     public SortedDictionary<PeerId, PartPeer> Peers { get; } = [];
 
-    /// <summary>Whether known entries cannot be applied to the current base, so that a newer trusted snapshot must replace the base.</summary>
+    /// <summary>
+    /// Whether the partial copy needs a newer trusted snapshot, because some known entries cannot be applied on top of its current snapshot.
+    /// </summary>
     public bool IsBehind { get; set; }
 
     public void Send(PartPeer to, PartMessage message)

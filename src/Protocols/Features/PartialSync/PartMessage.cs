@@ -20,7 +20,9 @@ internal abstract record PartMessage
     /// <summary>Requests a range of a collection from a snapshot.</summary>
     public sealed record Ask(int Number, ContentHash State, string Collection, StateRange Range) : PartMessage;
 
-    /// <summary>Requests the changes to a range since an earlier version, for which the sender already has the range.</summary>
+    /// <summary>
+    /// Requests only the changes to a range of items. The sender already has that range as of the earlier version <paramref name="Since"/>.
+    /// </summary>
     /// <remarks>The response has the format of <see cref="StateChanges"/>.</remarks>
     public sealed record AskChanges(int Number, ContentHash State, string Collection, StateRange Range, Position Since) : PartMessage;
 
@@ -42,7 +44,7 @@ internal abstract record PartMessage
     public sealed record Follow : PartMessage;
 
     /// <summary>
-    /// Announces that the sender has a partial copy with these heads. The sender accepts entries that descend from them, but serves no requests.
+    /// Announces that the sender has a partial copy with these heads. The sender accepts entries that descend from the heads, but serves no requests.
     /// </summary>
     public sealed record Stands(Position Tips) : PartMessage;
 
@@ -68,7 +70,10 @@ internal abstract record PartMessage
     /// <summary>The maximum size of a response's proofs, in bytes: twice the largest payload. A request that needs more is declined.</summary>
     public const int ProofBytesMax = 2 * Limits.PayloadBytesMax;
 
-    /// <summary>The maximum length of a collection's name, in bytes. The names for objects in a space and for nested objects begin with ids.</summary>
+    /// <summary>
+    /// The maximum length of a collection's name, in bytes.
+    /// It leaves room for the object ids that prefix the name if the collection belongs to an object inside another object.
+    /// </summary>
     public const int NameBytesMax = StateLimits.KeyBytesMax;
 
     /// <summary>The maximum number of heads in a <see cref="Stands"/> message.</summary>

@@ -14,7 +14,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     /// <summary>The key id that the peer proved in the handshake.</summary>
     public KeyId? KeyId { get; } = keyId;
 
-    /// <summary>The time at which the peer got one of the limited peer slots.</summary>
+    /// <summary>The time at which this node started to sync with the peer. Only a limited number of peers sync at once.</summary>
     public TimeSpan JoinedAt { get; init; }
 
     /// <summary>The time at which this node last sent the peer its heads and subscribed to the peer's snapshots.</summary>
@@ -29,7 +29,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     /// <summary>The Merkle root of the peer's latest snapshot.</summary>
     public ContentHash ClaimRoot { get; private set; }
 
-    /// <summary>The roots of the peer's recent snapshots that the peer has not declined to serve.</summary>
+    /// <summary>The Merkle roots of the peer's recent snapshots that can still be requested from the peer.</summary>
     public List<ContentHash> States { get; } = [];
 
     /// <summary>The latest frontier that the peer announced.</summary>
@@ -39,7 +39,7 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
 
     public int Failures { get; set; }
 
-    /// <summary>The budget for wasted work that this peer causes.</summary>
+    /// <summary>Limits the useless work that this peer can cause, such as parsing entries that this node already has.</summary>
     public WastedWorkBudget WastedWork { get; init; } = new();
 
     /// <summary>The end of the back-off. The peer receives no request before this time.</summary>
@@ -54,7 +54,10 @@ internal sealed class PartPeer(PeerId id, KeyId? keyId)
     /// <summary>The entries that have already been sent to the peer.</summary>
     public HashSet<ContentHash> SentEntries { get; } = [];
 
-    /// <summary>The time at which to resend unconfirmed entries and, if the peer has sent no usable snapshot, to subscribe again.</summary>
+    /// <summary>
+    /// The time of the next retry. A retry resends the local entries that no snapshot includes yet.
+    /// It also subscribes again if the peer has sent no usable snapshot.
+    /// </summary>
     public TimeSpan RetryAt { get; set; }
 
     public TimeSpan RetryDelay { get; set; }

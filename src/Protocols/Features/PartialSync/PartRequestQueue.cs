@@ -12,7 +12,8 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
     /// <summary>Handles a received partial sync message. Returns the error and its penalty points, or null if the message is accepted.</summary>
     public (Reject Why, int Charge)? Receive(SyncPeer peer, ReadOnlyMemory<byte> bytes)
     {
-        // Reject responses and snapshots before parsing them. This side never requested any, and verifying a signature would be wasted work.
+        // Reject responses and snapshots before parsing them.
+        // This node has a full copy and never requests any, so verifying a snapshot's signature would be wasted work.
         if (PartMessage.IsForPart(bytes.Span)) return (UnrequestedResponse, Penalties.Unexpected);
         if (!PartMessage.TryRead(bytes, out var message, out var why)) return (why, Penalties.Malformed);
         switch (message)
@@ -22,7 +23,8 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
                 peer.HasPartialCopy = peer.PartRequests.IsFollowing = false;
                 peer.PartRequests.Clear();
                 context.Emit(new SyncEffect.PartRequested(peer.Id, message));
-                // The peer now has a full copy. Announce the frontier again, because the peer may have ignored earlier announcements.
+                // An empty list of heads means that the peer now has a full copy.
+                // Announce the frontier again, because the peer may have ignored earlier announcements.
                 gossip.AnnounceTo(peer);
                 break;
             case PartMessage.Stands(var tips):
@@ -46,8 +48,11 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
         context.Emit(new SyncEffect.PartRequested(peer.Id, new PartMessage.Follow()));
     }
 
-    /// <summary>Records the heads of a peer's partial copy, so that the peer can be sent the entries that descend from them.</summary>
-    /// <remarks>Unknown heads are not requested, because the peer sends its own writes unasked, and got its other entries from other nodes.</remarks>
+    /// <summary>Records the heads of a peer's partial copy, so that the peer can be sent the entries that descend from those heads.</summary>
+    /// <remarks>
+    /// This node does not request heads that it lacks.
+    /// The peer sends its own writes without being asked, and its other entries are available from other nodes.
+    /// </remarks>
     public void OnHeads(SyncPeer peer, Position tips)
     {
         foreach (var tip in tips.Hashes) peer.ExchangedHeads.Add(tip);
@@ -63,9 +68,10 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
             Pump(peer);
             return;
         }
-        if (peer.PartRequests.Running > 0) peer.PartRequests.Running--;   // The count may be zero if the request was made before the peer lost its slot.
-        // A request of a hundred bytes can make the object scan a year of writes, so count the time taken as wasted work.
-        // Subtract the time for the response's size, because the peer pays for that by reading the response.
+        // The count may already be zero. It starts anew if the peer was removed from the active peers while the request ran.
+        if (peer.PartRequests.Running > 0) peer.PartRequests.Running--;
+        // Charge the time that the request took to the peer's budget for wasted work, because a request of a hundred bytes can make the
+        // object scan a year of writes. Subtract an allowance for the size of the response, because a large response costs the peer work too.
         int sent = context.IsBlocked(peer) ? 0 : Send(peer, message);
         if (elapsed > WastedWorkBudget.ParseCost(sent)) peer.WastedWork.Spend(elapsed - WastedWorkBudget.ParseCost(sent), context.Now);
         Pump(peer);
@@ -81,7 +87,7 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
             requests.PendingClaim = null;
             Send(peer, claim);
         }
-        // Run one request at a time, because the size of a response is unknown until it is ready.
+        // Run one request at a time. The size of a response is unknown until it is ready, so several responses could overfill the send buffer.
         if (requests.Running > 0 || requests.Waiting.Count == 0) return;
         if (peer.WastedWork.IsOverdrawn(context.Now))
         {

@@ -58,11 +58,13 @@ internal sealed class PartServer(SecretKey key)
             case PartMessage.AskChanges ask: return [(peer, Answer(obj, ask))];
             case PartMessage.Covers covers: return [(peer, Answer(obj.Scope.Log, covers))];
             case PartMessage.Follow:
-                // If other peers are subscribed, a snapshot with any missing changes is already scheduled for all subscribers.
+                // True if no new snapshot needs to be scheduled: either the latest one is up to date, or other peers are subscribed, and
+                // then every change has already scheduled one.
                 bool isCurrent = _followers.Count > 0 || IsClaimed(obj, durable);
                 _followers.Add(peer);
                 if (isCurrent) return _claim is null ? [] : [(peer, _claim)];
-                // Make a snapshot due at once. The cooldown still applies, so a peer that keeps reconnecting cannot force a new snapshot each time.
+                // Backdate the first change, so that a snapshot is due at once.
+                // The pause between two snapshots still applies, so a peer that keeps reconnecting cannot force a new snapshot each time.
                 if (_builder is null) _firstChangeAt = now - MaxDelay;
                 return [];
             case PartMessage.Stands { Tips.Count: 0 }:
@@ -94,8 +96,10 @@ internal sealed class PartServer(SecretKey key)
         return TryBuildClaim(obj, durable, now) ? ToAll(_claim) : [];
     }
 
-    /// <summary>Records how long the last call took.</summary>
-    /// <remarks>The next snapshot waits ten times as long as the previous one took, so that subscribers use at most a tenth of the object's time.</remarks>
+    /// <summary>Records how long the last call to this class took, in order to limit the rate of snapshots.</summary>
+    /// <remarks>
+    /// The next snapshot waits ten times as long as the previous one took to build. So snapshots use at most a tenth of the time of the object's thread.
+    /// </remarks>
     public void RecordDuration(TimeSpan time, TimeSpan now)
     {
         _elapsed += time;
@@ -131,7 +135,7 @@ internal sealed class PartServer(SecretKey key)
         var state = _builder.State!;
         _builder = null;
         _newest = state;
-        // Released versions cannot read a snapshot with this many heads.
+        // Do not publish a snapshot with this many heads, because earlier releases of this library cannot read it.
         if (state.Head.Tips.Count > Limits.PrevEntryHashesMax) return false;
         _states.Add((state.Head.Root, state));
         if (_states.Count > StatesMax) _states.RemoveAt(0);
@@ -195,9 +199,12 @@ internal sealed class PartServer(SecretKey key)
         return found.State;
     }
 
-    private const int AnswerBytes = 128 << 10;   // The requester fetches the rest of a larger range with further requests.
-    private const int BatchItems = 8_192;   // The object handles no other message while it processes one batch.
-    private const int StatesMax = 4;   // Snapshots that are being downloaded are used often, so they stay in the cache.
+    // The target size of one response. The requester fetches the rest of a larger range with further requests.
+    private const int AnswerBytes = 128 << 10;
+    // The items processed in one step of building a snapshot. The object handles no other message during a step.
+    private const int BatchItems = 8_192;
+    // The number of cached snapshots. The least recently used is evicted, so a snapshot that is being downloaded stays cached.
+    private const int StatesMax = 4;
 
     private static readonly TimeSpan DebounceDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(2);

@@ -21,14 +21,17 @@ internal sealed class PartSync
     private readonly Outbox _outbox;
     private readonly IPartReplica _replica;
     private readonly SyncSettings _settings;
-    private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _waiting = [];   // The peers that wait for a free slot.
+    // The peers that wait because the maximum number of peers is already active.
+    private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _waiting = [];
     private readonly SavedWorkBudgets _savedBudgets;
 
     /// <summary>Creates the sync machine of one partial copy.</summary>
     /// <param name="replica">The partial copy.</param>
     /// <param name="random">The random source for request ids.</param>
     /// <param name="settings">The limits and timeouts.</param>
-    /// <param name="rebaseAfter">The base is replaced when a snapshot has this many more entries, or earlier if an entry cannot be applied.</param>
+    /// <param name="rebaseAfter">
+    /// The copy switches to a newer snapshot that has this many entries more than its current one. It switches earlier if an entry cannot be applied.
+    /// </param>
     public PartSync(IPartReplica replica, IRandomSource random, SyncSettings settings, int rebaseAfter = 1_024)
     {
         (_replica, _settings, _savedBudgets) = (replica, settings, new(settings.PeersMax));
@@ -57,7 +60,8 @@ internal sealed class PartSync
             int baseEntries = _replica.Base?.Entries ?? 0;
             var fullPeers = _context.Peers.Values.Where(peer => !peer.IsPart && !_context.IsBanned(peer)).ToList();
             var claims = fullPeers.Select(peer => peer.Claim).OfType<StateClaim>().Where(_replica.Trusts).ToList();
-            // A peer whose snapshot has no more entries than the base has nothing new for this copy.
+            // Count the peers that are ahead of this copy.
+            // A peer is not ahead if its snapshot has no more entries than the snapshot that this copy starts from.
             int behind = claims.Count(claim => claim.Head.Entries > baseEntries && !claim.Head.Tips.All(_replica.Contains));
             bool isInProgress = _download.IsReplacingBase || _follower.HasPendingRequest || _context.IsBehind || _replica.HasMissingRanges;
             return new(claims.Count, fullPeers.Count(peer => peer.Claim is null), behind, 0, isInProgress) { Untaken = _replica.UnconfirmedWrites.Count };
@@ -72,7 +76,7 @@ internal sealed class PartSync
         {
             case SyncInput.Awaited: _download.Hurry(); break;
             case SyncInput.Drained i:
-                // The bytes may have been sent before the peer lost its slot, so do not go below zero.
+                // Do not go below zero. The count restarts when a peer becomes active again, and these bytes may have been queued before that.
                 if (_context.Peers.TryGetValue(i.Peer, out var drained)) drained.InFlight -= Math.Min(i.Bytes, drained.InFlight);
                 break;
             case SyncInput.EntriesAdmitted { Entries.Count: 0 }: if (_download.OnBaseReplaced()) OnBaseReplaced(); break;
@@ -88,7 +92,8 @@ internal sealed class PartSync
             case SyncInput.PartResponse: break;   // A partial copy serves no requests.
             case SyncInput.PeerJoined i: OnJoined(i); break;
             case SyncInput.PeerLeft i: OnLeft(i); break;
-            case SyncInput.RetryDeferred: break;   // The next snapshot will include the deferred entries.
+            // Nothing to retry. A partial copy drops the entries that it cannot validate yet, because the next snapshot will include them.
+            case SyncInput.RetryDeferred: break;
             case SyncInput.TimerFired i: OnTimer(i.Timer); break;
             default: throw new UnreachableException(input.GetType().Name);
         }
@@ -126,7 +131,8 @@ internal sealed class PartSync
         }
     }
 
-    // Rotates the peer slots. A peer with a trusted snapshot keeps its slot. The others take turns, because any of them may yet send a trusted snapshot.
+    // Replaces active peers with waiting ones, because only a limited number can be active.
+    // A peer that has sent a trusted snapshot stays active. The others take turns, because any of them may yet send a trusted snapshot.
     private void RotateSlots()
     {
         var idle = _context.Peers.Values.Where(peer => peer.JoinedAt + SlotDuration <= _context.Now && !(peer.Claim is { } claim && _replica.Trusts(claim)));
@@ -181,7 +187,7 @@ internal sealed class PartSync
             _context.ScheduleTimer(PartContext.KeepAlive, peer.RetryAt);
         }
         if (timer.Kind != SyncTimerKind.Fetch) return;
-        // All deadlines share this timer, and it fired for the earliest. Restart it for the others.
+        // Request timeouts and back-offs share one timer, which has fired for the earliest deadline. Set it again for the remaining deadlines.
         if (_download.IsReplacingBase || _follower.HasPendingRequest) _context.ScheduleTimer(PartContext.Fetch, _context.Now + _settings.StallTimeout);
         foreach (var peer in _context.Peers.Values) if (peer.NotBefore > _context.Now) _context.ScheduleTimer(PartContext.Fetch, peer.NotBefore);
     }
@@ -191,7 +197,8 @@ internal sealed class PartSync
     {
         // Penalty points decay, so that occasional lost responses over days do not get an honest peer banned.
         if (peer.PenaltyPoints > 0) peer.PenaltyPoints--;
-        _outbox.Resend(peer);   // Do this first, because entries are sent only while the peer's send buffer is empty.
+        // Resend the entries first. They are sent only while the peer's send buffer is empty, and the messages below would fill it.
+        _outbox.Resend(peer);
         if (HasNoClaim(peer)) Subscribe(peer);
         else if (!_replica.Frontier.Equals(peer.SentFrontier)) SendHeads(peer);
         peer.RetryDelay = Backoff.Next(peer.RetryDelay, RetryDelayMax);
@@ -200,7 +207,8 @@ internal sealed class PartSync
 
     private static bool HasNoClaim(PartPeer peer) => peer.Claim is null || !peer.States.Contains(peer.ClaimRoot);
 
-    // Sends both the heads and the subscription, because a peer that had no slot for this node has ignored both.
+    // Sends this copy's heads and subscribes to the peer's snapshots.
+    // Both are sent each time, because a peer ignores both while this node is not among its active peers.
     private void Subscribe(PartPeer peer)
     {
         peer.SubscribedAt = _context.Now;
@@ -228,10 +236,12 @@ internal sealed class PartSync
         if (PartMessage.IsPartMessage(bytes.Span)) OnPart(peer, bytes);
         else if (EntriesMessage.IsEntriesMessage(bytes.Span)) OnEntries(peer, bytes);
         else if (!SyncMessage.TryDecode(bytes.Span, out var message, out var why)) Charge(peer, why, Penalties.Malformed);
-        // Requests are ignored, because peers expect no response from a node that has announced a partial copy.
+        // Only frontier announcements are handled. Requests are ignored, because peers expect no response from a node with a partial copy.
         else if (message is SyncMessage.NewFrontier announcement && announcement.DagId == _replica.Id)
             _follower.OnFrontier(peer, announcement.Frontier, [], _download.IsReplacingBase);
-        // An ordinary sync message shows that the peer has a slot for this node now. If its snapshot is missing, subscribe again before the slot is lost.
+        // A peer syncs with a limited number of nodes at a time, and ignores the rest.
+        // An ordinary sync message shows that it is syncing with this node now.
+        // So if the peer has sent no usable snapshot, subscribe again while the peer is listening.
         if (PartMessage.IsPartMessage(bytes.Span) || peer.IsPart || !HasNoClaim(peer) || _context.IsBanned(peer)) return;
         if (_context.Now - peer.SubscribedAt >= FirstRetryDelay) Subscribe(peer);
     }
@@ -252,7 +262,7 @@ internal sealed class PartSync
                 _follower.OnClaim(peer);
                 break;
             case PartMessage.Covered m: _download.OnResponse(peer, m.Number, m); break;
-            // The sender is another partial copy, and this node has no snapshots to serve.
+            // Ignore requests. They come from another partial copy, and this node has no snapshots to serve.
             case PartMessage.Ask or PartMessage.AskChanges or PartMessage.Covers or PartMessage.Follow: break;
             case PartMessage.Decline m: _download.OnResponse(peer, m.Number, m); break;
             case PartMessage.Stands m: peer.IsPart = m.Tips.Count > 0; break;
@@ -266,7 +276,8 @@ internal sealed class PartSync
         if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) Charge(peer, why, Penalties.Malformed);
         else if (message.Kind == EntriesMessage.Response) _follower.OnResponse(peer, message, _download.IsReplacingBase);
         else if (message.Kind == EntriesMessage.Announcement && peer.WastedWork.IsOverdrawn(_context.Now))
-            _context.IsBehind = true;   // Drop the entries. The next snapshot will include the valid ones.
+            // The peer has caused too much wasted work, so drop its entries unread. The next snapshot will include the valid ones.
+            _context.IsBehind = true;
         else if (message.Kind == EntriesMessage.Announcement)
         {
             if (message.TryRead(out var entries, out var frontier, out why)) _follower.OnFrontier(peer, frontier, entries, _download.IsReplacingBase);
@@ -287,8 +298,9 @@ internal sealed class PartSync
         _follower.CancelRequest(peer);
     }
 
-    // The first retry is early, because the peer may have been about to open the object.
+    // The delay before the first retry. It is short, because the peer may have missed the first messages while it was opening the object.
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan SlotDuration = TimeSpan.FromSeconds(10);   // A peer may need this long to build its first snapshot.
+    // How long a peer stays active before a waiting peer may replace it. A peer may need this long to build its first snapshot.
+    private static readonly TimeSpan SlotDuration = TimeSpan.FromSeconds(10);
 }

@@ -11,7 +11,7 @@ internal sealed class RangeDownload
     private readonly List<StateItem> _items = [];
     private readonly ReadOnlyMemory<byte> _upToKey;
     private ReadOnlyMemory<byte> _fromKey;   // For a range of keys, the next key to request.
-    private long _from, _end;   // For other ranges, the next position to request and the end position.
+    private long _from, _end;   // For a range given by positions, the next position to request and the end position.
     private int _startPosition = -1, _size;
 
     public RangeDownload(WantedRange wanted)
@@ -31,7 +31,8 @@ internal sealed class RangeDownload
     public StateRange Next => _wanted.Range switch
     {
         StateRange.Keys => new StateRange.Keys(_fromKey, _upToKey),
-        StateRange.Last last when _startPosition < 0 => last,   // The size of the collection is not known yet.
+        // Request the last N items as such, because their positions are unknown until a response gives the collection's size.
+        StateRange.Last last when _startPosition < 0 => last,
         _ => new StateRange.Places((int)_from, (int)Math.Min(_end - _from, int.MaxValue)),
     };
 
@@ -39,7 +40,10 @@ internal sealed class RangeDownload
     public SnapshotRange Result => IsComplete
         ? new(_wanted.Collection, _wanted.Range, _items, _startPosition, _size) : throw new InvalidOperationException("the range is not complete");
 
-    /// <summary>Adds the response to a request for <see cref="Next"/>. Returns false if the response starts too late or makes no progress.</summary>
+    /// <summary>
+    /// Adds the response to a request for <see cref="Next"/>.
+    /// Returns false if the response skips the first requested items, or adds nothing to an incomplete range.
+    /// </summary>
     public bool TryTake(ProvenRange proven, out Reject why)
     {
         int countBefore = _items.Count;
@@ -49,7 +53,8 @@ internal sealed class RangeDownload
         why = new(RejectCode.UnexpectedMessage, "a response does not contain the requested range");
         if (!fits || (!IsComplete && _items.Count == countBefore))
         {
-            if (countBefore == 0) _startPosition = -1;   // Let another peer's response determine the start position.
+            // No item has been accepted yet, so discard the start position that this bad response gave. The next response sets it.
+            if (countBefore == 0) _startPosition = -1;
             return false;
         }
         why = default;
@@ -89,7 +94,8 @@ internal sealed class RangeDownload
             if (after > _from && position < end)
             {
                 if (item.Value is not { } value) break;
-                if (_items.Count == 0) _startPosition = (int)position;   // A run of text may begin before the range.
+                // Start at the first item's position. An item can hold many characters of text, so it may begin before the requested range.
+                if (_items.Count == 0) _startPosition = (int)position;
                 Add(item, value);
                 _from = after;
             }

@@ -19,25 +19,28 @@ internal sealed class KnownState
     /// <summary>The encoded value. Empty means that the session has left.</summary>
     public byte[] Value { get; private set; } = [];
 
-    /// <summary>The local time at which the state had age zero.</summary>
+    /// <summary>The local time at which the state counts as published. The state's age is measured from this time.</summary>
     public TimeSpan PublishedAt { get; set; }
 
-    /// <summary>The link whose memory share holds this state. Null while a local speaker owns the session.</summary>
+    /// <summary>The connection whose memory quota this presence state counts against. Null while the state's session belongs to a local publisher.</summary>
     public RoomMembership? Holder { get; set; }
 
-    /// <summary>The local speaker that owns the session, or null for any other session.</summary>
+    /// <summary>The local publisher that owns this presence session, or null if the session has none.</summary>
     public Speaker? Speaker { get; set; }
 
-    /// <summary>The link that delivered the last change. The change is not sent back to that link.</summary>
+    /// <summary>The connection that delivered the last change of this state. The change is not sent back over that connection.</summary>
     public RoomMembership? LastSender { get; set; }
 
-    /// <summary>The sequence number of the state's last change, counted per room.</summary>
+    /// <summary>The sequence number of this state's last change. The presence states of one object share one sequence.</summary>
     public long ChangeNumber { get; set; }
 
-    /// <summary>The state's node in the room's change list. The node is not in the list while the state must not be sent.</summary>
+    /// <summary>
+    /// This state's node in the object's linked list of states to send, which is ordered by last change.
+    /// The node is unlinked while the state must not be sent.
+    /// </summary>
     public LinkedListNode<KnownState> ChangeNode { get; }
 
-    /// <summary>The state's node in the list of states received from one link.</summary>
+    /// <summary>This state's node in the linked list of the states that one connection delivered.</summary>
     public LinkedListNode<KnownState> ShareNode { get; }
 
     public int Cost => Value.Length + PresenceLimits.StateCost;
@@ -51,7 +54,9 @@ internal sealed class KnownState
     public PresenceState ToSend(TimeSpan now) => new(Session, When, (byte)(now - PublishedAt).TotalSeconds, Value);
 
     /// <summary>
-    /// Returns the session as watchers see it, or null if it is absent or unreadable. The value is decoded lazily, so only watching nodes decode it.
+    /// Returns the session and its decoded value for presence subscribers.
+    /// Returns null if the session has left or expired, or its value is unreadable.
+    /// The value is decoded only here, so a node without subscribers never decodes it.
     /// </summary>
     public PresentSession? ToPresent(ContentHash id, PresenceKeys? keys, TimeSpan now)
     {

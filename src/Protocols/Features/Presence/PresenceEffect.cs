@@ -4,7 +4,8 @@ using Hhs.Model.Hashing;
 namespace Hhs.Protocols.Presence;
 
 /// <summary>
-/// An action that a <see cref="PresenceMachine"/> asks its driver to perform. A link is any object by which the driver identifies a connection.
+/// An action that a <see cref="PresenceMachine"/> asks its caller to perform.
+/// A <c>Link</c> parameter identifies a connection, and can be any value that the caller chooses.
 /// </summary>
 internal abstract record PresenceEffect
 {
@@ -16,10 +17,13 @@ internal abstract record PresenceEffect
     /// <summary>Give the peer penalty points for misbehaving.</summary>
     public sealed record Charge(object Link, Reject Why) : PresenceEffect;
 
-    /// <summary>The machine has stopped tracking the object and its links.</summary>
+    /// <summary>Reports that the machine has stopped tracking presence in this object, and has forgotten which connections sync the object.</summary>
     public sealed record Closed(ContentHash Object) : PresenceEffect;
 
-    /// <summary>Call <see cref="PresenceMachine.Joined"/> for each current and future link that syncs the object and supports presence.</summary>
+    /// <summary>
+    /// The machine has started to track presence in this object.
+    /// Call <see cref="PresenceMachine.Joined"/> for each current and future connection that syncs the object and supports presence.
+    /// </summary>
     public sealed record Opened(ContentHash Object) : PresenceEffect;
 
     /// <summary>Send these frames, and call <see cref="PresenceMachine.Drained"/> once they are sent.</summary>

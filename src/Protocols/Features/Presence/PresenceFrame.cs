@@ -51,7 +51,10 @@ internal sealed record PresenceFrame(ContentHash Object, IReadOnlyList<PresenceS
         return bytes;
     }
 
-    /// <summary>Returns a state's session and timestamp, encoded as in a frame. An encrypted value is bound to these bytes.</summary>
+    /// <summary>
+    /// Returns a presence state's session id and timestamp, encoded as in a frame.
+    /// Encryption authenticates these bytes with the value, so the value cannot be reused with another session or timestamp.
+    /// </summary>
     public static byte[] NameOf(PresenceSession session, long when)
     {
         byte[] name = new byte[AgeAt];
@@ -83,7 +86,7 @@ internal readonly record struct PresenceState(PresenceSession Session, long When
     public const int HeadBytes = PresenceSession.Length + 9;
 }
 
-/// <summary>The id of a presence session: 16 random bytes for each page or handle that publishes its presence.</summary>
+/// <summary>The id of a presence session: 16 random bytes. Each web page or object handle that publishes its presence has its own session.</summary>
 internal readonly record struct PresenceSession(ulong High, ulong Low)
 {
     public static PresenceSession Make(IRandomSource random)

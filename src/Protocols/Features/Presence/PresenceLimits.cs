@@ -11,33 +11,42 @@ internal static class PresenceLimits
     /// <summary>The maximum size of a possibly encrypted value in a frame, in bytes. A longer value makes the frame invalid.</summary>
     public const int ValueBytesMax = PresenceKeys.ValueBytesMax;
 
-    /// <summary>The maximum size of a frame, and of one batch of frames to a link, in bytes.</summary>
+    /// <summary>The maximum size in bytes of a presence frame, and of one batch of frames sent over a connection.</summary>
     public const int FrameBytesMax = 64 << 10;
 
-    /// <summary>The maximum number of sessions per object. At the limit, a state of the link that supplied the most is evicted.</summary>
+    /// <summary>
+    /// The maximum number of presence sessions per object. At the limit, a session is evicted from the connection that delivered the most sessions.
+    /// </summary>
     public const int SessionsMax = 1024;
 
-    /// <summary>The maximum total size of the received states, in bytes. At the limit, states of the link that supplied the most are evicted.</summary>
+    /// <summary>
+    /// The maximum total size of the received presence states, in bytes. At the limit, states are evicted from the connection that delivered the most bytes.
+    /// </summary>
     public const int BytesMax = 16 << 20;
 
     /// <summary>The memory overhead that is counted for a state in addition to its value, in bytes.</summary>
     public const int StateCost = 256;
 
-    /// <summary>The number of states that a link may deliver in a burst, and then per 5 seconds. Further frames are dropped and penalized.</summary>
+    /// <summary>
+    /// The number of presence states that a connection may deliver in one burst. This allowance refills over 5 seconds.
+    /// Frames beyond it are dropped and penalized.
+    /// </summary>
     public const int ReceiveBurstMax = 3000;
 
     /// <summary>
-    /// The number of states sent to a link in a burst. With <see cref="SendCostPerState"/>, this keeps a node that forwards a flood below the receiver's limit.
+    /// The number of presence states that may be sent over a connection in one burst.
+    /// Together with <see cref="SendCostPerState"/>, it keeps the sending rate below the receiver's limit, so a node is not penalized for
+    /// forwarding another node's flood.
     /// </summary>
     public const int SendBurstMax = 1100;
 
-    /// <summary>The penalty points for a malformed frame, and for each second of a flood.</summary>
+    /// <summary>The penalty points for a malformed presence frame, and for each second in which a peer exceeds the rate limit.</summary>
     public const int PenaltyPoints = 10;
 
     public static readonly TimeSpan ReceiveCostPerState = TimeSpan.FromSeconds(5) / ReceiveBurstMax;
     public static readonly TimeSpan SendCostPerState = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>The minimum interval between two batches of frames to a link.</summary>
+    /// <summary>The minimum interval between two batches of presence frames on one connection.</summary>
     public static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The minimum interval between two states of a session.</summary>
@@ -46,18 +55,24 @@ internal static class PresenceLimits
     /// <summary>The minimum interval between two states of a session in a private object. It is longer because keystroke timing can reveal words.</summary>
     public static readonly TimeSpan PrivatePublishInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The minimum interval between a session's states, per present session. So a large group sends no more states than 20 people do.</summary>
+    /// <summary>
+    /// Multiplied by the number of present sessions, this gives the minimum interval between two updates of one session.
+    /// So a large group sends no more updates in total than a group of 20.
+    /// </summary>
     public static readonly TimeSpan PublishIntervalPerSession = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The maximum interval between two states of a session.</summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
-    /// <summary>The age that a state is given when its link closes. The session then has until <see cref="ExpiryAge"/> to publish a new state.</summary>
+    /// <summary>
+    /// When a connection closes, the presence states received over it are treated as being this old, so that they expire soon.
+    /// A session that is still online must publish a new state before the age reaches <see cref="ExpiryAge"/>.
+    /// </summary>
     public static readonly TimeSpan DoubtAge = TimeSpan.FromSeconds(35);
 
     /// <summary>The age at which a state expires, and is neither shown nor sent any more.</summary>
     public static readonly TimeSpan ExpiryAge = TimeSpan.FromSeconds(40);
 
-    /// <summary>How long an expired session is remembered, so that an older state cannot bring it back.</summary>
+    /// <summary>How long an expired presence session is remembered, so that a delayed older state cannot make the session appear again.</summary>
     public static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 }

@@ -2,8 +2,10 @@ using Hhs.Protocols.Bounds;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>The presence state of one connection: its rate limits, its share of the memory, and the objects with unsent changes.</summary>
-/// <param name="name">The object by which the driver identifies the connection.</param>
+/// <summary>
+/// Presence bookkeeping for one connection: its rate limits, the stored states that it delivered, and the objects with changes to send over it.
+/// </summary>
+/// <param name="name">The value by which the caller identifies the connection.</param>
 internal sealed class PresenceLink(object name)
 {
     private readonly TokenBucket _receiveBudget = new(PresenceLimits.ReceiveCostPerState * PresenceLimits.ReceiveBurstMax);
@@ -13,10 +15,10 @@ internal sealed class PresenceLink(object name)
 
     public object Name => name;
 
-    /// <summary>The number of rooms (objects) that this link has joined.</summary>
+    /// <summary>The number of objects whose presence is exchanged over this connection.</summary>
     public int RoomCount { get; set; }
 
-    /// <summary>The stored states that this link delivered, oldest first.</summary>
+    /// <summary>The stored presence states that this connection delivered, oldest first.</summary>
     public LinkedList<KnownState> Share { get; } = new();
 
     public int ShareBytes { get; set; }
@@ -24,14 +26,14 @@ internal sealed class PresenceLink(object name)
     /// <summary>Whether the last batch of frames is still being sent.</summary>
     public bool IsSending { get; set; }
 
-    /// <summary>Whether the link is queued for its next batch.</summary>
+    /// <summary>Whether this connection is in the queue of connections that wait to send their next batch of frames.</summary>
     public bool IsWaiting { get; set; }
 
     public bool HasPendingChanges => _pending.Count > 0;
 
     public TimeSpan NextBatchAt => _nextBatchAt > _sendBudget.NextAt ? _nextBatchAt : _sendBudget.NextAt;
 
-    /// <summary>Counts received states against the rate limit. Returns false if the link has exceeded the limit.</summary>
+    /// <summary>Counts received presence states against the rate limit. Returns false if the connection has exceeded the limit.</summary>
     public bool TryCountReceived(int states, TimeSpan now)
     {
         if (_receiveBudget.IsOverdrawn(now)) return false;
@@ -40,7 +42,8 @@ internal sealed class PresenceLink(object name)
     }
 
     /// <summary>
-    /// Returns true if a flood should be penalized now. This happens at most once a second, because an honest link's delayed frames can arrive all at once.
+    /// Returns true if the peer should be penalized now for exceeding the rate limit.
+    /// It returns true at most once a second, because an honest peer's delayed frames can arrive all at once.
     /// </summary>
     public bool TryCharge(TimeSpan now)
     {
@@ -49,7 +52,7 @@ internal sealed class PresenceLink(object name)
         return true;
     }
 
-    /// <summary>Records that a room may have changes to send to this link.</summary>
+    /// <summary>Records that an object may have presence changes to send over this connection.</summary>
     public void MarkPending(RoomMembership membership)
     {
         if (membership.HasPendingChanges) return;
@@ -58,7 +61,8 @@ internal sealed class PresenceLink(object name)
     }
 
     /// <summary>
-    /// Returns the next batch of frames. A room with more changes moves to the end of the queue, so that a busy object does not delay the others.
+    /// Returns the next batch of frames to send. An object whose changes do not all fit moves to the end of the queue, so that a busy
+    /// object does not delay the others.
     /// </summary>
     public List<PresenceFrame> TakeBatch(TimeSpan now)
     {
@@ -81,7 +85,7 @@ internal sealed class PresenceLink(object name)
         }
         if (frames.Count == 0) return frames;
         _sendBudget.Spend(PresenceLimits.SendCostPerState * (BatchStatesMax - statesLeft), now);
-        // Round the time up, so that links that are due at about the same time share one timer.
+        // Round the time up, so that connections that are due at about the same time share one timer tick.
         _nextBatchAt = TimeSpan.FromTicks(((now + PresenceLimits.BatchInterval).Ticks + GrainTicks - 1) / GrainTicks * GrainTicks);
         IsSending = true;
         return frames;
@@ -91,17 +95,20 @@ internal sealed class PresenceLink(object name)
     private const long GrainTicks = 10 * TimeSpan.TicksPerMillisecond;
 }
 
-/// <summary>The membership of one link in one room.</summary>
+/// <summary>Records that one connection exchanges presence for one object, and how far the object's changes have been sent over it.</summary>
 internal sealed class RoomMembership(PresenceRoom room, PresenceLink link)
 {
     public PresenceRoom Room => room;
 
     public PresenceLink Link => link;
 
-    /// <summary>The sequence number of the room's last change that was sent to the link. A slow link needs only this cursor, and no queue.</summary>
+    /// <summary>
+    /// The sequence number of the object's last presence change that was sent over the connection.
+    /// All later changes are still to be sent, so a slow connection needs no queue of its own.
+    /// </summary>
     public long SentChange { get; set; }
 
-    /// <summary>The number of the room's stored states that this link delivered.</summary>
+    /// <summary>The number of the object's stored presence states that this connection delivered.</summary>
     public int StateCount { get; set; }
 
     public bool HasPendingChanges { get; set; }

@@ -35,13 +35,13 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     private readonly Queue<PresenceEffect> _effects = new();
     private TimeSpan _now, _publishAt = Never, _sweepAt = Never, _armedFor = Never;
 
-    /// <summary>The total size of the stored states in bytes, without those of local speakers.</summary>
+    /// <summary>The total size of the stored presence states in bytes, excluding those that are currently published locally.</summary>
     public int Bytes { get; private set; }
 
     /// <summary>Takes the next effect to perform. Returns false if there is none.</summary>
     public bool TryTake([MaybeNullWhen(false)] out PresenceEffect effect) => _effects.TryDequeue(out effect);
 
-    /// <summary>Handles a request from a local page or handle.</summary>
+    /// <summary>Handles a presence request from a local web page or object handle.</summary>
     public void HandleRequest(PresenceRequest request, TimeSpan now)
     {
         _now = now;
@@ -56,7 +56,9 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         });
     }
 
-    /// <summary>Adds a link that supports presence to an object. Does nothing if the link was already added or the object is not tracked.</summary>
+    /// <summary>
+    /// Starts to exchange an object's presence over a connection. Does nothing if the connection was already added, or the object's presence is not tracked.
+    /// </summary>
     public void Joined(object link, ContentHash id, TimeSpan now)
     {
         _now = now;
@@ -65,7 +67,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         Finish(room);
     }
 
-    /// <summary>Removes a link from an object, because the link has closed or has stopped syncing the object.</summary>
+    /// <summary>Stops exchanging an object's presence over a connection, because the connection has closed or has stopped syncing the object.</summary>
     public void Left(object link, ContentHash id, TimeSpan now)
     {
         _now = now;
@@ -77,7 +79,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
             Hold(state, room.Departed);
             if (!state.IsPresent(now)) continue;
             if (now - state.PublishedAt < PresenceLimits.DoubtAge) state.PublishedAt = now - PresenceLimits.DoubtAge;
-            // A page that loses its only link does not forward its doubts. They would make every other session publish again when the page reconnects.
+            // Forward the artificially aged state, which asks its session to publish again. Skip this if the last connection was lost.
+            // Otherwise every other session would have to publish again when this node reconnects.
             if (room.Memberships.Count == 0) room.Withhold(state);
             else room.Forward(state, null);
         }
@@ -85,7 +88,9 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         Finish(room);
     }
 
-    /// <summary>Handles a frame from a link that syncs the frame's object. Values are copied, so the caller may reuse the frame's buffer.</summary>
+    /// <summary>
+    /// Handles a presence frame from a connection that syncs the frame's object. Values are copied, so the caller may reuse the frame's buffer.
+    /// </summary>
     public void Receive(object link, PresenceFrame frame, TimeSpan now)
     {
         _now = now;
@@ -102,7 +107,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         Finish(room);
     }
 
-    /// <summary>Records that a link's last batch of frames has been sent.</summary>
+    /// <summary>Records that the last batch of frames for a connection has been sent.</summary>
     public void Drained(object link, TimeSpan now)
     {
         _now = now;
@@ -120,7 +125,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         Finish();
     }
 
-    // Local speakers and watchers
+    // Local publishers and subscribers
 
     private long Date => (timeAtZero + _now).ToUnixTimeMilliseconds();
 
@@ -129,7 +134,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         if (!room.Speakers.TryGetValue(name, out var speaker))
         {
             _speakers.Add(speaker = room.Speakers[name] = new(room, name));
-            // A page keeps its session when another tab takes over the store, so that peers do not see the page twice.
+            // Use the publisher's id as its session id, unless a state with a future timestamp already uses that id.
+            // So a web page keeps its session when another browser tab takes over the shared store, and peers do not see the page twice.
             bool isTaken = room.States.TryGetValue(name, out var known) && known.When > Date;
             TakeSession(speaker, isTaken ? PresenceSession.Make(random) : name);
         }
@@ -171,7 +177,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     private PresenceRoom Rekey(PresenceRoom room, PresenceKeys? keys)
     {
         var before = room.Keys;
-        // Ignore outdated keys, because replies to different handles can arrive out of order.
+        // Ignore keys that are no newer than the current ones. Each local handle fetches the keys separately, so they can arrive out of order.
         if (keys is null || keys.Number <= before?.Number) return room;
         room.Keys = keys;
         if (keys.HasEpochsOf(before)) return room;
@@ -188,8 +194,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         (state.Speaker, speaker.State) = (speaker, state);
     }
 
-    // Switches to a new session, because another node has published under the current one.
-    // Replying with a later timestamp would not work if that node has used the maximum timestamp.
+    // Switches a local publisher to a new session id, because another node has published under the current id.
+    // Overriding that node's state with a later timestamp would be impossible if it used the maximum timestamp.
     private void ReplaceSession(Speaker speaker)
     {
         speaker.Room.Withhold(speaker.State);
@@ -217,7 +223,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         var (room, state) = (speaker.Room, speaker.State);
         long when = Math.Max(Date, state.When + 1);
         byte[] value = EncodeValue(speaker, when);
-        // If no encryption key is available, publish the empty "gone" value once, and then nothing.
+        // The value is empty if the publisher has left or has no encryption key. An empty value means "gone", so publish it once and do not repeat it.
         if (value.Length > 0 || state.Value.Length > 0)
         {
             state.Set(when, value, _now);
@@ -256,8 +262,9 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         else if (known.Speaker is null && known.HasExpired(_now) && IsFresh(age)) RepeatAsGone(known);
     }
 
-    // Floods an expired state again as a "gone" doubt. Its timestamp may be forged, and may have expired before the real session received it.
-    // Unless that session learns of it, the session's own states would be ignored for as long as the forged timestamp is remembered.
+    // Sends an expired state to all peers again, with an empty value and an age close to expiry.
+    // The state may carry a forged high timestamp, which makes this node ignore the real session's updates while the state is remembered.
+    // The state may also have expired before it reached the real session. Resending lets that session notice the forgery and switch to a new id.
     private void RepeatAsGone(KnownState known)
     {
         var membership = known.Holder!;
@@ -267,7 +274,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         membership.Room.Forward(known, null);
     }
 
-    // Returns true if a state of this age is young enough that a doubt would override it.
+    // Returns true if a state of this age is at least one heartbeat younger than DoubtAge.
+    // Only then is it overridden by a copy that was aged to DoubtAge because a connection closed.
     private static bool IsFresh(TimeSpan age) => age + PresenceLimits.Heartbeat <= PresenceLimits.DoubtAge;
 
     private void ReceiveCopy(RoomMembership membership, PresenceState received, KnownState known, TimeSpan age)
@@ -278,14 +286,16 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         {
             if (isDoubt) SchedulePublish(speaker, MinIntervalIn(room));
         }
-        else if (known.ChangeNode.List is null) Accept(membership, received, known);   // No peer has received this node's doubt, so treat the copy as new.
+        // This node aged the state when it lost its last connection, but did not forward it. So accept the received copy as a new state.
+        else if (known.ChangeNode.List is null) Accept(membership, received, known);
         else if (isDoubt)
         {
             known.PublishedAt = _now - age;
             room.Forward(known, membership);
         }
-        // The sender has missed this node's doubt, and the session may have missed it too.
-        // Repeat the doubt, because the session would otherwise stay hidden until its next heartbeat.
+        // This node has aged the state because a connection closed, but the sender still has the fresh state.
+        // So the aged copy, which asks the session to publish again, may not have reached the session either. Send it again.
+        // Otherwise the session would stay hidden until its next heartbeat.
         else if (knownAge >= PresenceLimits.DoubtAge && IsFresh(age))
         {
             known.PublishedAt = _now - PresenceLimits.DoubtAge;
@@ -312,8 +322,9 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
 
     // Memory limits
 
-    // Evicts one state from a full room. A live state is evicted only for a link that has delivered fewer states.
-    // Otherwise a cycle of full nodes would forward the same states forever.
+    // Evicts one presence state from an object that has the maximum number of sessions.
+    // A live state is evicted only if its connection has delivered more states than the connection that needs the space.
+    // Otherwise full nodes connected in a cycle would evict and forward the same states forever.
     private bool TryEvictFor(RoomMembership membership)
     {
         KnownState? victim = null;
@@ -372,7 +383,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         room.States.Remove(state.Session);
     }
 
-    // Rooms and their links
+    // Tracked objects (rooms) and their connections
 
     private PresenceRoom Open(ContentHash id)
     {
@@ -413,7 +424,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
             foreach (var state in room.States.Values.Where(IsForgotten).ToArray()) Remove(state);
             NotifyWatchers(room);
             if (room.HasLocalUsers && room.States.Count == room.Speakers.Count) continue;
-            // Keep an empty room for a while. Opening a room queries every connection, so a peer must not be able to trigger that repeatedly.
+            // Keep tracking an object without presence states for a while.
+            // Starting to track an object queries every connection, so a peer must not be able to trigger that repeatedly.
             if (room.States.Count > 0 || _now - room.OpenedAt < PresenceLimits.Retention) SweepSoon();
             else Close(room);
         }
@@ -455,7 +467,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         _waiting.Enqueue(link, link.NextBatchAt);
     }
 
-    // Runs at the end of every input: notifies watchers, publishes and sends the states that are due, and sets the timer.
+    // Runs at the end of every input. It notifies subscribers, publishes and sends the states that are due, and sets the timer.
     private void Finish(PresenceRoom? changed = null)
     {
         if (changed is not null) Propagate(changed);

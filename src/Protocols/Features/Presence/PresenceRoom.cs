@@ -3,15 +3,17 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>The presence of one object: its session states, its links, and its local speakers and watchers.</summary>
+/// <summary>
+/// The presence data of one object: the state of each session, the connections that sync the object, and the local publishers and subscribers.
+/// </summary>
 internal sealed class PresenceRoom
 {
     private readonly LinkedList<KnownState> _byChange = new();
     private long _changes;
 
-    /// <summary>Creates an empty room.</summary>
+    /// <summary>Creates the presence data of an object, without any sessions.</summary>
     /// <param name="id">The object's id.</param>
-    /// <param name="departed">The placeholder link that represents all closed links.</param>
+    /// <param name="departed">The placeholder that stands for all closed connections.</param>
     /// <param name="now">The current time.</param>
     public PresenceRoom(ContentHash id, PresenceLink departed, TimeSpan now) => (Id, Departed, OpenedAt) = (id, new(this, departed), now);
 
@@ -24,14 +26,16 @@ internal sealed class PresenceRoom
 
     public Dictionary<object, RoomMembership> Memberships { get; } = [];
 
-    /// <summary>The placeholder that owns the states whose link or speaker has left.</summary>
+    /// <summary>A placeholder connection. It owns the presence states whose real connection has closed, or whose local publisher has left.</summary>
     public RoomMembership Departed { get; }
 
     public Dictionary<PresenceSession, Speaker> Speakers { get; } = [];
 
     public List<IPresenceWatcher> Watchers { get; } = [];
 
-    /// <summary>The encryption keys of a private object. Null for an unencrypted object, or if the room has no local speaker or watcher.</summary>
+    /// <summary>
+    /// The keys that encrypt the object's presence values. Null for an unencrypted object, or if the object has no local publisher or subscriber.
+    /// </summary>
     public PresenceKeys? Keys { get; set; }
 
     /// <summary>The list of present sessions that was last computed for the watchers.</summary>
@@ -39,10 +43,10 @@ internal sealed class PresenceRoom
 
     public bool HasLocalUsers => Speakers.Count + Watchers.Count > 0;
 
-    /// <summary>Whether the room has a change for which its links have not been queued yet.</summary>
+    /// <summary>Whether a presence state has changed, and sending the change to the object's connections has not been scheduled yet.</summary>
     public bool HasChanges { get; set; }
 
-    /// <summary>Marks a state for sending to all links except the link that delivered it.</summary>
+    /// <summary>Marks a presence state for sending over all connections except <paramref name="sender"/>, which delivered it.</summary>
     public void Forward(KnownState state, RoomMembership? sender)
     {
         Withhold(state);
@@ -50,13 +54,13 @@ internal sealed class PresenceRoom
         (state.ChangeNumber, state.LastSender, HasChanges) = (++_changes, sender, true);
     }
 
-    /// <summary>Removes a state from the change list, so that it is not sent to any link.</summary>
+    /// <summary>Removes a presence state from the list of states to send, so that no peer receives it.</summary>
     public void Withhold(KnownState state)
     {
         if (state.ChangeNode.List is not null) _byChange.Remove(state.ChangeNode);
     }
 
-    /// <summary>Returns the states that a link has not been sent yet, oldest change first, up to the given limits.</summary>
+    /// <summary>Returns the presence states that have not been sent over a connection yet, oldest change first, up to the given limits.</summary>
     public List<PresenceState> TakeChanges(RoomMembership membership, int bytesMax, int statesMax, TimeSpan now, out bool hasMore)
     {
         LinkedListNode<KnownState>? next = null;

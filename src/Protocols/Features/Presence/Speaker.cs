@@ -2,21 +2,22 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Presence;
 
-/// <summary>A local page or handle that publishes its presence in one object.</summary>
+/// <summary>A local publisher of presence in one object: a web page or an object handle.</summary>
 internal sealed class Speaker(PresenceRoom room, PresenceSession name)
 {
     public PresenceRoom Room => room;
 
     public PresenceSession Name => name;
 
-    /// <summary>The last published state of the speaker's current session.</summary>
+    /// <summary>The presence state that this publisher last published under its current session id.</summary>
     public KnownState State { get; set; } = null!;
 
-    /// <summary>The value to publish. Null means that the speaker has left.</summary>
+    /// <summary>The presence value to publish. Null means that the publisher has left.</summary>
     public Literal.Map? Value { get; set; }
 
     /// <summary>
-    /// The speaker as local watchers see it, or null if it has left. A new value appears at once, even if the rate limit delays publishing it.
+    /// This publisher's session and value as local subscribers see them, or null if it has left.
+    /// A new value appears here at once, even if the rate limit delays sending it to peers.
     /// </summary>
     public PresentSession? LocalView
     {
@@ -31,7 +32,10 @@ internal sealed class Speaker(PresenceRoom room, PresenceSession name)
     /// <summary>The time of the last publication, or null before the first.</summary>
     public TimeSpan? PublishedAt { get; set; }
 
-    /// <summary>The minimum interval before a change is published. It depends on the number of sessions at the last publication.</summary>
+    /// <summary>
+    /// The minimum time from the last publication until a changed value is published.
+    /// It grows with the number of sessions that were present at the last publication.
+    /// </summary>
     public TimeSpan MinInterval { get; set; }
 
     /// <summary>The time of the next publication.</summary>

@@ -21,7 +21,10 @@ public sealed record HostedObject(ContentHash Id, KeyId Owner, DateTimeOffset La
     /// <summary>The total number of pieces of an attachment. Null if the object is not known to be an attachment.</summary>
     internal int? Pieces { get; init; }
 
-    /// <summary>Returns a copy with the given stored size. An attachment is counted without its Base64 overhead, and as at least one piece.</summary>
+    /// <summary>
+    /// Returns a copy with <c>Bytes</c> set from the stored size.
+    /// For an attachment, the Base64 overhead is subtracted, and the result is at least the size of one piece (chunk).
+    /// </summary>
     internal HostedObject WithStoredBytes(long stored) => this with { Bytes = Pieces is null || stored == 0 ? stored : Math.Max(PieceBytes, stored / 4 * 3) };
 
     /// <summary>The number of bytes by which an attachment will still grow, not counting its last piece, which may be short.</summary>

@@ -2,14 +2,15 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Relay;
 
-/// <summary>A key whose request a relay has refused because of a quota, since the relay started.</summary>
+/// <summary>A key id whose request the relay has refused because of a quota. Refusals are not kept across restarts.</summary>
 /// <param name="Key">The refused key id.</param>
 /// <param name="Limit">The limit that caused the last refusal.</param>
 /// <param name="At">The time of the last refusal.</param>
 [EditorBrowsable(Never)] public sealed record RefusedKey(KeyId Key, RelayLimit Limit, DateTimeOffset At);
 
 /// <summary>
-/// The keys that a relay has refused most recently, for its operator. The oldest are dropped, because anyone can create any number of keys.
+/// The keys that a relay has refused most recently, listed for its operator.
+/// The list is bounded and drops the oldest, because anyone can create any number of keys.
 /// </summary>
 internal sealed class RecentRefusals
 {

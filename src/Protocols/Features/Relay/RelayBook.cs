@@ -6,11 +6,13 @@ namespace Hhs.Protocols.Relay;
 
 /// <summary>Registry of the objects that a relay hosts. It applies the allow list, the quotas and the retention period.</summary>
 /// <remarks>
-/// <para>An object counts against the key id that first requested it, even while it is being fetched. So the quotas also limit a flood of invented ids.
-/// An object's permissions object counts against the same key, because references would otherwise bypass the quotas.</para>
-/// <para>Quotas apply per key, and not per network as in a tracker, because a relay serves known users who move between networks (decision 030).
-/// Attachments count only by size, and may use four fifths of a byte quota, so that photos never block other data.
-/// No space is reserved for pieces that have not arrived.</para>
+/// <para>An object counts against the quota of the key id that first requested it, even while it is being fetched.
+/// So the quotas also limit a flood of requests for invented ids.
+/// If an object refers to a separate object for its permissions, that one counts against the same key.
+/// Otherwise references would bypass the quotas.</para>
+/// <para>Quotas apply per key, and not per network as in a tracker, because a relay serves known users who move between networks (decision
+/// 030). Attachments count only towards the byte quotas, and may use at most four fifths of each, so that photos never block other data.
+/// No space is reserved for the parts of an attachment that have not arrived.</para>
 /// <para>This class uses no clock. The caller passes the current time.</para>
 /// </remarks>
 /// <param name="allowed">The key ids that may have objects hosted, or null to allow all keys.</param>
@@ -23,15 +25,24 @@ namespace Hhs.Protocols.Relay;
     private readonly RelayQuotaSettings _quotas = allowed is null ? quotas : quotas.ForKnownKeys();
     private QuotaUsage _totalUsage;
 
-    /// <summary>Returns whether an object is a user's home, the object that a recovery phrase leads to. Called only for expired objects.</summary>
-    /// <remarks>A home is unused after the user has lost all devices, which is when recovery needs it. So a home is kept while there is capacity.</remarks>
+    /// <summary>
+    /// Returns whether an object is a home object: the object from which a user's data is restored with the recovery phrase.
+    /// Called only for objects whose retention period has expired.
+    /// </summary>
+    /// <remarks>
+    /// Nobody uses a home object after the user has lost all devices, which is exactly when recovery needs it.
+    /// So an expired home object is kept while there is capacity.
+    /// </remarks>
     internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
 
-    /// <summary>Extra time added to the retention period, because a restored time of last use can be this much earlier than the true one.</summary>
+    /// <summary>
+    /// Extra time added to the retention period. After a restart, the saved time of an object's last use can be this much earlier than its real last use.
+    /// </summary>
     internal TimeSpan RetentionGrace { get; init; }
 
     /// <summary>
-    /// The time at which the use of objects was last applied to the attachments that they reference. An attachment is dropped only if it had expired by then.
+    /// The time of the last scan that passed each object's last use on to the attachments that the object references.
+    /// An attachment is dropped only if it was already expired at that scan, because a later use would not be recorded yet.
     /// </summary>
     internal DateTimeOffset ReferencesScannedAt { get; set; }
 
@@ -95,21 +106,25 @@ namespace Hhs.Protocols.Relay;
     }
 
     /// <summary>
-    /// Updates the object's size. Returns the exceeded limit if the relay must now stop syncing the object, or null if it need not or already has.
+    /// Updates the object's size. Returns the exceeded limit if the relay must now stop syncing the object.
+    /// Returns null if the object may keep syncing, or was already stopped.
     /// </summary>
     public RelayStop? Grew(ContentHash id, long bytes, DateTimeOffset now)
     {
         if (!_hosted.TryGetValue(id, out var hosted)) return null;
         bool isNew = hosted.Bytes == 0;
         hosted = Replace(hosted, hosted.WithStoredBytes(bytes));
-        bool isNearlyComplete = hosted is { Pieces: not null, RemainingBytes: 0 } && !isNew;   // Stopping an almost complete attachment would save nothing.
+        // An almost complete attachment may finish even if it exceeds a quota, because stopping it would save almost no space.
+        bool isNearlyComplete = hosted is { Pieces: not null, RemainingBytes: 0 } && !isNew;
         var stop = hosted.Stopped is null && !isNearlyComplete ? ExceededLimit(hosted) : null;
         _hosted[id] = hosted with { Stopped = hosted.Stopped ?? stop };
         Used(id, now);
         return stop;
     }
 
-    /// <summary>Marks an object as an attachment with this many pieces, as its create entry states. Call this before <see cref="Grew"/>.</summary>
+    /// <summary>
+    /// Marks an object as an attachment with the number of pieces (chunks) that its first entry declares. Call this before <see cref="Grew"/>.
+    /// </summary>
     internal void MarkAsAttachment(ContentHash id, int pieces)
     {
         if (_hosted.TryGetValue(id, out var hosted)) Replace(hosted, hosted with { Pieces = pieces });
@@ -126,10 +141,13 @@ namespace Hhs.Protocols.Relay;
     /// </summary>
     public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. ExpiredObjects(now).Where(o => !IsProtectedHome(o)).Select(o => o.Id)];
 
-    /// <summary>Returns true if any attachment has expired, ignoring recent uses of the objects that reference it.</summary>
+    /// <summary>Returns true if any attachment's retention period has expired, judged only by the last use recorded for the attachment itself.</summary>
     internal bool HasExpiredAttachments(DateTimeOffset now) => _hosted.Values.Any(o => o.Pieces is not null && IsExpired(o, now));
 
-    /// <summary>Removes expired homes, oldest first, as far as that frees capacity for an object that has grown. Returns their ids.</summary>
+    /// <summary>
+    /// Frees capacity for an object that has grown beyond a quota, by removing expired home objects (which are kept for account recovery),
+    /// oldest first. Returns the removed ids.
+    /// </summary>
     internal IReadOnlyList<ContentHash> FreeCapacityFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
         : ForgetHomes(now, () => ExceededLimit(grown) is not null, owner => ExceededLimit(grown) switch
         {
@@ -159,7 +177,8 @@ namespace Hhs.Protocols.Relay;
         return _homes.Contains(hosted.Id);
     }
 
-    // Removes expired homes while capacity is lacking. The owner filter is needed because other users' homes free nothing in a key's own quota.
+    // Removes expired home objects (which are kept for account recovery) until there is enough capacity.
+    // freesCapacity selects the owners whose objects help: removing another user's object frees nothing in a per-key quota.
     private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksCapacity, Func<KeyId, bool> freesCapacity)
     {
         var forgotten = new List<ContentHash>();
@@ -220,7 +239,8 @@ namespace Hhs.Protocols.Relay;
     private void UpdateUsage(HostedObject hosted, int sign)
     {
         var usage = _usageByKey.GetValueOrDefault(hosted.Owner).With(hosted, sign);
-        if (usage == default) _usageByKey.Remove(hosted.Owner);   // Otherwise the table would grow forever, because keys are free to create.
+        // Remove a key that has no usage. Otherwise the table would grow forever, because anyone can create keys.
+        if (usage == default) _usageByKey.Remove(hosted.Owner);
         else _usageByKey[hosted.Owner] = usage;
         _totalUsage = _totalUsage.With(hosted, sign);
     }
@@ -233,9 +253,11 @@ namespace Hhs.Protocols.Relay;
             : new(Objects, Bytes + (sign * hosted.Bytes), AttachmentBytes + (sign * hosted.Bytes));
     }
 
-    private const long HomeBytesMax = 16 << 20;   // Larger objects are not kept as homes, because anyone can make an object look like a home.
+    // The maximum size of a home object, which is kept after it expires so that a user can recover an account.
+    // The limit is needed because anyone can make an object look like a home object.
+    private const long HomeBytesMax = 16 << 20;
 
-    // The extra retention for attachments. A device requests each attachment that it needs on only one day in 30, at any hour.
-    // So the device's last sync can be this much later than its last request.
+    // The extra retention for attachments. A device renews each attachment that it needs by requesting it on one day in 30, at any hour.
+    // So the last request can be up to 31 days older than the device's last sync.
     private static readonly TimeSpan AttachmentGrace = TimeSpan.FromDays(31);
 }

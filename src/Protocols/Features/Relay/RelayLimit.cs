@@ -9,13 +9,13 @@ public enum RelayLimit
 {
     /// <summary>A limit that this version does not know.</summary>
     Other = 0,
-    /// <summary>The number of objects for one key.</summary>
+    /// <summary>The limit on the number of objects for one key.</summary>
     ObjectsPerKey = 1,
-    /// <summary>The bytes of one key's objects.</summary>
+    /// <summary>The limit on the total size of one key's objects.</summary>
     BytesPerKey = 2,
-    /// <summary>The number of all objects.</summary>
+    /// <summary>The limit on the number of objects on the relay.</summary>
     Objects = 3,
-    /// <summary>The bytes of all objects.</summary>
+    /// <summary>The limit on the total size of all objects on the relay.</summary>
     Bytes = 4,
     /// <summary>The object was hosted, but has grown beyond one of the size limits.</summary>
     Growth = 5,

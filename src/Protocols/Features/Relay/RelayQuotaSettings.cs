@@ -4,12 +4,14 @@ namespace Hhs.Protocols.Relay;
 public sealed record RelayQuotaSettings
 {
     /// <summary>
-    /// The maximum total number of objects. At the limit, objects unused for <see cref="Retain"/> are dropped. If there are none, a request is refused.
+    /// The maximum total number of objects. At the limit, objects unused for <see cref="Retain"/> are dropped to make room.
+    /// If none can be dropped, a request for a new object is refused.
     /// </summary>
     public int ObjectsMax { get; init; } = 10_000;
 
     /// <summary>
-    /// The maximum number of objects that one key id was first to request. The default is 1,000, or unlimited on a relay with an allow list.
+    /// The maximum number of objects per key id. An object counts against the key id that first requested it.
+    /// The default is 1,000, or unlimited on a relay with an allow list.
     /// </summary>
     public int ObjectsPerKeyMax { get => ObjectsPerKeyGiven ?? 1_000; init => ObjectsPerKeyGiven = value; }
 
@@ -18,7 +20,10 @@ public sealed record RelayQuotaSettings
     /// </summary>
     public long BytesMax { get; init; } = 10L << 30;
 
-    /// <summary>The maximum stored size of the objects that one key id was first to request, in bytes. It is enforced like <see cref="BytesMax"/>.</summary>
+    /// <summary>
+    /// The maximum stored size per key id, in bytes. An object counts against the key id that first requested it.
+    /// The limit is enforced like <see cref="BytesMax"/>.
+    /// </summary>
     /// <remarks>The default is 1 GiB, or unlimited on a relay with an allow list.</remarks>
     public long BytesPerKeyMax { get => BytesPerKeyGiven ?? 1L << 30; init => BytesPerKeyGiven = value; }
 
@@ -27,8 +32,8 @@ public sealed record RelayQuotaSettings
 
     /// <summary>The retention period. An object that no peer has requested, synced or changed for this long is dropped.</summary>
     /// <remarks>
-    /// A user's home, which the recovery phrase leads to, is kept while there is capacity.
-    /// Attachments are kept 31 days longer, because devices request each attachment only once in 30 days.
+    /// A user's home object, which is needed to restore data with the recovery phrase, is kept beyond this period while there is capacity.
+    /// Attachments are kept 31 days longer, because devices renew each attachment by requesting it only once in 30 days.
     /// </remarks>
     public TimeSpan Retain { get; init; } = TimeSpan.FromDays(90);
 
