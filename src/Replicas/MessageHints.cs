@@ -1,6 +1,9 @@
 namespace Hhs.Actors;
 
-/// <summary>Fragments of error messages that the command line replaces with text that names a command. An app's users see the fragments unchanged.</summary>
+/// <summary>
+/// Advice in error messages, as constants that the command-line tool can search for.
+/// The tool replaces each with advice that names one of its commands. Other apps show the text unchanged.
+/// </summary>
 internal static class MessageHints
 {
     public const string WriteDownPhrase = "write that phrase down first";
@@ -15,9 +18,9 @@ internal static class MessageHints
     public const string CreatePrivate = "Only a private object is encrypted";
     public const string NetworkAddress = "use an address of the network instead";
 
-    /// <summary>The message continues with an object's id.</summary>
+    /// <summary>Advice in an error message, which is followed by the id of the object to join.</summary>
     public const string JoinById = "If it is yours, join it by its id:";
 
-    /// <summary>The message continues with a user's key id.</summary>
+    /// <summary>Advice in an error message, which is followed by the key id of the user to remove.</summary>
     public const string RemoveUser = "Remove this user there instead:";
 }

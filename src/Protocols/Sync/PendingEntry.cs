@@ -25,16 +25,22 @@ internal sealed class PendingEntry(ContentHash hash)
 
     public Header? Header { get; set; }
 
-    /// <summary>The share of the peer that sent the header. It is set together with the header.</summary>
+    /// <summary>The memory accounting of the peer that sent this entry's header. It is set when the header arrives.</summary>
     public PeerShare Source { get; set; } = PeerShare.None;
 
-    /// <summary>A bit mask of the peers that have the entry (see <see cref="HolderBits"/>). They sent its header, or announced it or a successor.</summary>
+    /// <summary>
+    /// A bit mask of the peers that have the entry (see <see cref="HolderBits"/>).
+    /// A peer's bit is set if the peer sent the entry's header, or announced the entry or one of its successors.
+    /// </summary>
     public ulong Holders { get; set; }
 
     /// <summary>The complete entry, or null until the payload has arrived.</summary>
     public Entry? CompleteEntry { get; set; }
 
-    /// <summary>This entry's part of <see cref="PendingEntries.Weight"/>. It is set together with the header.</summary>
+    /// <summary>
+    /// The amount that this entry adds to <see cref="PendingEntries.Weight"/>, the total that limits the headers in memory.
+    /// It is set when the header arrives.
+    /// </summary>
     public int Weight { get; set; }
 
     public int PayloadBytes { get; set; }
@@ -44,13 +50,15 @@ internal sealed class PendingEntry(ContentHash hash)
 
     public PendingState State { get; set; }
 
-    /// <summary>The number of predecessors that are neither admitted nor offered to the object.</summary>
+    /// <summary>
+    /// The number of predecessors that this entry still waits for. A predecessor stops counting once it is in the replica or is queued for validation.
+    /// </summary>
     public int MissingPredecessors { get; set; }
 
     /// <summary>The entries that name this entry as a predecessor. Some may no longer be pending.</summary>
     public List<PendingEntry> Dependents { get; } = new(1);
 
-    /// <summary>Whether a running request covers the payload.</summary>
+    /// <summary>Whether the payload has been requested from a peer, and that request is still running.</summary>
     public bool IsRequested { get; set; }
 
     /// <summary>Whether the header has arrived and the entry is still pending.</summary>

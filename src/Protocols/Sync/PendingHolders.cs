@@ -23,10 +23,11 @@ internal sealed class PendingHolders(IReadOnlyDictionary<ContentHash, PendingEnt
     /// <summary>Records that the peers in the bit mask have the entry and all of its predecessors.</summary>
     public void Mark(PendingEntry tip, ulong bits)
     {
-        Stack<PendingEntry>? walk = null;   // The stack is created lazily, because most predecessors are already marked.
+        // Create the stack only when it is needed. Usually all predecessors already have the bits, so nothing is pushed.
+        Stack<PendingEntry>? walk = null;
         for (var entry = tip; entry is not null; entry = walk?.TryPop(out var next) == true ? next : null)
         {
-            // If this entry is marked, its predecessors were marked at the same time.
+            // Skip an entry that already has the bits. Its predecessors got them at the same time, so they need no visit.
             if ((entry.Holders & bits) == bits) continue;
             entry.Holders |= bits;
             if (entry.Header is null) continue;

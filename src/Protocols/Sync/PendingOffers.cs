@@ -1,6 +1,8 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Queue of complete entries for the object to validate. An entry is queued once all its predecessors are admitted or queued.</summary>
+/// <summary>
+/// Queue of downloaded entries that are ready to be validated. An entry is queued once each of its predecessors is in the replica or has been queued.
+/// </summary>
 /// <remarks>Each entry counts its missing predecessors, so an entry that becomes available updates only its direct successors.</remarks>
 internal sealed class PendingOffers(WaitingEntriesBudget nodeBudget)
 {
@@ -20,7 +22,10 @@ internal sealed class PendingOffers(WaitingEntriesBudget nodeBudget)
         return taken;
     }
 
-    /// <summary>Adds bytes to the waiting payloads of the object, the node and the entry's source. A negative number subtracts.</summary>
+    /// <summary>
+    /// Adds <paramref name="bytes"/> to the three counters of payloads that wait for predecessors: this object's, the whole node's, and
+    /// that of the peer that sent the entry's header. A negative number subtracts.
+    /// </summary>
     public void AddHeldBytes(PendingEntry entry, int bytes)
     {
         HeldBytes += bytes;
@@ -28,7 +33,9 @@ internal sealed class PendingOffers(WaitingEntriesBudget nodeBudget)
         entry.Source.HeldBytes += bytes;
     }
 
-    /// <summary>Returns the waiting bytes to the node's shared budget. Called when the object stops syncing.</summary>
+    /// <summary>
+    /// Subtracts this object's buffered payload bytes from the memory budget that all objects of the node share. Called when the object stops syncing.
+    /// </summary>
     public void Release()
     {
         nodeBudget.AddHeldBytes(-HeldBytes);
@@ -42,7 +49,9 @@ internal sealed class PendingOffers(WaitingEntriesBudget nodeBudget)
         OfferReady();
     }
 
-    /// <summary>Queues the successors that were waiting for an entry that reached the replica without passing through this queue.</summary>
+    /// <summary>
+    /// Handles an entry that reached the replica without passing through this queue. Queues the successors that were waiting only for that entry.
+    /// </summary>
     public void OnAdmittedElsewhere(PendingEntry available)
     {
         foreach (var dependent in available.Dependents) OnPredecessorAvailable(dependent);

@@ -3,21 +3,19 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Plumtree gossip: eager push along a spanning tree of the peers, and lazy push over all other links.</summary>
+/// <summary>Decides which peers are notified of new entries at once, and which only after a delay, by the Plumtree gossip algorithm.</summary>
 /// <remarks>
-/// <para>
-/// Links start eager. A link that delivers duplicates becomes lazy, so the remaining eager links form a tree. Concurrent writers each form their own
-/// tree. A link that has just delivered new entries therefore stays eager, or only the links common to all trees would remain.
-/// </para>
-/// <para>
-/// A lazy peer gets an announcement after <see cref="SyncSettings.LazyAfter"/>, unless it has shown by then that it has the entries. This repairs a
-/// broken tree: a peer that requests the entries makes the link eager at both ends. A peer that is pushed duplicates sends a prune message.
-/// An older release gets only announcements, so its link becomes lazy if it does not request the entries.
-/// </para>
-/// <para>
-/// No peer has to be trusted. A peer that forwards nothing only delays its neighbours until a lazy link notifies them.
-/// Source: Leitao, Pereira, Rodrigues, "Epidemic Broadcast Trees" (2007).
-/// </para>
+/// <para>The connection to a peer is called a link. An eager link carries new entries at once, and a lazy link only announces them later.
+/// Links start eager. A link that delivers duplicates becomes lazy, so the remaining eager links form a spanning tree of the peers.</para>
+/// <para>With concurrent writers, each writer's changes take a different tree.
+/// So a link that has just delivered new entries stays eager despite duplicates.
+/// Otherwise only the links common to all those trees would remain eager.</para>
+/// <para>A lazy peer gets an announcement after <see cref="SyncSettings.LazyAfter"/>, unless it has shown by then that it has the entries.
+/// This repairs a broken tree: a peer that requests the entries makes the link eager at both ends.
+/// A peer that receives duplicates asks for a lazy link with a prune message.
+/// An older release gets only announcements, so its link becomes lazy if it does not request the entries.</para>
+/// <para>No peer has to be trusted. A peer that forwards nothing only delays its neighbours until a lazy link notifies them.
+/// Source: Leitao, Pereira, Rodrigues, "Epidemic Broadcast Trees" (2007).</para>
 /// </remarks>
 internal sealed class Plumtree(SyncContext context)
 {
@@ -25,16 +23,20 @@ internal sealed class Plumtree(SyncContext context)
     private TimeSpan? _partialCopyDeliveredAt;
 
     /// <summary>
-    /// Returns whether the tree controls this announcement. TypeScript peers, and peers that receive stages, are always notified immediately.
+    /// Returns whether the gossip tree may delay the announcement of <paramref name="target"/> to the peer.
+    /// It never delays announcements to a TypeScript peer, or to a peer that is still catching up on a long history in stages.
     /// </summary>
     public bool AppliesTo(SyncPeer peer, Position target) =>
         _settings.GossipTree && peer.Kind == PeerKind.Native && target.Equals(context.Replica.Frontier) && !context.IsBlocked(peer);
 
     /// <summary>Returns whether the peer is notified of new entries immediately. If there are only a few peers, all of them are.</summary>
-    // Otherwise links that became lazy in a large swarm would still delay changes after most peers have left.
+    // The number of peers is checked on each call. Otherwise a delay that was chosen among many peers would still apply after most of them have left.
     public bool IsEager(SyncPeer peer) => peer.IsEager || !HasManyPeers;
 
-    /// <summary>Makes the link eager, because this node requests entries from the peer or has received new entries from it.</summary>
+    /// <summary>
+    /// Marks the peer as eager, so that it is notified of new entries without delay.
+    /// Called when this node requests entries from the peer, or has received new entries from it.
+    /// </summary>
     public void OnNewEntriesFrom(SyncPeer peer)
     {
         peer.IsEager = peer.NeedsReceipt = true;
@@ -44,7 +46,8 @@ internal sealed class Plumtree(SyncContext context)
     }
 
     /// <summary>
-    /// Asks a peer that has pushed only duplicates to stop pushing. The opposite direction stays eager, because the peer may still need this node.
+    /// Asks a peer that has pushed only duplicates to stop pushing entries to this node.
+    /// This node keeps pushing to the peer, because the peer may have no other source.
     /// </summary>
     public void OnDuplicatePush(SyncPeer peer)
     {
@@ -53,13 +56,18 @@ internal sealed class Plumtree(SyncContext context)
         context.Send(peer, new SyncMessage.Prune());
     }
 
-    /// <summary>Handles a prune message: the peer gets the entries from others, so the link becomes lazy if there are many peers.</summary>
+    /// <summary>
+    /// Handles a prune message, by which the peer says that it gets new entries from others.
+    /// If there are many peers, this peer then gets only delayed announcements.
+    /// </summary>
     public void OnPrune(SyncPeer peer)
     {
         if (HasManyPeers) peer.IsEager = false;
     }
 
-    /// <summary>Makes the link eager, because the peer has requested headers.</summary>
+    /// <summary>
+    /// Handles a peer's request for headers. The request shows that the peer needs this node, so from now on it is notified of new entries without delay.
+    /// </summary>
     public void OnHeaderRequest(SyncPeer peer)
     {
         peer.IsEager = true;
@@ -67,23 +75,31 @@ internal sealed class Plumtree(SyncContext context)
         peer.PushedAt = null;
     }
 
-    /// <summary>Makes the link lazy if the peer announces the local frontier, and has obtained those entries from other peers.</summary>
+    /// <summary>
+    /// Handles a frontier that the peer has announced.
+    /// If it shows that the peer got all local entries from other peers, the peer is switched to delayed announcements.
+    /// </summary>
     public void OnFrontier(SyncPeer peer, Position announced, bool hasUnknown)
     {
-        // A peer that repeats this node's announcement has either downloaded the entries from this node, or is pruned later by the timer.
-        // A peer that is behind brings nothing new either, but still needs this node. Only an equal frontier shows that other peers reach it.
+        // Delay future announcements to the peer only if it has exactly the local frontier, and did not get that frontier from this node.
+        // That proves that other peers supply it. A peer that is behind still needs this node.
+        // A peer that echoes this node's announcement either downloaded the entries from this node, or is switched later by the timer.
         if (!hasUnknown && peer.Lacks(announced) && announced.Equals(context.Replica.Frontier)) Prune(peer);
     }
 
-    /// <summary>Records an eager announcement to the peer. If the peer requests nothing in time, the link becomes lazy.</summary>
+    /// <summary>
+    /// Records that new entries were announced to the peer without delay. If the peer requests nothing in time, its later announcements are delayed.
+    /// </summary>
     public void OnEagerAnnouncement(SyncPeer peer)
     {
-        if (peer.TakesEntries) return;   // Such a peer sends prune messages, and may have made all its other links lazy.
+        // Set no timeout for a peer that accepts pushed entries.
+        // It says itself when to stop (with a prune message), and this node may be its only immediate source.
+        if (peer.TakesEntries) return;
         peer.PushedAt ??= context.Now;
         context.ScheduleTimer(Timer, context.Now + _settings.PruneAfter);
     }
 
-    /// <summary>Makes the links lazy whose peers got an eager announcement and requested nothing in time.</summary>
+    /// <summary>Switches a peer to delayed announcements if it got an immediate announcement and requested no entries in time.</summary>
     public void PruneUnusedLinks()
     {
         foreach (var peer in context.Peers.Values)
@@ -99,20 +115,26 @@ internal sealed class Plumtree(SyncContext context)
         }
     }
 
-    /// <summary>Makes a random link eager if all links are lazy. Otherwise every local change would be delayed.</summary>
+    /// <summary>
+    /// Ensures that at least one peer is eager (notified of new entries without delay), by picking a random peer if none is.
+    /// Otherwise every local change would spread late.
+    /// </summary>
     public void EnsureOneEager()
     {
         var natives = Natives.ToArray();
         if (natives.Length > 0 && !natives.Any(p => p.IsEager)) natives[context.RandomIndex(natives.Length)].IsEager = true;
     }
 
-    // With only a few peers, links stay eager, because flooding costs almost nothing and is faster than any tree.
+    // Switches the peer to delayed announcements, unless it has just delivered new entries or there are only a few peers.
+    // With few peers, notifying all at once is cheap and fastest.
     private void Prune(SyncPeer peer)
     {
         if (HasManyPeers && !HasJustDelivered(peer)) peer.IsEager = false;
     }
 
-    // A peer with a partial copy sends its writes to all peers and forwards nothing. A tree formed around that peer would not carry the next change.
+    // Returns whether this peer, or any peer with a partial copy, delivered new entries within the last second.
+    // Duplicates then do not show that a connection is redundant: a peer with a partial copy sends its own writes to everybody, but will
+    // not forward the changes of others.
     private bool HasJustDelivered(SyncPeer peer) => IsRecent(peer.LastDeliveredAt) || IsRecent(_partialCopyDeliveredAt);
 
     private bool IsRecent(TimeSpan? at) => context.Now - at < RecentWindow;

@@ -16,7 +16,10 @@ internal sealed class Pusher(SyncContext context)
     // The last traversal is cached, because most peers have announced the same frontier.
     private ((ISyncReplica Of, Position Target, Position Given, Position Has, Position Announced) For, int[] Lacks) _lastTraversal;
 
-    /// <summary>Returns a message with the entries that the peer lacks, or null if the frontier must be announced instead.</summary>
+    /// <summary>
+    /// Returns a message that pushes the entries that the peer lacks.
+    /// Returns null if a push is not possible, for example for too many entries. The caller then announces only the frontier.
+    /// </summary>
     public byte[]? MessageFor(SyncPeer peer, Position target)
     {
         var replica = context.ReplicaFor(peer);

@@ -8,7 +8,9 @@ internal sealed class RecoveryState
     /// <summary>The oldest entry that the peer lacked at the last check, or null if it lacked none.</summary>
     public ContentHash? OldestMissing { get; set; }
 
-    /// <summary>The time since which the peer has made no progress. During a pause, it is the end of the pause.</summary>
+    /// <summary>
+    /// The start of the period in which the peer has made no progress. While recovery is paused, it holds the future time at which the pause ends.
+    /// </summary>
     public TimeSpan StalledSince { get; set; }
 
     public RecoveryStep Step { get; set; }
@@ -19,7 +21,7 @@ internal sealed class RecoveryState
     /// <summary>The number of unsuccessful attempts so far.</summary>
     public int Attempts { get; set; }
 
-    /// <summary>The number of attempts at which the next pause starts.</summary>
+    /// <summary>The value that <c>Attempts</c> must reach for the recovery to pause next.</summary>
     public int PauseAtAttempt { get; set; }
 
     /// <summary>The number of responses that the peer has received without making progress.</summary>
@@ -34,10 +36,16 @@ internal enum RecoveryStep
 {
     /// <summary>No recovery is running, and the peer gets normal announcements.</summary>
     Waiting,
-    /// <summary>The announcements omit all entries that the peer lacks, so that the peer stops requesting them.</summary>
+    /// <summary>This node's announcements omit all entries that the stalled peer lacks, so that the peer stops requesting them.</summary>
     Withdrawn,
-    /// <summary>The missing entries were announced again, after decoy hashes that keep the peer's other connections busy.</summary>
+    /// <summary>
+    /// This node has announced made-up hashes (decoys), and then the missing entries again.
+    /// Requests for the decoys occupy the stalled peer's other connections, so that it asks this node for the real entries.
+    /// </summary>
     Called,
-    /// <summary>The missing entries are not announced for a long time, because the peer refuses them and would request them endlessly.</summary>
+    /// <summary>
+    /// This node has stopped announcing the missing entries for a long pause.
+    /// The peer refuses these entries, and would otherwise request them again endlessly.
+    /// </summary>
     Resting,
 }

@@ -21,10 +21,10 @@ internal abstract class Response(string requestId)
         public bool AutoPayload { get; } = autoPayload;
     }
 
-    /// <summary>A response of packed entries, oldest first.</summary>
+    /// <summary>A response that sends complete entries, oldest first, in the compact binary format.</summary>
     /// <param name="requestId">The id of the request.</param>
     /// <param name="entries">The indices of the entries.</param>
-    /// <param name="start">The start hashes of the request. The peer has their history once the response is complete.</param>
+    /// <param name="start">The newest entries that the peer asked for. Once the response is complete, the peer has them and all their predecessors.</param>
     /// <param name="drainedBefore">The total bytes that had been written to the peer's socket when the response started.</param>
     public sealed class Packed(string requestId, int[] entries, IReadOnlyList<ContentHash> start, long drainedBefore) : Response(requestId)
     {

@@ -2,7 +2,9 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Saves the wasted-work budgets of peers that have left, so that a peer cannot reset its budget by reconnecting.</summary>
+/// <summary>
+/// Remembers how much useless work each departed peer may still cause (its wasted-work budget), so that a peer cannot reset that limit by reconnecting.
+/// </summary>
 /// <param name="capacity">The maximum number of saved budgets. The oldest is evicted first.</param>
 internal sealed class SavedWorkBudgets(int capacity)
 {

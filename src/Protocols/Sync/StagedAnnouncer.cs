@@ -4,28 +4,32 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Announces a long history to one peer in stages, so that the peer never requests more than it can buffer.</summary>
+/// <summary>Announces a long history to one peer in portions, called stages, so that the peer never requests more than it can buffer.</summary>
 /// <remarks>
-/// A peer that is far behind would request everything if it received the real frontier. A TypeScript peer stalls beyond about 1,000 entries.
+/// A peer that is far behind would request everything if it received the real frontier.
+/// A TypeScript peer stalls beyond about 1,000 entries.
 /// An Hhs.Actors peer would have to buffer all headers before the first payload, because headers are sent newest first.
-/// A stage consists of the entries that the peer has, plus a fixed number of the next entries in order of arrival, so it includes all predecessors.
-/// An object that is smaller than one stage has no overhead.
-/// A peer that reads packed entries gets the next stage when it has half of the current stage, so that it never waits.
+/// A stage consists of the entries that the peer has, plus a fixed number of further entries in the order in which this node stored them.
+/// So a stage includes all its predecessors. An object that is smaller than one stage has no overhead.
+/// A peer that supports the binary entry format gets the next stage when it has half of the current stage, so that it never waits.
 /// </remarks>
 internal sealed class StagedAnnouncer(int stageEntries)
 {
-    // The peer has all entries with a lower index than this, and the later entries whose bit is set.
+    // The index of the first local entry that the peer may lack. The peer has all earlier entries, and those later entries whose bit is set in `_bits`.
     private int _firstMissing;
     private ulong[] _bits = [];
     private int _stageEnd;
     private Position? _tips;
-    private readonly HashSet<int> _uncoveredTips = [];   // The peer's heads that are not predecessors of the stage.
+    // The peer's heads that no entry of the current stage (the portion of the history being announced) has as a predecessor.
+    private readonly HashSet<int> _uncoveredTips = [];
     private int _stuckAt = -1;
     private bool _announcesAll;
     private int _part;
     private int _skipped;
 
-    /// <summary>Whether the next stage starts when the peer has half of the current stage.</summary>
+    /// <summary>
+    /// Whether the next portion of the history (stage) is announced as soon as the peer has half of the current portion, instead of all of it.
+    /// </summary>
     public bool IsEarly { get; init; }
 
     /// <summary>Records which local entries the peer has, according to its announced frontier. Unknown heads are ignored.</summary>
@@ -35,7 +39,10 @@ internal sealed class StagedAnnouncer(int stageEntries)
         if (replica.Count > stageEntries) MarkHistory(announced, replica);
     }
 
-    /// <summary>Marks entries that are hidden from the peer as delivered. Returns true if no entries had been hidden before.</summary>
+    /// <summary>
+    /// Treats the entries that the peer's release cannot read as if the peer already had them, so that announcements do not wait for them.
+    /// Returns true if no entries had been skipped before.
+    /// </summary>
     public bool SkipHidden(List<int> hidden)
     {
         bool isFirst = _skipped == 0;
@@ -72,14 +79,16 @@ internal sealed class StagedAnnouncer(int stageEntries)
     /// <summary>Returns the frontier to announce to the peer, given the peer's latest frontier.</summary>
     public Position FrontierToAnnounce(Position? announced, ISyncReplica replica)
     {
-        // The peer's heads may have been unknown when it announced them.
+        // Process the peer's frontier again, because heads that this node lacked when they were announced may have arrived since.
         if (announced is not null) OnPeerFrontier(announced, replica);
         if (_announcesAll || replica.Count - _firstMissing <= stageEntries) return LimitToMessage(replica.Frontier);
         int leftMax = IsEarly ? stageEntries / 2 : 0;
         if (_tips is null || _stageEnd - _firstMissing <= leftMax) StartNextStage(replica, announced ?? Position.Empty);
 
-        // Include the peer's own heads, because a peer that also sends in stages needs to see this node's progress. Omit the heads that the peer
-        // got from this stage. The peer announces each entry that it receives, and a changed frontier would cause a reply each time.
+        // Announce the heads of the current stage (a portion of the history), plus the peer's own heads.
+        // The peer may be sending its history in stages too, and needs to see which of its entries have arrived here.
+        // Leave out the heads that the peer got from the current stage.
+        // These heads change with each entry that it receives, so this node would send a new announcement each time.
         return announced is null ? LimitToMessage(_tips!) : LimitToMessage(Position.Of([.. _tips!, .. announced.Where(tip => IsOutsideStage(tip, replica))]));
     }
 
@@ -90,7 +99,8 @@ internal sealed class StagedAnnouncer(int stageEntries)
     public void NextPart() => _part++;
 
     /// <summary>
-    /// Switches to the full frontier if the peer has made no progress since the last call, because the peer may not want the staged entries.
+    /// Stops announcing the history in portions if the peer has made no progress since the last call.
+    /// The peer may not want the entries of the current portion, so it gets the full frontier from then on.
     /// </summary>
     public void GiveUpIfStuck()
     {
@@ -133,7 +143,8 @@ internal sealed class StagedAnnouncer(int stageEntries)
         _tips = _stageEnd == replica.Count ? replica.Frontier : Position.Of([.. tips.Select(replica.HashAt)]);
     }
 
-    // Returns as many heads as fit into a message. The parts rotate, so that the peer eventually learns all heads of an unchanged frontier.
+    // Returns as many heads as fit into one message.
+    // If there are more, each call to `NextPart` selects the next subset, so that the peer eventually learns all heads.
     private Position LimitToMessage(Position tips)
     {
         if (tips.Count <= WireLimits.HashesMax) return tips;

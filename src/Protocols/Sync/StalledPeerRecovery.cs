@@ -44,7 +44,10 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
         }
     }
 
-    /// <summary>Withdraws the decoys and announces the real frontier, because the peer has now sent a request to this node.</summary>
+    /// <summary>
+    /// Handles a header request from a stalled peer.
+    /// The made-up hashes (decoys) that were announced to steer its request to this node have done their job, so the real frontier replaces them.
+    /// </summary>
     public void OnHeaderRequest(SyncPeer peer)
     {
         if (peer.Recovery.Step == RecoveryStep.Called) EndRecovery(peer, peer.Recovery);
@@ -101,7 +104,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
         }
         else if (recovery.Attempts >= recovery.PauseAtAttempt)
         {
-            // Back off, because the peer may not want these entries even though it has requested them.
+            // Pause the recovery after a round of failed attempts. The peer may never accept the missing entries, even if it has requested them.
             EndRecovery(peer, recovery);
             recovery.StalledSince = recovery.StepEndsAt = context.Now + Backoff.After((recovery.PauseAtAttempt / AttemptsPerRound) - 1, PauseMin, PauseMax);
             recovery.PauseAtAttempt += AttemptsPerRound;
@@ -115,7 +118,8 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
         }
     }
 
-    // Pauses announcements. The TypeScript version at commit d3c0937 requests refused entries again several times a second.
+    // Stops announcing the missing entries for a while, because the peer accepts none of them.
+    // The TypeScript implementation at commit d3c0937 would otherwise request the entries that it refused again, several times a second.
     private void PauseAnnouncements(SyncPeer peer, RecoveryState recovery)
     {
         if (recovery.Pauses == 0) context.ReportIssue(peer, "it accepts none of the entries sent to it: it may follow another TypeScript version");
@@ -129,7 +133,8 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
     {
         if (recovery.Step == RecoveryStep.Waiting) return;
         recovery.Step = RecoveryStep.Waiting;
-        // A blocked peer gets no normal announcements, but the decoy hashes must still be withdrawn.
+        // Replace the made-up hashes (decoys) that the recovery may have announced.
+        // A blocked peer gets no normal announcements, so it is sent a frontier directly.
         if (context.IsBlocked(peer)) gossip.SendFrontier(peer, Gossip.FrontierKnownTo(peer, context.Replica.Id));
         else gossip.AnnounceTo(peer);
     }
@@ -153,7 +158,11 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(15), PauseMax = TimeSpan.FromMinutes(8);
     private static readonly TimeSpan WithdrawalDuration = TimeSpan.FromMilliseconds(500);
 
-    private const int UselessResponsesMax = 24;   // This is more responses than a peer needs to download one stage.
-    private const int AttemptsPerRound = 5;   // A TypeScript node has 6 peers per topic, so up to 5 can come before this node.
+    // After this many responses without progress, the peer is assumed to refuse the entries.
+    // A working peer needs fewer to download all that is announced at one time.
+    private const int UselessResponsesMax = 24;
+    // Each recovery attempt diverts one more of the stalled peer's other connections.
+    // A TypeScript node syncs an object with at most 6 peers, so it asks at most 5 others before this node.
+    private const int AttemptsPerRound = 5;
     private const int OldestAnnouncedMax = 16;
 }

@@ -16,7 +16,8 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
     public ISyncReplica Replica { get; } = replica;
 
     /// <summary>
-    /// Returns the view of the replica that the peer can read. Earlier releases penalize entries that they cannot read, and cannot use their successors.
+    /// Returns the replica without the entries that the peer's release cannot read, and without their successors.
+    /// An earlier release would penalize this node for sending such entries, and could not use the successors.
     /// </summary>
     public ISyncReplica ReplicaFor(SyncPeer peer)
     {
@@ -34,7 +35,7 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
     /// <summary>The size in bytes of the messages to all peers that have not been written to their sockets yet.</summary>
     public int InFlight { get; set; }
 
-    /// <summary>The peer with new entries that is next in line for a request, or null if no peer is waiting.</summary>
+    /// <summary>The peer that this node will ask for entries next, or null if no peer with new entries is waiting for its turn.</summary>
     public SyncPeer? NextToAsk { get; set; }
 
     public int Send(SyncPeer to, SyncMessage message)
@@ -44,7 +45,7 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
         return SendBuffer(to);
     }
 
-    /// <summary>Sends the content of <see cref="MachineContext.ResetBuffer"/>, and returns its length.</summary>
+    /// <summary>Sends the message that was written to the buffer from <see cref="MachineContext.ResetBuffer"/>, and returns the message's length.</summary>
     public int SendBuffer(SyncPeer to) => SendBytes(to, Written);
 
     /// <summary>Sends an encoded message, and returns its length. The same array may be sent to several peers.</summary>
@@ -73,7 +74,10 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
     public void ReportIssue(SyncPeer peer, string detail) =>
         Emit(new SyncEffect.Misbehaved(peer.Id, new(RejectCode.Unsupported, $"object {Replica.Id.Short}: {detail}"), 0));
 
-    /// <summary>Marks a joining peer as incompatible if its back-off for this object is still running. Returns whether the peer is incompatible.</summary>
+    /// <summary>
+    /// Returns whether a joining peer is incompatible.
+    /// A peer that was recently found to use an incompatible version for this object is marked as incompatible again, until its back-off ends.
+    /// </summary>
     public bool CheckIncompatible(SyncPeer peer)
     {
         if (_incompatible.Find(peer.KeyId, Now) is { } why) MarkIncompatible(peer, why);

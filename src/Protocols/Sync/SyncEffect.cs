@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Sync;
 /// <summary>An action that a sync state machine asks its caller to carry out. The caller must keep the order of the effects.</summary>
 [EditorBrowsable(Never)] public abstract record SyncEffect
 {
-    private SyncEffect() { }   // The hierarchy is closed, because the caller must handle every kind of effect.
+    private SyncEffect() { }   // The private constructor prevents subclasses elsewhere, so that a caller can handle every kind of effect.
 
     /// <summary>Sets a timer, replacing an equal timer that is running. When it fires, the caller passes in <see cref="SyncInput.TimerFired"/>.</summary>
     public sealed record ArmTimer(SyncTimer Timer, TimeSpan After) : SyncEffect;
@@ -45,10 +45,13 @@ namespace Hhs.Protocols.Sync;
     /// <param name="Charge">The penalty points, from 1 (minor) to 100 (close immediately). With 0, the problem is only reported.</param>
     public sealed record Misbehaved(PeerId Peer, Reject Why, int Charge) : SyncEffect;
 
-    /// <summary>Passes entries to the object to validate and store. The predecessors of each entry are admitted or were offered earlier.</summary>
+    /// <summary>
+    /// Passes downloaded entries to the object, which validates and stores them.
+    /// Each entry's predecessors are already in the replica, or were passed earlier.
+    /// </summary>
     /// <remarks>
     /// The object responds to each entry with <see cref="SyncInput.EntriesAdmitted"/>, <see cref="SyncInput.EntryRefused"/> or
-    /// <see cref="SyncInput.EntryDeferred"/>. If it did not admit a predecessor of an entry, it ignores or defers that entry.
+    /// <see cref="SyncInput.EntryDeferred"/>. If the object did not accept one of an entry's predecessors, it ignores or defers the entry.
     /// </remarks>
     public sealed record Offer(PeerId From, IReadOnlyList<Entry> Entries) : SyncEffect;
 

@@ -12,22 +12,28 @@ namespace Hhs.Protocols.Sync;
     /// <summary>The local replica now contains these entries, from local writes, from peers or from any other source.</summary>
     public sealed record EntriesAdmitted(IReadOnlyList<ContentHash> Entries, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>An offered entry must wait for another object. The machine caches the entry, and offers it again on <see cref="RetryDeferred"/>.</summary>
+    /// <summary>
+    /// Reports that an entry cannot be validated until another object, such as its permissions, has more entries.
+    /// The state machine caches the entry, and submits it again on <see cref="RetryDeferred"/>.
+    /// </summary>
     public sealed record EntryDeferred(ContentHash Entry, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>An offered entry breaks a rule of the object's type. The machine drops the entry and its successors, and reports the sender.</summary>
+    /// <summary>
+    /// Reports that a downloaded entry failed validation, because it breaks a rule of the object's type.
+    /// The state machine drops the entry and its successors, and reports the sender.
+    /// </summary>
     public sealed record EntryRefused(ContentHash Entry, Reject Why, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>A decrypted message has arrived on the object's topic. The machine keeps no reference to the bytes.</summary>
+    /// <summary>A decrypted message about this object has arrived from a peer. The state machine keeps no reference to the bytes.</summary>
     public sealed record MessageArrived(PeerId Peer, ReadOnlyMemory<byte> Message, TimeSpan Now) : SyncInput(Now);
 
     /// <summary>The session has written this many bytes of <see cref="SyncEffect.Send"/> messages to the peer's socket, so more can be sent.</summary>
     public sealed record Drained(PeerId Peer, int Bytes, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>A peer's connection has joined the object's topic.</summary>
+    /// <summary>A connected peer has started to sync this object.</summary>
     public sealed record PeerJoined(PeerId Peer, PeerKind Kind, TimeSpan Now) : SyncInput(Now)
     {
-        /// <summary>Whether the peer can read messages of packed entries.</summary>
+        /// <summary>Whether the peer can read entries in the compact binary format (<c>EntriesMessage</c>).</summary>
         internal bool TakesEntries { get; init; }
 
         /// <summary>Whether the peer can read the messages of partial sync.</summary>
@@ -39,20 +45,26 @@ namespace Hhs.Protocols.Sync;
         internal bool TakesWide { get; init; }
 
         /// <summary>
-        /// Whether the peer accepts payloads hashed in the JSON spelling of RFC 8785. This is unknown for TypeScript peers, and older ones do not.
+        /// Whether the peer accepts entries whose payload hash is computed from the canonical JSON of RFC 8785.
+        /// Older TypeScript peers do not, and a TypeScript peer does not say whether it does.
         /// </summary>
         internal bool TakesRfc8785 { get; init; }
 
         /// <summary>The peer's authenticated key, or null if the caller does not need peers to be identified.</summary>
         internal KeyId? KeyId { get; init; }
 
-        /// <summary>Whether the peer had a partial copy. It is set only for a peer that lost its slot and is waiting for another.</summary>
+        /// <summary>
+        /// Whether the peer had only a partial copy when it was last active.
+        /// It is set only for a peer that was moved to the waiting list, because only a limited number of peers sync at a time.
+        /// </summary>
         internal bool IsPart { get; init; }
 
-        /// <summary>Whether the peer had subscribed to signed snapshots when it lost its slot.</summary>
+        /// <summary>Whether the peer had subscribed to signed snapshots before it was moved from the active peers to the waiting list.</summary>
         internal bool IsFollowing { get; init; }
 
-        /// <summary>The peer's reputation from before it lost its slot, or null for a new peer.</summary>
+        /// <summary>
+        /// The penalty points and back-off that the peer had when it was moved from the active peers to the waiting list. Null for a new peer.
+        /// </summary>
         internal PeerReputation? Reputation { get; init; }
     }
 
@@ -66,10 +78,12 @@ namespace Hhs.Protocols.Sync;
         public TimeSpan Duration { get; init; }
     }
 
-    /// <summary>The peer has left the topic, and all messages in flight on its connection are lost.</summary>
+    /// <summary>The peer has stopped syncing this object, and all messages in flight on its connection are lost.</summary>
     public sealed record PeerLeft(PeerId Peer, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>Another object has grown, so deferred entries may now be valid.</summary>
+    /// <summary>
+    /// Reports that another object has received new entries. Entries that could not be validated without that object's data are then tried again.
+    /// </summary>
     public sealed record RetryDeferred(TimeSpan Now) : SyncInput(Now);
 
     /// <summary>A timer that was set by <see cref="SyncEffect.ArmTimer"/> has fired. A late or repeated input is harmless.</summary>

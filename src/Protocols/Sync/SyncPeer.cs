@@ -6,7 +6,10 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>A peer's reputation and back-off since it joined the topic. It is preserved when the peer loses its slot among the active peers.</summary>
+/// <summary>
+/// A peer's track record for one object, such as its penalty points and back-off.
+/// It is preserved while the peer is moved from the limited set of active peers to the waiting list.
+/// </summary>
 internal readonly record struct PeerReputation(
     TimeSpan LastRequestAt, bool HasDelivered = false, int PenaltyPoints = 0, int Failures = 0,
     TimeSpan NotBefore = default, WastedWorkBudget? WastedWork = null,
@@ -21,7 +24,9 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     public TimeSpan JoinedAt { get; init; }
 
-    /// <summary>The part of the state that is preserved when the peer loses its slot.</summary>
+    /// <summary>
+    /// The peer's track record, such as its penalty points and back-off. It is preserved when the peer is moved from the active peers to the waiting list.
+    /// </summary>
     public PeerReputation Reputation
     {
         get => new(LastRequestAt, HasDelivered, PenaltyPoints, Failures, NotBefore, WastedWork, NeedsExclusiveRequest);
@@ -30,11 +35,12 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
                 ?? new(), value.NeedsExclusiveRequest);
     }
 
-    /// <summary>Whether the peer has delivered an entry that was admitted, and has not failed since.</summary>
+    /// <summary>Whether the peer has delivered an entry that passed validation, and no request to the peer has failed since.</summary>
     public bool HasDelivered { get; set; }
 
     /// <summary>
-    /// Whether the peer can read packed entries. If so, new entries are pushed to it, and it is asked for complete entries instead of headers.
+    /// Whether the peer supports the compact binary format for entries.
+    /// If so, new entries are pushed to it, and it is asked for complete entries instead of headers.
     /// </summary>
     public bool TakesEntries => takesEntries;
 
@@ -42,7 +48,8 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     public bool TakesWide { get; init; }
 
     /// <summary>
-    /// Whether the peer accepts payloads hashed in the JSON spelling of RFC 8785. This is assumed for TypeScript peers, because they do not say.
+    /// Whether the peer accepts entries whose payload hash is computed from the canonical JSON of RFC 8785.
+    /// TypeScript peers do not report this, and are assumed to accept them.
     /// </summary>
     public bool TakesRfc8785 { get; init; }
 
@@ -52,21 +59,29 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The peer's pending requests for snapshot data.</summary>
     public PendingPartRequests PartRequests { get; } = new();
 
-    /// <summary>The heads whose history was sent to the peer. The peer may still have dropped those entries.</summary>
+    /// <summary>
+    /// The newest entries that were sent to the peer, together with all predecessors that it lacked. Sending does not prove that the peer kept them.
+    /// </summary>
     public Position SentHeads { get; set; } = Position.Empty;
 
-    /// <summary>Whether new entries are waiting to be pushed until the earlier messages to the peer have been written.</summary>
+    /// <summary>Whether a push of new entries is postponed until the earlier messages to the peer have been written to its socket.</summary>
     public bool IsPushDue { get; set; }
 
     /// <summary>Whether the peer was sent a prune message, which asks it to stop pushing entries.</summary>
     public bool IsPruned { get; set; }
 
-    /// <summary>Whether the peer has too many new entries for a concurrent request, so that its next request must run alone.</summary>
+    /// <summary>
+    /// Whether the next request to this peer must not run alongside requests to other peers.
+    /// It is set when the peer has too many new entries for a concurrent request.
+    /// </summary>
     public bool NeedsExclusiveRequest { get; set; }
 
     public int PenaltyPoints { get; set; }
 
-    /// <summary>Whether the peer follows an incompatible TypeScript version for this object. If so, it gets neither requests nor responses.</summary>
+    /// <summary>
+    /// Whether the peer's entries for this object follow an incompatible version of the TypeScript implementation.
+    /// If so, the peer gets neither requests nor responses.
+    /// </summary>
     public bool IsIncompatible { get; set; }
 
     /// <summary>The peer's authenticated key, or null if none was given.</summary>
@@ -78,7 +93,7 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The size in bytes of <see cref="Unsent"/>, including an overhead for each message.</summary>
     public int InFlight => Unsent.Size;
 
-    /// <summary>The total size in bytes of the messages written to the peer's socket since it got its slot.</summary>
+    /// <summary>The total size in bytes of the messages written to the peer's socket since it became one of the object's active peers.</summary>
     public long DrainedBytes { get; set; }
 
     /// <summary>
@@ -93,10 +108,13 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>True if the replica is known to contain all of <see cref="Announced"/>, so that the heads need no further checks.</summary>
     public bool IsAnnouncedStored { get; set; }
 
-    /// <summary>The time of the peer's last announcement, or null if it has sent none after its first.</summary>
+    /// <summary>The time of the peer's last announcement. The first announcement is not recorded, so this is null until the second.</summary>
     public TimeSpan? LastAnnouncedAt { get; set; }
 
-    /// <summary>The locally known heads of the peer's latest frontier that had any. The peer has their whole history.</summary>
+    /// <summary>
+    /// The heads in the peer's latest frontier that this node also has. If this node has none of them, the previous value stays.
+    /// The peer has all predecessors of these heads.
+    /// </summary>
     public Position KnownHeads { get; set; } = Position.Empty;
 
     /// <summary>Tracks which local entries the peer has, and which stage of a long history is announced to it.</summary>
@@ -124,10 +142,12 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>Whether the peer is notified of new entries immediately instead of after a delay. See <see cref="Plumtree"/>.</summary>
     public bool IsEager { get; set; } = true;
 
-    /// <summary>Whether the peer still needs a frontier from this node that confirms the receipt of its entries.</summary>
+    /// <summary>Whether this node must still confirm that the peer's entries have arrived. It does so by announcing its frontier to the peer.</summary>
     public bool NeedsReceipt { get; set; }
 
-    /// <summary>The time of the first eager announcement that the peer has not followed with a request, or null if there is none.</summary>
+    /// <summary>
+    /// The time of the oldest immediate (not delayed) announcement that the peer has not answered with a request, or null if there is none.
+    /// </summary>
     public TimeSpan? PushedAt { get; set; }
 
     /// <summary>The most recent heads that were announced in either direction.</summary>
@@ -143,7 +163,10 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
         return false;
     }
 
-    /// <summary>The last entries that the peer requested and this node lacked. Newer TypeScript versions retry only after the next announcement.</summary>
+    /// <summary>
+    /// Entries that the peer recently requested, but that this node did not have.
+    /// When one arrives, the frontier is announced again, because newer TypeScript peers repeat a request only after an announcement.
+    /// </summary>
     public BoundedSet<ContentHash> Missed { get; } = new(64);
 
     /// <summary>Whether the frontier must be resent even if it is unchanged, because an entry in <see cref="Missed"/> has arrived.</summary>
@@ -158,26 +181,34 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The state of the recovery, if the peer runs the TypeScript version and has stalled.</summary>
     public RecoveryState Recovery { get; } = new();
 
-    /// <summary>The earliest time for the next request to the peer. It covers both the back-off and an exhausted wasted-work budget.</summary>
+    /// <summary>
+    /// The earliest time for the next request to the peer.
+    /// The request waits for the back-off after a failure, and for any pause that the peer earned by causing too much useless work.
+    /// </summary>
     public TimeSpan NotBefore
     {
         get => WastedWork.AvailableAt > field ? WastedWork.AvailableAt : field;
         set;
     }
 
-    /// <summary>Whether the peer is in back-off because all the entries that it delivered must wait for another object.</summary>
+    /// <summary>
+    /// Whether requests to the peer are paused because none of the entries that it delivered can be validated yet.
+    /// They all depend on missing entries of another object.
+    /// </summary>
     public bool HasOnlyDeferred { get; set; }
 
     /// <summary>The budget for the useless work that the peer causes on this node.</summary>
     public WastedWorkBudget WastedWork { get; private init; } = new();
 
-    /// <summary>The number of the peer's entries that were refused since the last keep-alive.</summary>
+    /// <summary>The number of entries from the peer that failed validation since the periodic keep-alive timer last fired.</summary>
     public int RefusedCount { get; set; }
 
-    /// <summary>The last announcement that arrived while the peer's wasted-work budget was exhausted. It is processed later.</summary>
+    /// <summary>
+    /// The last announcement that arrived while the peer was throttled for causing too much useless work. It is processed when the throttling ends.
+    /// </summary>
     public byte[]? PostponedAnnouncement { get; set; }
 
-    /// <summary>The last time that the peer delivered an entry that was admitted, or got its slot.</summary>
+    /// <summary>The last time that the peer delivered a valid new entry, or the time at which it became an active peer if that is later.</summary>
     public TimeSpan UsefulAt { get; set; }
 
     /// <summary>The time of the last request to the peer, or the time of joining if there was none.</summary>
@@ -189,14 +220,17 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The peer's measured throughput.</summary>
     public PeerSpeed Speed { get; } = new();
 
-    /// <summary>The number of failures since the peer last delivered an admitted entry. It is the exponent of the back-off.</summary>
+    /// <summary>The number of failed requests since the peer last delivered a valid new entry. Each failure doubles the back-off.</summary>
     public int Failures { get; set; }
 
     /// <summary>The ids of recent requests to the peer that have ended. Late responses to them are not penalized.</summary>
     public BoundedSet<string> EndedRequests { get; } = new(64);
 
-    /// <summary>The ids of unknown requests that the peer answered soon after joining. These responses are not penalized.</summary>
-    /// <remarks>An earlier activation of the object, on this or another node, may have sent the requests.</remarks>
+    /// <summary>
+    /// The request ids in responses that arrived soon after the peer joined, but that match no request of this state machine.
+    /// Such responses are not penalized.
+    /// </summary>
+    /// <remarks>The object may have sent those requests before it was restarted, on this node or on another node of the cluster.</remarks>
     public HashSet<string> InheritedRequests { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The peer's requests that are waiting to be answered.</summary>
@@ -205,7 +239,10 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The response that is being sent to the peer, or null.</summary>
     public Response? CurrentResponse { get; set; }
 
-    /// <summary>The last payloads that were sent automatically after headers. They may be resent, because a TypeScript peer can lose them all.</summary>
+    /// <summary>
+    /// The last payloads that were sent right after their headers, without a separate request.
+    /// They are remembered for resending, because a TypeScript peer can drop them all.
+    /// </summary>
     public Response.Payloads? LastAutomaticPayloads { get; set; }
 
     /// <summary>The time until which responses to the peer are paused.</summary>

@@ -49,7 +49,7 @@ internal sealed class SyncResponder(SyncContext context)
         context.SendBuffer(peer);
     }
 
-    /// <summary>Continues the responses to all peers. Called when capacity has become free in the shared send limit.</summary>
+    /// <summary>Continues the responses to all peers. Called when the total of unsent bytes, which has one limit for all peers, has gone down.</summary>
     public void PumpAll()
     {
         foreach (var peer in context.Peers.Values) Pump(peer);
@@ -85,7 +85,8 @@ internal sealed class SyncResponder(SyncContext context)
         }
     }
 
-    // Returns whether sending to the peer must pause. Each peer has a small reserve, so that peers that do not read cannot starve a peer that does.
+    // Returns whether sending to the peer must pause, because its own limit or the shared limit of unsent bytes is reached.
+    // Each peer may queue a small reserve beyond the shared limit. Otherwise peers that never read could use up that limit and block all others.
     public bool IsFull(SyncPeer peer) =>
         peer.InFlight >= _settings.InFlightBytesPerPeerMax || (context.InFlight >= _settings.InFlightBytesMax && peer.InFlight >= PeerReserveBytes);
 
@@ -103,20 +104,23 @@ internal sealed class SyncResponder(SyncContext context)
     {
         int max = Math.Min(request.MaxHeaders, _settings.HeadersPerResponseMax);
         foreach (var hash in request.Start) { if (peer.Kind == PeerKind.Original && !_replica.Contains(hash)) peer.Missed.Add(hash); }
-        // Limits that are unknown to this node cannot stop the traversal, so concurrent writes would make it run to the root each time.
-        // The peer's earlier frontier stops it, and so do the entries already sent, which the peer may still be validating.
-        // If the peer has dropped those entries, it requests them by hash.
+        // Also stop the traversal at entries that the peer is known to have: its earlier heads, and the entries already sent to it.
+        // The request's own stop hashes (`Limits`) are not enough.
+        // After concurrent writes this node may lack them, and would traverse the whole history.
+        // If the peer has dropped entries that were sent, it requests them by hash.
         var knownToPeer = (request.Packed ? peer.KnownHeads.Concat(peer.SentHeads) : peer.KnownHeads).Except(request.Start);
         int steps = 0;
         var entries = peer.Kind == PeerKind.Original
             ? HistoryTraversal.BreadthFirst(context.ReplicaFor(peer), request.Start, [.. request.Limits, .. knownToPeer], max)
             : HistoryTraversal.Difference(context.ReplicaFor(peer), request.Start, request.Limits, knownToPeer, max, out steps);
-        // Count the work now, because the peer may cancel the response.
+        // Charge the traversal to the peer's work budget now. A charge at the end of the response could be avoided by cancelling the request.
         peer.WastedWork.Spend(WastedWorkBudget.TraversalCost(Math.Max(steps, entries.Length)), context.Now);
-        bool complete = entries.Length < max;   // As in the TypeScript version, an exact fit counts as incomplete.
+        // A result with exactly the maximum number of entries counts as incomplete, as in the TypeScript implementation.
+        bool complete = entries.Length < max;
         if (request.Packed)
         {
-            // A truncated result is not sent. The traversal starts at the newest entries, but the peer needs the oldest first.
+            // If the result was cut off at the maximum, send only its count.
+            // It holds the newest entries, which the peer cannot validate without the older ones.
             if (complete) BeginEntries(peer, request.RequestId, entries, request.Start);
             else SendEntries(peer, request.RequestId, entries.Length, []);
             return;
@@ -132,7 +136,8 @@ internal sealed class SyncResponder(SyncContext context)
         else if (peer.Kind == PeerKind.Original) peer.PausedUntil = context.Now + _settings.OriginalPause;
     }
 
-    // Entries are sent in index order, so that the peer can validate each entry as it arrives.
+    // Starts a response with complete entries. They are sorted by index, which puts predecessors first, so that the peer can validate each
+    // entry as it arrives.
     private void BeginEntries(SyncPeer peer, string requestId, int[] entries, IReadOnlyList<ContentHash> start)
     {
         Array.Sort(entries);
@@ -140,18 +145,19 @@ internal sealed class SyncResponder(SyncContext context)
         else SendEntries(peer, requestId, 0, []);
     }
 
-    // Limits the unsent data to a fraction of the bytes that the peer has read so far.
-    // Queued data cannot be recalled if the peer switches to a faster source.
+    // Returns whether the response must pause. Beyond a small minimum, the unsent data may be only an eighth of the bytes written since the
+    // response began. This keeps the queue to a slow peer short: queued data cannot be taken back if the peer cancels and asks a faster node.
     private static bool IsWindowFull(SyncPeer peer, Response.Packed response) =>
         peer.InFlight > Math.Max(InitialWindowBytes, (peer.DrainedBytes - response.DrainedBefore) / 8);
 
     private void SendEntries(SyncPeer peer, Response.Packed response)
     {
-        // The first messages are short, so that the peer can start working and measure the speed.
+        // Start with short messages and double their size, so that the peer can begin to validate entries and to measure the transfer speed early.
         int bytesMax = Math.Min(FirstTextBytes << Math.Min(response.Sequence++, 8), TextBytes);
         if (!EntryTexts.TryRead(context, response.Entries.AsSpan(response.Sent), EntriesMax, bytesMax, out var entries) && entries.Count == 0)
         {
-            peer.CurrentResponse = null;   // The peer will request the remaining entries from other peers.
+            // The next entry cannot be read from the store, so end the response. The peer will request the remaining entries from other peers.
+            peer.CurrentResponse = null;
             return;
         }
         response.Sent += entries.Count;
@@ -171,8 +177,9 @@ internal sealed class SyncResponder(SyncContext context)
     {
         var entries = new List<int>(request.Hashes.Count);
         foreach (var hash in request.Hashes.Distinct()) { if (context.ReplicaFor(peer).TryIndex(hash, out int index)) entries.Add(index); }
-        // A TypeScript peer fails a response whose announced count differs from the request, and retries immediately. If fewer payloads arrive
-        // than were announced, it waits for a timeout. So such a peer is always announced the requested count.
+        // A TypeScript peer is always promised as many payloads as it requested, even if this node lacks some.
+        // With any other count, that peer would fail the response and retry at once, in a loop.
+        // This way, it waits for the missing payloads until its timeout.
         if (request.Packed)
         {
             BeginEntries(peer, request.RequestId, [.. entries], []);
@@ -224,7 +231,7 @@ internal sealed class SyncResponder(SyncContext context)
         var payloads = new Response.Payloads(response.RequestId, response.Entries) { Sequence = MetaPending };
         peer.CurrentResponse = payloads;
         if (peer.Kind == PeerKind.Original) peer.LastAutomaticPayloads = payloads;
-        // A TypeScript peer drops payloads that it reads together with the last batch of headers.
+        // Pause before sending payloads to a TypeScript peer, because it drops payloads that arrive in the same read as the last batch of headers.
         if (peer.Kind == PeerKind.Original) peer.PausedUntil = context.Now + _settings.OriginalPause;
     }
 
@@ -288,7 +295,8 @@ internal sealed class SyncResponder(SyncContext context)
     private const int HeaderBytes = 190;
     private const int MetaPending = -1;
     private const int NativeBatchHeaders = 256;
-    // One batch covers a whole request, because between two batches a TypeScript peer may request the same headers again.
+    // The number of headers per batch for a TypeScript peer.
+    // It is large enough to answer a request in one batch, because between two batches such a peer may request the same headers again.
     private const int OriginalBatchHeaders = 1_024;
     private const int OriginalBurstPayloads = 1_024;
     private const int PeerReserveBytes = 64 << 10;

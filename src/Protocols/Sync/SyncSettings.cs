@@ -19,11 +19,17 @@ public sealed record SyncSettings
     /// <summary>The maximum delay before a peer is asked again after a failed request.</summary>
     public TimeSpan BackOffMax { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The penalty points at which a peer gets no more requests or responses. Below this limit, one point is removed at each keep-alive.</summary>
+    /// <summary>
+    /// The number of penalty points at which a peer is blocked, so that it gets no more requests or responses.
+    /// A peer that is not blocked loses one point in each <c>KeepAliveEvery</c> interval.
+    /// </summary>
     public int ChargeMax { get; init; } = 100;
 
-    /// <summary>The maximum number of remembered hashes of entries that wait for another object, directly or through a predecessor.</summary>
-    /// <remarks>Remembered entries are not requested again while they are blocked. The oldest hashes are forgotten first.</remarks>
+    /// <summary>
+    /// The maximum number of hashes that are remembered for deferred entries and their successors.
+    /// An entry is deferred while its validation needs missing entries of another object.
+    /// </summary>
+    /// <remarks>A remembered entry is not downloaded again until the wait ends. The oldest hashes are forgotten first.</remarks>
     public int DeferredEntriesMax { get; init; } = 16_384;
 
     /// <summary>
@@ -40,7 +46,10 @@ public sealed record SyncSettings
     /// <summary>The maximum unsent bytes for all peers of the object. Responses pause at this limit, except for a reserve of 64 KiB per peer.</summary>
     public int InFlightBytesMax { get; init; } = 16 << 20;
 
-    /// <summary>The interval at which the local heads are announced again to peers with different heads, and deferred entries are validated again.</summary>
+    /// <summary>
+    /// The interval of periodic retries. The local heads are announced again to peers with different heads, and entries that wait for
+    /// another object's data are validated again.
+    /// </summary>
     public TimeSpan KeepAliveEvery { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The delay before new entries are announced to the peers that were not notified immediately. Jitter adds up to 50 %.</summary>
@@ -48,7 +57,8 @@ public sealed record SyncSettings
     public TimeSpan LazyAfter { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// The number of peers in each round of delayed announcements, or a sixteenth of the waiting peers if that is more. The delay doubles each round.
+    /// The number of peers that get a delayed announcement in one round.
+    /// If a sixteenth of the peers that still await it is more, that number is used. The delay between rounds doubles each time.
     /// </summary>
     public int LazyPeersMax { get; init; } = 3;
 
@@ -60,7 +70,8 @@ public sealed record SyncSettings
     public int OriginalStageEntries { get; init; } = 512;
 
     /// <summary>
-    /// The minimum time from a TypeScript peer's first automatic payload to the next header request. The peer would truncate an earlier response.
+    /// The minimum wait before the next header request to a TypeScript peer, counted from the first payload that it sends after the
+    /// headers. A request that came sooner would make the peer cut off the response that it is still sending.
     /// </summary>
     public TimeSpan OriginalWalkGap { get; init; } = TimeSpan.FromMilliseconds(250);
 
@@ -80,7 +91,9 @@ public sealed record SyncSettings
     /// </remarks>
     public int PeersMax { get; init; } = 64;
 
-    /// <summary>The maximum number of headers of incoming entries in memory. At the limit, the download from the largest contributor restarts.</summary>
+    /// <summary>
+    /// The maximum number of headers of incoming entries in memory. At the limit, the download from the peer that sent the most headers is restarted.
+    /// </summary>
     /// <remarks>A header with many predecessors counts as several headers.</remarks>
     public int PendingEntriesMax { get; init; } = 200_000;
 
@@ -96,13 +109,18 @@ public sealed record SyncSettings
     /// <summary>The number of Hhs.Actors peers up to which all peers are notified of new entries immediately.</summary>
     public int FloodPeersMax { get; init; } = 5;
 
-    /// <summary>A peer that requests nothing within this time after an immediate announcement gets delayed announcements from then on.</summary>
+    /// <summary>
+    /// How long a peer has to request entries after they were announced to it without delay.
+    /// If it requests none, it evidently has another source, and its later announcements are delayed.
+    /// </summary>
     public TimeSpan PruneAfter { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The minimum interval at which unchanged local heads are resent in reply to a peer's announcement.</summary>
     public TimeSpan PushBackEvery { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>The minimum interval between replies to a TypeScript peer that repeats old heads, which shows that it has missed an announcement.</summary>
+    /// <summary>
+    /// The minimum interval at which the local heads are resent to a TypeScript peer that keeps announcing old heads. Such a peer has missed an announcement.
+    /// </summary>
     public TimeSpan RetellEvery { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The maximum number of refused entries that are remembered, so that they are not downloaded again. The oldest are forgotten first.</summary>
@@ -111,20 +129,27 @@ public sealed record SyncSettings
     /// <summary>A request fails if no response message arrives for this long.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The shorter timeout for a request without response messages, which applies if another peer could be asked instead.</summary>
+    /// <summary>
+    /// How long a request may go without a response message if another peer could be asked instead. It is shorter than <c>RequestTimeout</c>.
+    /// </summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The maximum number of queued requests from one peer. A further request is dropped, and the peer is penalized.</summary>
     public int RequestsQueuedMax { get; init; } = 32;
 
-    /// <summary>The maximum bytes of an object's entries that wait for another object.</summary>
+    /// <summary>
+    /// The maximum bytes of one object's buffered entries that cannot be validated until another object, such as its permissions, has more data.
+    /// </summary>
     /// <remarks>At the limit, the entries of the peer that uses the most space are evicted, and only their hashes are remembered.</remarks>
     public int WaitingBytesMax { get; init; } = 8 << 20;
 
-    /// <summary>The maximum bytes of entries that wait for another object, for all objects of a node together.</summary>
+    /// <summary>
+    /// The maximum bytes of buffered entries that cannot be validated until another object has more data. The limit is shared by all objects of a node.
+    /// </summary>
     /// <remarks>
-    /// The same amount applies separately to payloads that wait for predecessors. Above it, each object may use only 1/128 of
-    /// <see cref="PendingPayloadBytesMax"/> for such payloads, instead of a quarter.
+    /// The same number is also a separate node-wide limit for payloads that wait for their predecessors.
+    /// Normally, one object may use a quarter of <see cref="PendingPayloadBytesMax"/> for those payloads.
+    /// Above the node-wide limit, it may use only 1/128.
     /// </remarks>
     public int WaitingBytesOfAllMax { get; init; } = 64 << 20;
 }

@@ -14,7 +14,10 @@ namespace Hhs.Protocols.Sync;
     KeepAlive,
     /// <summary>Resumes a paused response. Each peer has its own timer.</summary>
     Pace,
-    /// <summary>Sends delayed announcements, and stops immediate announcements to peers that did not need them.</summary>
+    /// <summary>
+    /// Sends the delayed announcements that are due.
+    /// It also switches a peer from immediate to delayed announcements if the peer did not request the announced entries.
+    /// </summary>
     Lazy,
     /// <summary>Announces the next part of a frontier that is too large for one message.</summary>
     Part,

@@ -52,7 +52,9 @@ namespace Hhs.Protocols.Sync;
     }
 
     /// <summary>
-    /// Creates a machine that shares a memory budget for waiting entries with other objects. Call <see cref="Release"/> to return its share.
+    /// Creates the sync state machine for one object.
+    /// Its buffered entries count towards <paramref name="nodeBudget"/>, a memory limit shared with other objects.
+    /// Call <see cref="Release"/> at the end to free that memory.
     /// </summary>
     internal TopicSync(ISyncReplica replica, IRandomSource random, SyncSettings settings, WaitingEntriesBudget nodeBudget)
     {
@@ -67,19 +69,19 @@ namespace Hhs.Protocols.Sync;
         _slots = new(_context, OnActivated, OnDeactivated);
     }
 
-    /// <summary>The number of incoming entries that are not admitted yet, including deferred entries.</summary>
+    /// <summary>The number of incoming entries that are not in the replica yet, including those that wait for another object's data.</summary>
     public int PendingEntries => _pending.Count + _pending.Deferred.Count;
 
-    /// <summary>The size in bytes of the buffered payloads that are not admitted yet.</summary>
+    /// <summary>The size in bytes of the downloaded payloads whose entries are not in the replica yet.</summary>
     public int PendingPayloadBytes => _pending.PayloadBytes;
 
     /// <summary>The number of known predecessor hashes whose headers have not arrived.</summary>
     internal int MissingHeaderCount => _pending.MissingHeaders.Count;
 
-    /// <summary>The number of peers that are syncing the object, without the peers that wait for a slot.</summary>
+    /// <summary>The number of peers that are actively syncing the object. Peers that wait because <c>PeersMax</c> is reached do not count.</summary>
     public int Peers => _context.Peers.Count;
 
-    /// <summary>The last time that an entry was admitted, or a request or response arrived. Announcements without entries do not count.</summary>
+    /// <summary>The last time that an entry was added to the replica, or a request or response arrived. Announcements without entries do not count.</summary>
     public TimeSpan LastActive { get; private set; }
 
     /// <summary>Whether the machine can be discarded without interrupting any work.</summary>
@@ -104,7 +106,8 @@ namespace Hhs.Protocols.Sync;
             if (!Counts(peer)) continue;
             if (peer.Announced is not { } announced)
             {
-                // After this time, assume that the peer will not announce, or has failed to deliver its entries.
+                // A peer without a known frontier is waited for only shortly after it joins.
+                // Later, it either never announces, or its frontier was discarded after a failed download.
                 if (now - peer.JoinedAt < FirstFrontierTimeout) silentPeers++;
                 continue;
             }
@@ -210,11 +213,12 @@ namespace Hhs.Protocols.Sync;
         _fetcher.ResumeIfPossible();
     }
 
-    // A peer that forwards an invalid entry gets no penalty points, because it may be unable to validate. The work counts against its budget instead.
+    // Handles an entry that failed validation. The sender gets no penalty points, because it may only forward entries that it cannot
+    // validate itself. Instead, the work is charged to the sender's budget for useless work, which throttles it.
     private void OnRefused(SyncInput.EntryRefused input)
     {
         bool isOtherVersion = input.Why.Code == RejectCode.OtherVersion;
-        // An entry of another version is not refused permanently. Its sender gets a back-off instead.
+        // Do not blacklist an entry that follows an incompatible protocol version. Instead, syncing with its sender is suspended for a while.
         var source = _pending.Refuse(input.Entry, isPermanent: !isOtherVersion);
         RequestUnblocked();
         _fetcher.ResumeIfPossible();
@@ -225,13 +229,14 @@ namespace Hhs.Protocols.Sync;
         peer.WastedWork.Spend(WastedWorkBudget.ValidationCost + WastedWorkBudget.ParseCost(bytes), input.Now);
     }
 
-    // Requests the successors of formerly deferred entries again, because only their hashes were remembered.
+    // Downloads again the entries whose predecessor was waiting for another object and no longer is. Only their hashes were kept during the wait.
     private void RequestUnblocked()
     {
         if (_pending.Deferred.ForgetUnblocked()) _fetcher.OnDeferredReleased();
     }
 
-    // Offers the deferred entries again, because another object has grown. The more entries are deferred, the less often this happens.
+    // Resubmits the entries that wait for another object's data, because another object has received entries.
+    // The more entries wait, the longer the pause between two retries.
     private void RetryDeferred()
     {
         _isRetryDue = _context.Now < _retryFrom;
@@ -256,7 +261,8 @@ namespace Hhs.Protocols.Sync;
     private void OnActivated(SyncPeer peer, SyncInput.PeerJoined joined)
     {
         if (_context.CheckIncompatible(peer)) return;
-        if (joined.IsFollowing) _parts.Follow(peer);   // The peer has missed snapshots while it had no slot.
+        // Renew the peer's subscription to snapshots, because it missed those sent while it was on the waiting list.
+        if (joined.IsFollowing) _parts.Follow(peer);
         _gossip.OnPeerJoined(peer);
         _recovery.OnPeerJoined(peer);
     }
@@ -289,7 +295,9 @@ namespace Hhs.Protocols.Sync;
                 break;
             case SyncTimerKind.KeepAlive:
                 _pending.Deferred.EvictExpired(_context.Now);
-                OfferDeferred();   // Some deferred entries wait for this object itself.
+                // Validate the deferred entries again periodically.
+                // Some wait for entries of this same object, so no change of another object triggers their retry.
+                OfferDeferred();
                 _fetcher.ForgetOrphans();
                 _fetcher.OnAnnounced();
                 _gossip.RepeatAnnouncements();
@@ -326,7 +334,8 @@ namespace Hhs.Protocols.Sync;
         {
             if (peer.WastedWork.IsOverdrawn(_context.Now))
             {
-                _context.ScheduleTimer(new(SyncTimerKind.Fetch), peer.WastedWork.AvailableAt);   // The timer is shared, and has fired for another purpose.
+                // The peer is still throttled, so set the timer again. The timer has several uses, and fired early for another one.
+                _context.ScheduleTimer(new(SyncTimerKind.Fetch), peer.WastedWork.AvailableAt);
                 continue;
             }
             var message = peer.PostponedAnnouncement!;
@@ -374,7 +383,7 @@ namespace Hhs.Protocols.Sync;
             case SyncMessage.InitRequest m: _responder.OnInitRequest(peer, m); break;
             case SyncMessage.InitResponse: break;   // The create entry is requested from several peers, so late responses are normal.
             case SyncMessage.NewFrontier m:
-                // The TypeScript version can send the frontiers of several objects on one topic. Ignore those of other objects.
+                // Ignore a frontier of another object. The TypeScript implementation can send the frontiers of several objects on this object's channel.
                 if (m.DagId != _context.Replica.Id) break;
                 if (peer.WastedWork.IsOverdrawn(_context.Now)) Postpone(peer, input.Message);
                 else OnFrontier(peer, m.Frontier, _fetcher.HasUnknown(m.Frontier));
@@ -425,7 +434,8 @@ namespace Hhs.Protocols.Sync;
         if (_context.IsBlocked(peer)) Block(peer);
     }
 
-    // Postpones an announcement until the peer's budget has recovered. Only the latest is needed, because its frontier leads to all missing entries.
+    // Saves the announcement of a peer that is throttled for causing useless work, to process it when the throttling ends.
+    // Only the latest is kept, because all missing entries can be found from its frontier.
     private void Postpone(SyncPeer peer, ReadOnlyMemory<byte> announcement)
     {
         peer.PostponedAnnouncement = announcement.ToArray();
@@ -439,7 +449,8 @@ namespace Hhs.Protocols.Sync;
             _parts.OnHeads(peer, frontier);
             return;
         }
-        // A message of four bytes can trigger a comparison with thousands of local heads, so a redundant announcement counts as wasted work.
+        // Charge an announcement with nothing new to the peer's budget for useless work.
+        // Even a message of four bytes can trigger a comparison with thousands of local heads.
         if (!hasUnknown)
         {
             int compared = Math.Min(_context.Replica.Frontier.Count, WireLimits.HashesMax);
@@ -458,7 +469,7 @@ namespace Hhs.Protocols.Sync;
 
     private void Block(SyncPeer peer)
     {
-        // Withdraw the last announcement. Otherwise the peer would keep requesting the entries that it lacks.
+        // Take back the heads that were announced to an incompatible peer. It will get no responses, so it would keep requesting those entries.
         if (peer.IsIncompatible) _gossip.WithdrawFromIncompatible(peer);
         peer.Announced = null;
         _fetcher.Abandon(peer, hasLeft: false);
@@ -474,7 +485,8 @@ namespace Hhs.Protocols.Sync;
         PeerId? from = null;
         foreach (var entry in _pending.TakeOffers())
         {
-            if (!entry.IsLive || entry.State != PendingState.Offered) continue;   // The entry was dropped while the same input was processed.
+            // Skip an entry that was dropped after it was queued, earlier in this call to `Advance`.
+            if (!entry.IsLive || entry.State != PendingState.Offered) continue;
             if (run is null || entry.PayloadFrom != from)
             {
                 run = [];

@@ -10,9 +10,13 @@ internal readonly record struct UnsentMessages(int Bytes, int Count)
 
     public UnsentMessages With(int bytes) => new(Bytes + bytes, Count + 1);
 
-    /// <summary>Subtracts written bytes. They can exceed the counted bytes, because earlier messages may have been forgotten.</summary>
+    /// <summary>
+    /// Returns the counts after <paramref name="bytes"/> were written to the socket.
+    /// The result stops at zero, because the written bytes may include older messages that this counter does not track.
+    /// </summary>
     public UnsentMessages Without(int bytes) => bytes >= Bytes ? default : new(Bytes - bytes, (int)Math.Ceiling((double)Count * (Bytes - bytes) / Bytes));
 
-    // Covers a message's topic, authentication tag and queue slots. Without it, a peer that never reads could pile up huge numbers of 5-byte responses.
+    // The estimated memory that a queued message uses beyond its content: its routing id, authentication tag and queue slots.
+    // Without this overhead, a peer that never reads could pile up huge numbers of 5-byte responses within the byte limit.
     private const int MessageOverhead = 256;
 }

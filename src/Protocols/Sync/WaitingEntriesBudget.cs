@@ -1,12 +1,14 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Memory budget for waiting entries, shared by all objects of a node. It is thread-safe, because objects sync concurrently.</summary>
+/// <summary>
+/// Memory limit for downloaded entries that cannot be validated yet, shared by all objects of a node. It is thread-safe, because objects sync concurrently.
+/// </summary>
 internal sealed class WaitingEntriesBudget(long bytesMax)
 {
     private long _deferredBytes, _heldBytes;
 
-    /// <summary>Whether the payloads that wait for predecessors exceed the limit, in all objects together.</summary>
-    /// <remarks>If so, each object buffers far fewer of them.</remarks>
+    /// <summary>Whether the buffered payloads that wait for their predecessors exceed the limit, summed over all objects.</summary>
+    /// <remarks>While this is true, each object may buffer far fewer such payloads.</remarks>
     public bool IsHeldOverLimit => Interlocked.Read(ref _heldBytes) > bytesMax;
 
     public bool TryReserve(int bytes)

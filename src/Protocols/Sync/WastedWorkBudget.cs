@@ -2,7 +2,7 @@ using Hhs.Protocols.Bounds;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Limits the useless work that one peer can cause to a tenth of a CPU core.</summary>
+/// <summary>Rate limit for the useless work that one peer can cause on this node. It allows a tenth of a CPU core.</summary>
 /// <remarks>
 /// Refused entries, duplicates and traversals of the history count as such work.
 /// Costs are fixed estimates for a slow computer instead of measurements, so that the state machine stays deterministic.

@@ -27,8 +27,10 @@ internal sealed class EntriesMessage
     /// <summary>The id of the answered request, or null for an announcement.</summary>
     public string? RequestId { get; }
 
-    /// <summary>The number of entries that remain after this message. In a batch of headers, it is the sequence number instead.</summary>
-    /// <remarks>A response without entries but with a positive number is final. It means that the entries exceed the limit of the request.</remarks>
+    /// <summary>In a response, the number of entries that will follow in later messages. In a batch of headers, the sequence number of the batch.</summary>
+    /// <remarks>
+    /// A response with no entries and a positive number is an exception: nothing follows, because there are more entries than the request allowed.
+    /// </remarks>
     public int Number { get; }
 
     /// <summary>The length in bytes of the packed data, without the message's prefix.</summary>
@@ -145,7 +147,7 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    // Reads a list of entry numbers, each encoded as its distance back from the given number.
+    // Reads a list of entry numbers. Each is encoded as a distance: the entry number is `before` minus the encoded value.
     private static bool TryReadReferences(ref ReadOnlySpan<byte> rest, int before, int outside, int countMax, out int[] references)
     {
         references = [];
@@ -183,7 +185,9 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    // Maps entry numbers to hashes. The list has the external hashes in reverse order, followed by the hashes of the message's entries.
+    // Maps the entry numbers of a message to hashes.
+    // The message's own entries are numbered from 0, and the other entries that it mentions are -1, -2, and so on.
+    // The list holds the hashes in ascending order of those numbers.
     private readonly struct HashesByNumber(List<ContentHash> hashes, int outside)
     {
         public int Outside => outside;
@@ -204,7 +208,9 @@ internal sealed class EntriesMessage
     /// <summary>The first byte of each kind of message.</summary>
     public const byte Announcement = 1, Response = 2, Headers = 3;
 
-    /// <summary>The space character that precedes a payload hashed in the JSON spelling of RFC 8785.</summary>
+    /// <summary>
+    /// The marker (a space) before a payload whose hash is computed from the canonical JSON of RFC 8785, instead of this library's earlier JSON format.
+    /// </summary>
     public const byte RespelledMark = (byte)' ';
 
     /// <summary>The maximum number of entries in a message. A message with more is refused.</summary>

@@ -8,7 +8,9 @@ namespace Hhs.Protocols.Wire;
 /// <summary>An entry prepared for sending: its hash, its predecessors, and its payload as JSON text.</summary>
 internal readonly record struct EntryText(ContentHash Name, Position Prev, ReadOnlyMemory<byte> Json)
 {
-    /// <summary>Whether the payload is hashed in the JSON spelling of RFC 8785, and would have a different hash in the earlier spelling.</summary>
+    /// <summary>
+    /// Whether the payload's hash is computed from the canonical JSON of RFC 8785, and this library's earlier JSON format would give a different hash.
+    /// </summary>
     public bool IsRespelled { get; init; }
 
     public EntryText(Header header, ReadOnlyMemory<byte> json) : this(header.Hash, header.PrevEntryHashes, json) { }
@@ -18,7 +20,8 @@ internal readonly record struct EntryText(ContentHash Name, Position Prev, ReadO
 internal static class EntriesWriter
 {
     /// <summary>
-    /// Writes an announcement of a frontier, with any pushed entries. The peer is expected to have all other predecessors of those entries.
+    /// Writes a message that announces a frontier, and also carries the given entries, if any.
+    /// The receiver is expected to have each predecessor that is not in the message.
     /// </summary>
     public static void WriteAnnouncement(Position frontier, IReadOnlyList<EntryText> entries, JsonBuffer to)
     {
@@ -53,12 +56,14 @@ internal static class EntriesWriter
         Varint.Write(number, to);
     }
 
-    // Writes the predecessors of the entries, and any frontier. Returns the referenced hashes that are outside the message.
+    // Writes the predecessors of each entry, and the frontier if there is one.
+    // Returns the hashes that these refer to, except those of the message's own entries.
     private static List<ContentHash> WriteStructure(IReadOnlyList<EntryText> entries, Position? frontier, JsonBuffer to)
     {
         var numbers = new Dictionary<ContentHash, int>(entries.Count + 1);
         for (int i = 0; i < entries.Count; i++) numbers.Add(entries[i].Name, i);
-        // External hashes are numbered -1, -2, ..., so that the first entry's predecessor has the number before it, as in the rest of a chain.
+        // Hashes that belong to no entry of this message get the numbers -1, -2, and so on.
+        // The predecessor of entry 0 is then -1, so it fits the compact encoding for chains, in which entry n follows entry n - 1.
         var outside = new List<ContentHash>();
         foreach (var entry in entries) AssignNumbers(entry.Prev);
         if (frontier is not null) AssignNumbers(frontier);
@@ -95,8 +100,8 @@ internal static class EntriesWriter
     {
         if (entries.Count == 0) return;
         var texts = new TextPacker(outside.Count + entries.Count);
-        // Reserve space for all payloads and their markers, because growing in steps would allocate twice as much. A single entry, such as a piece
-        // of an attachment, does not need that.
+        // Allocate the buffer for all payloads and their marker bytes at once, because growing it in steps would allocate twice as much.
+        // With a single entry, such as a piece of an attachment, the buffer does not grow in steps.
         if (entries.Count > 1) texts.Reserve(entries.Sum(entry => entry.Json.Length + 2));
         foreach (var name in outside) texts.RegisterHash(name);
         foreach (var entry in entries)

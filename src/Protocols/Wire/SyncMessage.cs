@@ -31,14 +31,15 @@ namespace Hhs.Protocols.Wire;
     }
 
     /// <summary>
-    /// Starts the response to a header request. It is complete if the traversal ended at the limits or the first entry, and not at the maximum count.
+    /// Starts the response to a header request. <c>Complete</c> is true if the response has all requested headers, and false if it stopped
+    /// at the request's maximum count.
     /// </summary>
     public sealed record HeaderResponseMeta(string RequestId, int HeaderCount, bool Complete, int PayloadCount) : SyncMessage;
 
     /// <summary>Requests the create payload of the object with this id.</summary>
     public sealed record InitRequest(ContentHash ObjectId) : SyncMessage;
 
-    /// <summary>Delivers an object's create payload. A first entry with this payload has the object's id as its hash.</summary>
+    /// <summary>Delivers the payload of an object's first entry. The receiver can verify it, because the hash of that entry is the object's id.</summary>
     public sealed record InitResponse(ContentHash ObjectId, Literal CreatePayload) : SyncMessage;
 
     /// <summary>Announces the heads of the sender's replica, or of a part of its history.</summary>

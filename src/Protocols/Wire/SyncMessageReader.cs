@@ -142,7 +142,7 @@ internal ref struct SyncMessageReader
         return true;
     }
 
-    // Checks that the header has exactly its two fields before anything is hashed.
+    // Parses a header. It must have exactly the fields `payloadHash` and `prevEntryHashes`, which is checked before the header's hash is computed.
     private bool TryHeader(ReadOnlySpan<byte> text, [NotNullWhen(true)] out Header? header)
     {
         header = null;
@@ -203,7 +203,8 @@ internal ref struct SyncMessageReader
     {
         if (text.Length == ContentHash.TextLength + 2 && text[0] == (byte)'"' && ContentHash.TryParse(text[1..^1], out hash)) return true;
         hash = default;
-        // JSON allows the slash in Base64 to be escaped. No known peer does that, so this path need not be fast.
+        // Fall back to a full JSON string parser, because the hash may contain escapes such as \/ for a slash.
+        // No known peer writes those, so this path need not be fast.
         return TryText(text, name, HashBytesMax, out var spelled) && (ContentHash.TryParse(spelled, out hash) || Fail($"{name} is not a hash"));
     }
 
@@ -253,5 +254,6 @@ internal ref struct SyncMessageReader
         return false;
     }
 
-    private const int HashBytesMax = ContentHash.TextLength * 6;   // This allows a six-byte escape for every character.
+    // The maximum length of a hash in JSON, which is reached if every character is written as a six-byte escape such as \u0041.
+    private const int HashBytesMax = ContentHash.TextLength * 6;
 }

@@ -48,7 +48,8 @@ public sealed class AttachmentStore
     {
         ArgumentNullException.ThrowIfNull(content);
         (name, type) = AttachmentWriter.NormalizeNameAndType(ArgumentChecks.NotNull(name), type);
-        // Use the thread pool, because a memory stream completes synchronously, and the caller may be a UI thread.
+        // Run on the thread pool. Reads from a memory stream complete synchronously, so encrypting the file would otherwise block the
+        // caller, which may be a UI thread.
         if (content.CanSeek) return await Task.Run(() => _writer.AddAsync(content, name, type, preview, progress, cancel), cancel).ConfigureAwait(false);
         var copy = await SpoolAsync(content, name, cancel).ConfigureAwait(false);
         await using (copy.ConfigureAwait(false)) return await AddAsync(copy, name, type, preview, progress, cancel).ConfigureAwait(false);
@@ -160,7 +161,8 @@ public sealed class AttachmentStore
         }
     }
 
-    // Reserves the name by creating an empty file. File.Move checks and renames in two steps, so two concurrent moves could pick the same name.
+    // Tries to reserve a file name by creating an empty file, which is atomic.
+    // File.Move alone is not safe: it checks for the target and renames in two steps, so two concurrent saves could pick the same name.
     private static bool TryReserve(string path)
     {
         try

@@ -15,7 +15,7 @@ internal static partial class FileFlush
         Flush(file.SafeFileHandle, file.Name);
     }
 
-    /// <summary>Waits until the disk has a file. The path is for the error message.</summary>
+    /// <summary>Waits until the operating system has written the file to disk. <paramref name="path"/> is used only in the error message.</summary>
     /// <exception cref="IOException">The disk is full or has failed, so the file may be incomplete.</exception>
     public static void Flush(SafeFileHandle file, string path)
     {
@@ -30,7 +30,8 @@ internal static partial class FileFlush
             while (Sync(file) != 0)
             {
                 int error = Marshal.GetLastPInvokeError();
-                if (error is InvalidArgument or ReadOnlyFileSystem or NotSupported) break;   // This kind of file cannot be flushed.
+                // These errors mean that the file does not support flushing, so they are ignored.
+                if (error is InvalidArgument or ReadOnlyFileSystem or NotSupported) break;
                 if (error != Interrupted) throw new IOException($"{path} cannot be flushed to its disk: {Marshal.GetPInvokeErrorMessage(error)}", error);
             }
             return true;

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Journal;
 /// <remarks>.NET cannot open a folder, so this class calls the C library. Windows needs no such flush.</remarks>
 internal static partial class FolderFlush
 {
-    /// <summary>Flushes the names in a folder. Errors are ignored, as in SQLite, because some file systems cannot flush folders.</summary>
+    /// <summary>Writes the folder's list of file names to disk. Errors are ignored, as in SQLite, because some file systems cannot flush folders.</summary>
     public static void Flush(string folder)
     {
         if (OperatingSystem.IsWindows()) return;
@@ -19,7 +19,7 @@ internal static partial class FolderFlush
         }
         catch (Exception failure) when (failure is DllNotFoundException or EntryPointNotFoundException)
         {
-            // The system has no such C library.
+            // Skip the flush, because this system lacks libc or one of these functions.
         }
     }
 

@@ -12,7 +12,8 @@ internal static class HomeFolder
             || path.StartsWith("~/", StringComparison.Ordinal)
             || (OperatingSystem.IsWindows() && path.StartsWith(@"~\", StringComparison.Ordinal));
         if (!beginsAtHome) return path;
-        string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);   // The result is empty if the folder does not exist.
+        // GetFolderPath returns an empty string if the home folder does not exist.
+        string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         return home.Length == 0 ? null : Path.Join(home, path[1..]);
     }
 }

@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>The key file with the second half of a recovery phrase. Only the file's owner may read it.</summary>
+/// <summary>The file that stores the second half of the user's recovery phrase, separately from the database. Only the file's owner may read it.</summary>
 /// <param name="path">The file's path.</param>
 internal sealed class KeyFile(string path) : IKeyFile
 {
@@ -13,7 +13,9 @@ internal sealed class KeyFile(string path) : IKeyFile
     /// <summary>Returns the key file of a data folder, or null if the folder is null.</summary>
     public static KeyFile? In(string? directory) => directory is null ? null : new(Path.GetFullPath(Path.Combine(directory, FileName)));
 
-    /// <summary>Returns the key file of a SQLite store. Each store has its own, because an app can have several stores in one folder.</summary>
+    /// <summary>
+    /// Returns the recovery key file that belongs to a SQLite store. Each store has its own key file, because an app can have several stores in one folder.
+    /// </summary>
     public static KeyFile ForStore(string store) => Path.GetFileName(store) == NodeStore ? In(Path.GetDirectoryName(store))! : new(store + ".key");
 
     public string Name => path;
@@ -29,7 +31,7 @@ internal sealed class KeyFile(string path) : IKeyFile
         }
         catch (FileNotFoundException)
         {
-            return [];   // The file was erased after the check.
+            return [];   // The file was deleted after the File.Exists check, so treat it as missing.
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -15,7 +15,8 @@ namespace Hhs.Actors.Attachments;
 [JsonConverter(typeof(AttachmentConverter))]
 public sealed class Attachment : IEquatable<Attachment>
 {
-    private readonly Literal.Map _map;   // The whole map is stored, so that fields from later releases are preserved.
+    // All fields of the reference. Unknown fields are kept too, so that those added by later releases are not lost.
+    private readonly Literal.Map _map;
 
     private Attachment(Literal.Map map, ContentHash id, string name, long size, Attachment? preview) =>
         (_map, Id, Name, Size, Preview) = (map, id, name, size, preview);
@@ -104,7 +105,8 @@ public sealed class Attachment : IEquatable<Attachment>
         return new(map, id, name, (long)size, isPreview ? null : Read(map["preview"], isPreview: true));
     }
 
-    // Also searches inside a reference, including fields unknown to this release, because a file is deleted if its reference is overlooked.
+    // Collects the attachment references in a value, recursively.
+    // It also searches all fields inside a reference, even unknown ones, because a file whose reference is overlooked would be deleted as unused.
     private static void Find(Literal? value, ref List<Attachment>? found)
     {
         if (TryRead(value, out var attachment)) (found ??= []).Add(attachment);

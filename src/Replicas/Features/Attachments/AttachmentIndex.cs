@@ -8,10 +8,11 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Index of the attachment objects in a store. The setting <c>quiet/ID</c> holds an attachment's number of pieces.</summary>
+/// <summary>Index of the objects in a store that are attachments. For each, the store's setting <c>quiet/ID</c> holds the number of pieces.</summary>
 /// <remarks>
-/// The topics of these objects are "quiet": they are not announced to peers. The setting is written before the first entry, so a starting node knows
-/// all attachments without reading them. After a crash, the index can list an attachment that has no entries.
+/// "Quiet" means that these objects are not announced to peers.
+/// The setting is written before the first entry, so a starting node knows all attachments without reading them.
+/// After a crash, the index can list an attachment that has no entries.
 /// </remarks>
 internal static class AttachmentIndex
 {
@@ -36,7 +37,8 @@ internal static class AttachmentIndex
     public static bool Fits(Entry create, int piecesMax) => AttachmentPayloads.PieceCountOf(create.Payload) <= piecesMax;
 
     /// <summary>
-    /// Adds an object to the index if it is an attachment. Call it before the first entry is stored, and on loading, because earlier releases wrote no index.
+    /// Adds an object to the index if it is an attachment. Call it before the object's first entry is stored.
+    /// Also call it when an object is loaded, because earlier releases stored attachments without indexing them.
     /// </summary>
     public static void Add(IJournal journal, ReplicatedObject? loaded)
     {
@@ -46,7 +48,7 @@ internal static class AttachmentIndex
             if (PiecesOf(journal, file.Id) is not null) return;
             journal.PutSetting(StoreKeys.AttachmentPieces + file.Id, Encoding.UTF8.GetBytes(file.PieceCount.ToString(CultureInfo.InvariantCulture)));
         }
-        catch (JournalException)   // The store will also refuse the entry, and that failure is reported.
+        catch (JournalException)   // Ignore the error here. The store will also refuse the attachment's first entry, and that failure is reported.
         {
         }
     }

@@ -34,9 +34,13 @@ internal sealed class AttachmentReader(IAttachmentHost host)
     }
 
     /// <summary>
-    /// Returns the decrypted bytes of one piece. Waits as long as earlier pieces keep arriving, or pieces of files that are ahead in the queue.
+    /// Returns the decrypted bytes of one piece, and waits if it is still being downloaded.
+    /// The timeout restarts whenever an earlier piece arrives, or a piece of a file that is ahead in the download queue.
     /// </summary>
-    /// <remarks>It polls, because a subscription needs the object to be stored already, and ends when the object moves within a cluster.</remarks>
+    /// <remarks>
+    /// It polls instead of subscribing to the attachment's object.
+    /// A subscription needs the object to be stored already, and ends when the object moves within a cluster.
+    /// </remarks>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(Attachment attachment, int piece, CancellationToken cancel)
     {
         long since = host.Time.GetTimestamp();

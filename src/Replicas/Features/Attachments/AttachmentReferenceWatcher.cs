@@ -5,7 +5,8 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Objects;
 
 /// <summary>
-/// Detects references to attachments in an object's new entries. It marks the object before the entries are stored, and notifies the host afterwards.
+/// Detects references to attachments in an object's new entries.
+/// Before those entries are stored, it saves a marker that the object must be scanned for references. Afterwards it notifies the host.
 /// </summary>
 /// <param name="local">The object.</param>
 /// <param name="setup">The services that the host provides.</param>
@@ -13,11 +14,12 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
 {
     private int _checkedCount = local.Replica.Log.Count;   // The number of entries that have been checked.
     private int _decrypted;   // The number of attachment references decrypted so far in a private object.
-    private int? _notifyUntil;   // The host is notified until this many entries are durable.
+    // The entry count at the last reference found, or null. The host is notified after each commit until that many entries are on disk.
+    private int? _notifyUntil;
     private bool? _isMember;
     private bool _isMarked;
 
-    /// <summary>Checks the newly admitted entries. Call it before they are written to the journal.</summary>
+    /// <summary>Checks the entries that were just added to the replica for attachment references. Call it before they are written to the store.</summary>
     public void OnAdmitted()
     {
         int count = local.Replica.Log.Count, newCount = count - _checkedCount;
@@ -47,8 +49,9 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
         if (local.Replica.Object is AttachmentObject) return false;
         if (local.Replica.Object is SealedObject)
         {
-            // Cache the membership, because a relay would otherwise query its store for each entry.
-            // A short-lived command checks again: it does no member maintenance, so it is never notified that it has joined.
+            // Cache whether this device is a member of the encrypted object.
+            // Otherwise a relay, which is not a member, would query its store for each entry.
+            // A short-lived command-line process does not trust a cached "no", because nothing notifies it when the device becomes a member.
             if (_isMember is null || (setup.IsOffline && _isMember == false)) _isMember = local.HasJoined;
             return _isMember.Value && HasDecryptedMore();
         }
@@ -58,7 +61,8 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
         return false;
     }
 
-    // This also counts references in older entries whose key has only just arrived.
+    // Returns whether more attachment references have been decrypted since the last call.
+    // They may be in old entries whose decryption key has only just arrived.
     private bool HasDecryptedMore()
     {
         int before = _decrypted;
@@ -71,12 +75,14 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
         try
         {
             if (!_isMarked) ReferenceMarkers.Set(local.Journal, local.Replica.Id);
-            // Until the object is stored, the attachment manager treats its mark as that of a dropped object, so the mark must be set again.
+            // Set the marker again next time if no entry of the object is stored yet.
+            // Until then, the attachment manager may take the object for deleted, and remove its marker.
             _isMarked = local.Durable.Count > 0;
         }
         catch (JournalException)
         {
-            // The store will probably refuse the entries too. If not, the mark is retried after they are stored, and by the attachment manager.
+            // Ignore the error, because the store will probably refuse the entries too.
+            // If it does store them, setting the marker is tried again afterwards, and also by the attachment manager.
         }
     }
 }

@@ -8,10 +8,12 @@ using Hhs.Protocols.Session;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>
-/// Base class for attachment transfers of both drivers. It starts a <see cref="Visit"/> to a peer, and polls the visit and the object for the outcome.
+/// Base class for attachment transfers, shared by the actor host and the event-loop host.
+/// It starts a <see cref="Visit"/> (a temporary sync of one attachment with one peer), and polls until the transfer ends.
 /// </summary>
 /// <remarks>
-/// The object's normal sync moves the pieces. Only the pauses between polls count towards the timeout, so a busy or suspended device does not blame the peer.
+/// The normal sync of the attachment's object moves the pieces.
+/// Only the pauses between polls count towards the timeout, so time in which this device is busy or suspended is not blamed on the peer.
 /// Unlike events, polling still works if the object restarts, or moves to another node of a cluster.
 /// </remarks>
 /// <param name="objects">The device's objects.</param>
@@ -41,7 +43,8 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
                 if (opening is { IsCompleted: true } && IsNotAnAttachment(await opening.ConfigureAwait(false))) return new(TransferOutcome.No);
                 if (stored is null && opening is not { IsCompleted: false }) opening = OpenQuietlyAsync(attachment, piecesMax, finished.Token);
                 var visit = await VisitAsync(attachment, from, VisitKind.Transfer, cancel).ConfigureAwait(false);
-                // Read the object after the visit, because a peer may disconnect right after sending the last piece.
+                // Check the stored pieces after checking the connection, not before.
+                // Otherwise a peer that disconnects right after sending the last piece would look like a failed transfer.
                 stored = await StoredStateAsync(attachment, stored, cancel).ConfigureAwait(false);
                 if (stored is not null && !stored.Fits(piecesMax)) return new(TransferOutcome.No);
                 var end = OutcomeOf(visit) ?? (poll.HasTimedOut(stored?.Entries ?? 0) ? TransferOutcome.Silent : null);
@@ -60,7 +63,8 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
     public async Task<Transfer> OfferAsync(ContentHash attachment, KeyId to, CancellationToken cancel)
     {
         if (await StoredStateAsync(attachment, null, cancel).ConfigureAwait(false) is not { IsComplete: true } stored) return new(TransferOutcome.No);
-        // Only this many sent bytes count as progress, so a peer cannot avoid the timeout by requesting the same pieces repeatedly.
+        // Sent bytes restart the timeout only up to three times the file's size.
+        // Otherwise a peer could keep the upload open forever by requesting the same pieces again and again.
         long progressBytesMax = 3L * stored.Entries * PieceCodec.EncryptedBytes;
         try
         {
@@ -78,8 +82,9 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         }
     }
 
-    // A relay that lacks the attachment waits for it, and uses one of the slots that this device's collections also need.
-    // The call lasts as long as that wait, so that consecutive reminders do not use up the slots.
+    // If the relay lacks the attachment, it waits a while for the file.
+    // That wait counts towards the relay's limit on objects in progress for this device, which normal syncing needs too.
+    // So this call returns only when the wait is over, and a series of reminders cannot exhaust the limit.
     public async Task<bool> RemindAsync(ContentHash attachment, KeyId peer, CancellationToken cancel)
     {
         try
@@ -97,10 +102,13 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         }
     }
 
-    /// <summary>Starts or polls a visit, as <see cref="SessionTopics.Visit"/> does. Returns null if the peer is not connected.</summary>
+    /// <summary>
+    /// Starts a visit (a temporary sync of one attachment with one peer), or returns its current state.
+    /// Returns null if the peer is not connected. See <see cref="SessionTopics.Visit"/>.
+    /// </summary>
     protected abstract Task<Visit?> VisitAsync(ContentHash id, KeyId peer, VisitKind kind, CancellationToken cancel);
 
-    /// <summary>Ends a visit, as <see cref="SessionTopics.EndVisit"/> does. Never throws.</summary>
+    /// <summary>Ends a visit (a temporary sync of one attachment with one peer), as <see cref="SessionTopics.EndVisit"/> does. Never throws.</summary>
     protected abstract void EndVisit(ContentHash id, KeyId peer, VisitKind kind);
 
     /// <summary>
@@ -153,6 +161,7 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         {
             var pause = TimeSpan.FromMilliseconds(Math.Clamp((int)(_paused.TotalMilliseconds / 8), 5, 500));
             _paused += pause;
+            // Cancel through WaitAsync, not through Task.Delay.
             // A cancelled Task.Delay continues on the thread pool, which would make a simulation nondeterministic.
             return Task.Delay(pause, time, CancellationToken.None).WaitAsync(cancel);
         }

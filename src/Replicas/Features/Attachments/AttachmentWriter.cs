@@ -13,7 +13,9 @@ namespace Hhs.Actors.Attachments;
 /// <remarks>The first entry lists the hashes of all pieces, so the content is read twice: once to hash it, and once to store it.</remarks>
 internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource random)
 {
-    /// <summary>Number of pieces in one commit. Other objects can commit between two such commits.</summary>
+    /// <summary>
+    /// The number of pieces that are stored in one database commit. Writes of other objects can run between two commits, so a large file does not block them.
+    /// </summary>
     public int PiecesPerCommit { get; init; } = 16;
 
     /// <summary>Stores a stream, from its current position, as a new attachment. After a failure, the stored pieces are deleted.</summary>
@@ -38,19 +40,20 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         await source.RequireEndAsync(cancel).ConfigureAwait(false);
         var create = AttachmentPayloads.Create(hashes);
         var attachment = Attachment.Create(Entry.Make(create, Position.Empty).Hash, source.Key, name, source.Size, type, preview);
-        // All empty files share one object, so a failure must not delete that object.
+        // An empty file has no object of its own, because all empty files have the same id. So the cleanup after a failure must not delete its object.
         bool hasOwnObject = source.Count > 0;
         try
         {
             if (hasOwnObject) await host.Manager.BeginAddAsync(attachment.Id).ConfigureAwait(false);
-            // Writes are never cancelled, because a write that is still running could restore an attachment that was just deleted.
+            // Do not cancel writes. After a cancellation the attachment is deleted, and a write that was still running could then recreate it.
             await host.CreateAsync(create, CancellationToken.None).ConfigureAwait(false);
             await StoreAsync(source, attachment.Id, hashes, progress, cancel).ConfigureAwait(false);
             await host.Manager.CompleteAddAsync(attachment).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
-            // If the deletion fails too, the next start deletes the attachment. The caller gets the original exception.
+            // Delete the partly stored attachment. If that fails too, the error is suppressed so that the caller gets the original
+            // exception, and the next start of the node deletes the attachment.
             if (hasOwnObject) await host.Manager.AbortAddAsync(attachment.Id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (failure is JournalException) throw new HhsException(new(RejectCode.NotStored, failure.Message));
             throw;
@@ -88,7 +91,9 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
             foreach (int piece in pieces)
             {
                 var entry = Entry.Make(AttachmentPayloads.Piece(await source.EncryptPieceAsync(piece, cancel).ConfigureAwait(false)), Position.Of(last));
-                // Check the hash before the piece is stored or sent: encrypting two different contents for the same piece under one key would leak both.
+                // Check that the piece still has the hash from the first pass, before it is stored or sent.
+                // If the file has changed in between, two different contents were encrypted with the same key and piece number, and
+                // exposing both would break the encryption.
                 var listed = ContentHash.FromDigest(hashes.AsSpan(piece * ContentHash.SizeBytes, ContentHash.SizeBytes));
                 if (entry.Header.PayloadHash != listed) throw source.ChangedError();
                 entries.Add(entry);
@@ -101,7 +106,7 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         await source.RequireEndAsync(cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Sequential reader of the content, which encrypts each piece with a newly generated key.</summary>
+    /// <summary>Reads the file's content piece by piece, and encrypts the pieces with one random key that it generates for the file.</summary>
     private sealed class Source
     {
         private readonly Stream _content;

@@ -1,6 +1,8 @@
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Attachment manager, as readers and writers of attachments use it. The manager decides which files are downloaded, offered and deleted.</summary>
+/// <summary>
+/// The part of the attachment manager that is needed to read and add attachments. The manager decides which files are downloaded, uploaded and deleted.
+/// </summary>
 internal interface IAttachmentManager
 {
     /// <summary>
@@ -18,8 +20,8 @@ internal interface IAttachmentManager
     IDisposable RequestDownload(Attachment attachment);
 
     /// <summary>
-    /// Returns the time since the last piece arrived for any open attachment that may be ahead of this one, or
-    /// <see cref="TimeSpan.MaxValue"/> if it is not queued.
+    /// Returns how long the download queue has made no progress on opened files, which may be ahead of this attachment.
+    /// A waiting reader uses it to extend its timeout. Returns <see cref="TimeSpan.MaxValue"/> if the attachment is not queued.
     /// </summary>
     Task<TimeSpan> QueueIdleTimeAsync(ContentHash id, CancellationToken cancel);
 

@@ -21,17 +21,22 @@ internal interface IAttachmentPeers
     Task<IReadOnlyList<KeyId>> PersistentPeersAsync(CancellationToken cancel);
 
     /// <summary>
-    /// Returns the sessions of the peers that sync an object, in any order. For null, returns those of the peers that this device stays connected to.
+    /// Returns the connections to the peers that sync the object <paramref name="syncing"/>, in any order.
+    /// If it is null, returns the connections to the peers that this device stays connected to.
     /// </summary>
     Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? syncing, CancellationToken cancel);
 
     /// <summary>Downloads the missing pieces of an attachment from one peer.</summary>
-    /// <remarks>A reference may be forged, so the first entry is refused if it has another type, or more pieces than <paramref name="piecesMax"/>.</remarks>
+    /// <remarks>
+    /// A forged reference could point to any object, of any size.
+    /// So the download is refused if the object's first entry shows that it is not an attachment, or has more pieces than
+    /// <paramref name="piecesMax"/>.
+    /// </remarks>
     Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel);
 
     /// <summary>
-    /// Offers a complete local attachment to a peer, and waits until the peer has all pieces or the offer fails.
-    /// A relay counts the offer as a use of the file.
+    /// Offers to upload a complete local attachment to a peer, and waits until the peer has all pieces or the offer fails.
+    /// A relay treats the offer as a sign that the file is still needed.
     /// </summary>
     Task<Transfer> OfferAsync(ContentHash attachment, KeyId to, CancellationToken cancel);
 
@@ -41,18 +46,20 @@ internal interface IAttachmentPeers
     Task<bool> RemindAsync(ContentHash attachment, KeyId peer, CancellationToken cancel);
 }
 
-/// <summary>Result of a download or an offer.</summary>
+/// <summary>Result of an attempt to download an attachment from a peer, or to upload one to it.</summary>
 /// <param name="Outcome">How the transfer ended.</param>
 /// <param name="PeerHasAll">Whether the peer has confirmed that it has all pieces.</param>
 internal readonly record struct Transfer(TransferOutcome Outcome, bool PeerHasAll = false);
 
-/// <summary>Outcome of a download or an offer.</summary>
+/// <summary>How an attempt to download or upload an attachment ended.</summary>
 internal enum TransferOutcome
 {
-    /// <summary>All pieces are stored: locally after a download, or at the peer after an offer.</summary>
+    /// <summary>All pieces are stored: on this device after a download, or at the peer after an upload.</summary>
     Whole,
 
-    /// <summary>The peer does not have the attachment, or does not want it. Offering an incomplete attachment also has this outcome.</summary>
+    /// <summary>
+    /// The peer does not have the attachment, or does not want it. An attempt to upload an attachment that is incomplete on this device also ends this way.
+    /// </summary>
     No,
 
     /// <summary>No piece was transferred for 30 seconds, or the peer has disconnected.</summary>

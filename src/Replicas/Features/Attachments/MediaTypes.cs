@@ -15,8 +15,9 @@ internal static class MediaTypes
         return bare.Split('/') switch
         {
             ["image", "jpeg" or "png" or "gif" or "webp" or "avif"] => bare,
-            // A plus is refused because browsers treat every type that ends in +xml as a document.
-            // A comma is refused because they use the last type of a list.
+            // Allow only letters, digits, '-' and '.' in the subtype.
+            // With a '+', a browser would treat "video/x+xml" as a document, which can run scripts.
+            // With a comma, it would read "video/x,text/html" as a list and use the last type.
             ["audio" or "video", { Length: > 0 } format] when format.All(unit => char.IsAsciiLetterOrDigit(unit) || unit is '-' or '.') => bare,
             _ => "application/octet-stream",
         };

@@ -1,7 +1,8 @@
 namespace Hhs.Actors.Journal;
 
 /// <summary>
-/// Stored markers for the objects that may refer to attachments. Only marked objects are scanned, so a store without attachments needs no scans.
+/// Flags in the store (markers) that say which objects may refer to attachments.
+/// Only flagged objects are scanned for references, so a store without attachments needs no scans.
 /// </summary>
 /// <remarks>A marker is stored before the entry that contains the reference, so a crash cannot leave a reference without a marker.</remarks>
 internal static class ReferenceMarkers

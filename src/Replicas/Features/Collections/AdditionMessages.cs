@@ -26,8 +26,10 @@ internal static class AdditionMessages
             {
                 var fields = ItemFields.Of(record, record.View(at), Key);
                 if (fields.Itself is null) return CommandHelpers.Refuse(NoSuchItem, out why);
-                // A property that seems to be missing may be stored in another case, which is known only after the items have been read.
-                // An item that is null is stored as a JSON object, but has no properties to add to.
+                // Refuse to add to an item whose whole value is null.
+                // It is stored as {"null": true}, so it looks like an item with properties.
+                // The exact check loads the items of the map, so it runs only if a property seems to be missing.
+                // Such a property may also just be stored in another letter case.
                 bool lacksProperty = Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent));
                 if (lacksProperty && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return CommandHelpers.Refuse(NoSuchItem, out why);
             }
@@ -41,7 +43,9 @@ internal static class AdditionMessages
     /// <param name="Start">The number to start from if the item lacks the property.</param>
     public sealed record Addition(string Property, decimal Amount, decimal Start = 0);
 
-    /// <summary>Appends the record fields for an item's additions.</summary>
+    /// <summary>
+    /// Converts the amounts to add to an item's counters into the record fields that store them, and appends those to <paramref name="fields"/>.
+    /// </summary>
     /// <param name="item">The item with its additions.</param>
     /// <param name="now">The item's stored fields, at the version that the operation is based on.</param>
     /// <param name="numbers">The counters of the map at that version.</param>

@@ -8,7 +8,10 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A collection's reference to the object that stores it. It opens the object by name on first use, and follows the name after a join.</summary>
+/// <summary>
+/// Connects a typed map, list or log to the replicated object that stores it.
+/// It opens the object by its local name on first use, and switches if joining an invitation gives that name to another object.
+/// </summary>
 /// <remarks>It holds no replica and no items. Commands and queries pass through it to the <see cref="ObjectHandle"/> that currently has the name.</remarks>
 /// <param name="name">The local name.</param>
 /// <param name="typeId">The type that the object must have.</param>
@@ -21,7 +24,10 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     private NameBinding? _target;
     private ObjectHandle? _privateHandle;
 
-    /// <summary>Builds the error text for a join that would hide local data, given the count. If it is null, the text for items is used.</summary>
+    /// <summary>
+    /// Builds the error text for a refused join, given the number of local items that switching to the joined object would hide.
+    /// If this property is null, a default text is used.
+    /// </summary>
     public Func<int, string>? DescribeHiddenData { get; init; }
 
     public async Task<ObjectHandle> OpenAsync(CancellationToken cancel) => RestrictToPrivate((await TargetAsync(cancel).ConfigureAwait(false)).Current.Object);
@@ -79,7 +85,10 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     public async Task<string> InviteAsync(CancellationToken cancel) =>
         await (await OpenAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
 
-    /// <summary>Gives the name to the object of an invitation. It refuses to hide existing local items.</summary>
+    /// <summary>
+    /// Joins the object of an invitation, and makes this collection's name refer to it.
+    /// If the collection already has items, the call is refused unless they are copied, because they would disappear from view.
+    /// </summary>
     /// <param name="invitation">The text of the invitation.</param>
     /// <param name="count">A query for the number of local items, which the join would hide.</param>
     /// <param name="part">The selection for a partial copy, or null for a full copy.</param>
@@ -101,7 +110,10 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         $"'{name}' has {localCount} {(localCount == 1 ? "item" : "items")} of its own, which joining would hide: "
         + "let the other node join this one, or call JoinWithItemsAsync, which copies your items into the joined collection";
 
-    /// <summary>Streams the changes from now on. If an object arrives later or takes over the name, all its data is reported as a change.</summary>
+    /// <summary>
+    /// Streams the collection's changes from now on.
+    /// If its object has not arrived yet, or is replaced by joining another, all data of the arriving object is reported as a change.
+    /// </summary>
     /// <param name="delta">Computes the reported change between two versions.</param>
     /// <param name="withAll">True to report all existing data first, as a change from the empty version.</param>
     /// <param name="cancel">Ends the stream.</param>
@@ -143,7 +155,7 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         if (_target is { } known) return known;
         var target = await objects.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
         if (target.Current.Object.TypeId.Length > 0) await RestrictToPrivate(target.Current.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
-        // The real type of a private object is known only after this device has become a member.
+        // Check the object's type, but accept any encrypted object. Its real type is hidden until this device has become a member and can decrypt it.
         if (target.Current.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id)
         {
             string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];
@@ -152,7 +164,8 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         return _target = target;
     }
 
-    // Restricts the handle of a private collection to private objects, because the name may later be given to an unencrypted object.
+    // If the collection must be encrypted, returns a handle that refuses to work on an unencrypted object.
+    // This is needed on each use, because a join can later give the collection's name to an unencrypted object.
     private ObjectHandle RestrictToPrivate(ObjectHandle target)
     {
         if (!isPrivate) return target;

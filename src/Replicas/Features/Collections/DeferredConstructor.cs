@@ -6,11 +6,14 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Reads an object whose constructor has parameters: collects the values, then runs the constructor and the setters.</summary>
+/// <summary>
+/// Deserializes an object whose constructor has parameters. It first collects all values from the JSON, and then runs the constructor and the setters.
+/// </summary>
 /// <remarks>
-/// System.Text.Json lets a modifier replace a constructor only by a factory without parameters. So the factory returns an uninitialized object,
-/// and the constructor runs on that object when its JSON has ended. The app's code never sees the object before that.
-/// Several threads can read at once, because each object has its own values.
+/// System.Text.Json allows a constructor to be replaced only by a factory without parameters.
+/// So the factory returns an uninitialized object, and the constructor runs on that object when its JSON has ended.
+/// The app's code never sees the object before that.
+/// Several threads can deserialize at once, because the values are collected separately for each object.
 /// </remarks>
 internal sealed class DeferredConstructor
 {
@@ -28,14 +31,18 @@ internal sealed class DeferredConstructor
         _onDeserialized = type.OnDeserialized;
     }
 
-    /// <summary>Changes the JSON metadata of a type so that its constructor runs last. The metadata must still be mutable.</summary>
+    /// <summary>
+    /// Changes the JSON metadata of a type so that its constructor runs only after all its JSON properties have been read.
+    /// The metadata must still be mutable.
+    /// </summary>
     public static void Install(JsonTypeInfo type, ConstructorInfo constructor)
     {
         var deferred = new DeferredConstructor(type, constructor);
         foreach (var property in type.Properties) deferred.Intercept(property);
-        // An uninitialized object has no collections to fill.
+        // Make the serializer create new collections instead of filling existing ones.
+        // The constructor has not run yet, so the object's collections do not exist.
         type.PreferredPropertyObjectCreationHandling = JsonObjectCreationHandling.Replace;
-        // Setting CreateObject removes the parameters from the properties, so it must come after Intercept.
+        // Set CreateObject only after the calls to Intercept. Setting it clears each property's AssociatedParameter, which Intercept reads.
         type.CreateObject = () => deferred.Allocate(type.Type);
         type.OnDeserializing = deferred.Begin;
         type.OnDeserialized = deferred.Finish;
@@ -50,7 +57,8 @@ internal sealed class DeferredConstructor
         if (!isRead) return;
         property.Set = (item, value) =>
         {
-            // The serializer also populates existing objects, namely the values of properties without a setter. Such an object is not pending.
+            // An object that is not in `_pending` is already constructed, so set its property directly.
+            // This happens when the serializer fills the existing value of a property that has no setter.
             if (!_pending.TryGetValue(item, out var pending)) set?.Invoke(item, value);
             else if (parameter is not null) pending.Arguments[parameter.Position] = value;
             else pending.Properties.Add((set!, value));

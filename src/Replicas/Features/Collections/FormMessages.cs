@@ -8,30 +8,33 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands, queries and deltas that read items with their versions, and save a form against its version.</summary>
+/// <summary>
+/// Messages for editing an item in a form, such as a dialog.
+/// The item is read together with its version, so that saving can later tell the user's edits from concurrent changes.
+/// </summary>
 internal static class FormMessages
 {
-    /// <summary>Wraps a query for items, and adds its version to each item of the result.</summary>
+    /// <summary>Wraps a query for items, so that each item in the result carries its own version.</summary>
     public sealed record WithVersions(IObjectQuery Query) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => FillVersions(Query.Answer(target, at), target, at);
     }
 
-    /// <summary>Wraps a delta of items, and adds its version to each changed item.</summary>
+    /// <summary>Wraps a computation of changed items, so that each changed item carries its own version.</summary>
     public sealed record ChangesWithVersions(IObjectDelta Delta) : IObjectDelta
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (Delta.Between(target, before, after) is not { } change) return null;
-            // A partial copy with a new snapshot is compared with its past in a temporary log, whose hashes no peer has.
-            // So the versions come from the partial copy itself.
+            // When a partial copy gets a new snapshot, `target` is only a temporary object for comparing the old and new data.
+            // No peer knows its entry hashes, so take the item versions from the real partial copy instead.
             return target.Scope.ComparedCopy is { } part ? FillVersions(change, part, part.Scope.Log.FrontierVersion) : FillVersions(change, target, after);
         }
     }
 
-    /// <summary>Wraps a delta, and pairs each change with the version of the object after that change.</summary>
+    /// <summary>Wraps a computation of changes, so that each change is paired with the object's version after it.</summary>
     /// <remarks>The version is null if it has too many heads, or if a partial copy has received a new snapshot.</remarks>
     public sealed record Batches(IObjectDelta Delta) : IObjectDelta
     {
@@ -40,7 +43,10 @@ internal static class FormMessages
                 ? (change, target.Scope.ComparedCopy is null ? ObjectMessages.Changes.BoundedPosition(target, after) : null) : null;
     }
 
-    /// <summary>Returns a list with the item as it was when a form was opened. The list is empty if the version does not belong to that item.</summary>
+    /// <summary>
+    /// Query for an item as it was at <c>Version</c>, when the user began to edit it.
+    /// The result is a list with that one item, or an empty list if the version does not belong to the item.
+    /// </summary>
     public sealed record Opened(string Key, Position Version) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -57,10 +63,14 @@ internal static class FormMessages
         private static IReadOnlyList<StoredItem> ListOf(StoredItem? item) => item is null ? [] : new[] { item };
     }
 
-    /// <summary>Writes the properties that a form has changed, as if they had been written when the form was opened.</summary>
+    /// <summary>
+    /// Writes the properties that a user has edited in a form, as if they had been written when the form was opened.
+    /// Later writes by others to the same properties thus become conflicts.
+    /// </summary>
     /// <remarks>
-    /// The entry excludes from its history only the later writes of those properties, and a removal of the item. So it is usually an ordinary write.
-    /// An entry based directly on the item's version would be refused for every writer who got permission after the item was last written.
+    /// The new entry builds on all current entries, except those later writes and any removal of the item.
+    /// Usually there are none, and it is an ordinary write.
+    /// It cannot simply build on the item's old version, because the writer may have got write permission only after that version.
     /// </remarks>
     /// <param name="Edits">The item with only the changed properties.</param>
     /// <param name="Version">A version for which <see cref="Opened"/> has found the item.</param>
@@ -77,7 +87,7 @@ internal static class FormMessages
             }
             else if (record.Scope.Log.TryVersion(Version, out var then)) unseen.AddRange(WritesSince(record, then, now, changed));
             else return VersionNotArrived;
-            // A form without edits is written only if it must bring back a removed item.
+            // If the user changed nothing, skip the write, unless the item was removed meanwhile and saving must restore it.
             bool mustWrite = Edits.Properties.Count > 0 || !ItemExists(record, now);
             if (mustWrite) operations.AddRange(ItemBatches.Of([Edits]).Select(part => new MapMessages.Put(part)));
             return null;
@@ -92,7 +102,8 @@ internal static class FormMessages
             var edited = Edits.Properties.Entries.ToArray().Select(property => property.Key).ToHashSet(StringComparer.Ordinal);
             var editedIgnoringCase = edited.ToHashSet(StringComparer.OrdinalIgnoreCase);
             edited.UnionWith(changed.Where(editedIgnoringCase.Contains));
-            // Every change rewrites the item's own field, so only a different value in that field indicates a removal.
+            // The field with the empty property name says whether the item exists, and every change rewrites it with the same value.
+            // So count the writes to that field as conflicting only if its value differs, which indicates a removal.
             if (!Equals(AddedValue(record, then), AddedValue(record, now))) edited.Add("");
             var (log, counts) = (record.Scope.Log, record.Counts(now));
             return edited.SelectMany(property => log.EntriesBetween(then, now, TagFilter.Of(record.FieldTag(StoredItem.Field(Edits.Key, property)))))
@@ -115,7 +126,7 @@ internal static class FormMessages
         _ => answer,
     };
 
-    // A version from another map cannot be distinguished from a version that has not arrived yet.
+    // The error for an item version that this replica does not know. A version from another map gets it too, because the two cases are indistinguishable.
     private static readonly Reject VersionNotArrived = new(RejectCode.Declined,
         "the version of the form has not arrived here yet: try again, or read the item again");
 

@@ -21,6 +21,9 @@ internal interface INamedObjects
     /// <param name="cancel">Cancels the wait.</param>
     Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel);
 
-    /// <summary>Joins the object of an invitation, waits for it, and copies the items of the named object into it before the name switches over.</summary>
+    /// <summary>
+    /// Joins the object of an invitation, and waits until it has arrived.
+    /// Then copies into it the items of the object that is now called <paramref name="name"/>, and gives that name to the joined object.
+    /// </summary>
     Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel);
 }

@@ -30,11 +30,14 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>Adds or replaces many items, and returns how many of them were new or different.</summary>
     Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default);
 
-    /// <summary>Saves an edited form without losing other users' changes. Only the properties that the form has changed are written.</summary>
+    /// <summary>
+    /// Saves an item that was read earlier and edited, for example in a form, without losing other users' changes. Only the edited properties are written.
+    /// </summary>
     /// <remarks>
-    /// The form is compared with the item at the version in its <see cref="VersionAttribute"/> property. A form without a version replaces the item.
-    /// A property that another user has also changed becomes a conflict. An item that was removed comes back.
-    /// A form is refused if it conflicts with an edit from before this node was allowed to write. Source: docs/forms.md.
+    /// The edits are found by comparing <paramref name="item"/> with the stored item at the version in its <see cref="VersionAttribute"/>
+    /// property. Without a version, the stored item is replaced. A property that another user has also changed becomes a conflict.
+    /// An item that was removed comes back. The call is refused if it conflicts with an edit from before this node was allowed to write.
+    /// Source: docs/forms.md.
     /// </remarks>
     /// <returns>The merged item with its new version. A form that stays open must continue with this item.</returns>
     /// <exception cref="HhsException">
@@ -93,7 +96,9 @@ public interface IReplicatedMap<T> where T : notnull
     /// <remarks>If a joined map has not arrived yet, all its items are reported as changes when they arrive.</remarks>
     IAsyncEnumerable<ItemChange<T>> ChangesAsync(CancellationToken cancel = default);
 
-    /// <summary>Streams the changes of the map, optionally after all existing items, so that a view misses no change after its first read.</summary>
+    /// <summary>
+    /// Streams the changes of the map. It can report all existing items first, so that no change is missed between reading the map and subscribing to it.
+    /// </summary>
     /// <param name="withAll">True to receive all existing items first.</param>
     /// <param name="cancel">Ends the stream.</param>
     IAsyncEnumerable<ItemChange<T>> ChangesAsync(bool withAll, CancellationToken cancel = default);
@@ -103,10 +108,13 @@ public interface IReplicatedMap<T> where T : notnull
     /// <exception cref="HhsException">The text is not a valid version, or this device does not have that version.</exception>
     IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
 
-    /// <summary>Returns the properties that users have concurrently set to different values. Until you resolve a conflict, its last value is shown.</summary>
+    /// <summary>
+    /// Returns the properties that users have concurrently set to different values.
+    /// Until you resolve a conflict, reads return the last of its competing values.
+    /// </summary>
     /// <remarks>
-    /// A number that was concurrently changed to the same value is also a conflict, because one change, such as a sale, may be lost.
-    /// See <see cref="CounterAttribute"/>.
+    /// A number is also in conflict if two users concurrently changed it to the same value.
+    /// For example, if two shops each lower a stock from 10 to 9, one sale is lost. To make such changes add up, see <see cref="CounterAttribute"/>.
     /// </remarks>
     Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default);
 
@@ -125,7 +133,10 @@ public interface IReplicatedMap<T> where T : notnull
     /// <remarks>Anybody who has the invitation can read the map. If the map has no permissions, they can also write to it.</remarks>
     Task<string> InviteAsync(CancellationToken cancel = default);
 
-    /// <summary>Switches this map to the map of an invitation, and syncs that map from now on. The joined map takes over the local name.</summary>
+    /// <summary>
+    /// Joins the map that an invitation refers to, and syncs it from now on.
+    /// This instance, and the local name under which it was opened, then refer to the joined map.
+    /// </summary>
     /// <exception cref="HhsException">
     /// This map already has items (see <see cref="JoinWithItemsAsync"/>), or the text is not an invitation to a map.
     /// </exception>

@@ -4,16 +4,17 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Keeps the initial value of an <c>init</c> or <c>required</c> property that a stored item lacks.</summary>
+/// <summary>Makes deserialization keep the declared initial value of an <c>init</c> or <c>required</c> property that the stored item lacks.</summary>
 /// <remarks>
-/// Generated JSON code sets all such properties in one object initializer, so a missing one becomes false, 0 or null.
-/// This class calls the constructor itself, and sets only the stored properties, as reflection does.
-/// It uses only members that the generated code names, so they are present in a trimmed app.
+/// Source-generated JSON code sets all such properties in one object initializer, so a missing one becomes false, 0 or null.
+/// This class calls the constructor itself, and sets only the stored properties, as reflection-based deserialization does.
+/// It uses only members that the generated code also uses, so trimming does not remove them.
 /// </remarks>
 internal static class InitializerDefaults
 {
     /// <summary>
-    /// Returns the metadata for deserializing a type. It lacks the constructor's parameters and their attributes, so use it for nothing else.
+    /// Returns JSON metadata that keeps the initial values of missing properties.
+    /// Use it only for deserializing, because it lacks the constructor's parameters and their attributes.
     /// </summary>
     public static JsonTypeInfo<T> ForReading<T>(JsonTypeInfo<T> type)
     {
@@ -31,11 +32,12 @@ internal static class InitializerDefaults
 
     private static void ReplaceInitializer(JsonTypeInfo type)
     {
-        // A struct without a declared constructor has no initial values.
+        // Leave the type unchanged if the generated code sets no property in an object initializer.
+        // Also leave a struct without a declared constructor, because it has no initial values to keep.
         if (!type.Properties.Any(IsInInitializer) || type.ConstructorAttributeProvider is not ConstructorInfo constructor) return;
         foreach (var property in type.Properties.Where(IsInInitializer))
         {
-            // The generated setter of an init property throws.
+            // Set the property through reflection, because the source-generated setter of an init property throws.
             if (property is { Set: not null, AttributeProvider: PropertyInfo member })
                 property.Set = (item, value) => member.SetValue(item, value, BindingFlags.DoNotWrapExceptions, null, null, null);
         }

@@ -6,7 +6,8 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>Groups items into batches that each fit into one operation. An item that is too large for one operation is split over several.</summary>
 /// <remarks>
-/// Only the record knows how many fields a batch needs. If it refuses a batch with <see cref="MapMessages.TooMuch"/>, the caller retries with fewer items.
+/// A batch can still be too large, because the number of fields to write depends on the stored data.
+/// The map then refuses it with <see cref="MapMessages.TooMuch"/>, and the caller retries with fewer items.
 /// </remarks>
 internal static class ItemBatches
 {
@@ -39,7 +40,8 @@ internal static class ItemBatches
             {
                 yield return (item.With(Literal.Map.FromPairs([.. part])), bytes);
                 part.Clear();
-                item = new(item.Key, item.Itself, item.Properties);   // Only the first part carries the item's additions.
+                // Drop the counter additions from the remaining parts of the item, so that they are applied only once.
+                item = new(item.Key, item.Itself, item.Properties);
                 bytes = keyBytes + SizeOf(item.Itself!);
             }
             part.Add(property);
@@ -50,8 +52,8 @@ internal static class ItemBatches
 
     private static int SizeOf(Literal value) => value is Literal.Boolean ? 5 : JsonText.Write(value).Length;
 
-    private const int BytesOfUnitMax = 6;   // The longest form of a UTF-16 unit is an escaped control character.
+    private const int BytesOfUnitMax = 6;   // The maximum JSON bytes for one UTF-16 code unit, reached by an escape such as \u0001.
     private const int AdditionBytesMax = 2 * ((RecordPayloads.NameUnitsMax * BytesOfUnitMax) + 40);
-    // The remaining 32 KiB are reserved for the rest of the payload and for a signature.
+    // The maximum size of the items in one batch. It leaves 32 KiB of the payload limit for the rest of the payload and for a signature.
     private const int BytesMax = Limits.PayloadBytesMax - (32 << 10);
 }

@@ -15,7 +15,10 @@ internal sealed class ItemCallQueue
         }
     }
 
-    /// <summary>Runs a change that reads the item. It waits until all earlier calls have ended, because reads show only stored data.</summary>
+    /// <summary>
+    /// Runs a change that first reads the item. It waits until all earlier calls for the item have finished, because a read does not see
+    /// their writes until they are stored.
+    /// </summary>
     public async Task<T> ChangeAsync<T>(string key, Func<Task<T>> change, CancellationToken cancel)
     {
         var ended = new TaskCompletionSource();
@@ -31,7 +34,10 @@ internal sealed class ItemCallQueue
         }
     }
 
-    /// <summary>Runs a put. Earlier puts only need to have started, so that many puts can share one disk write.</summary>
+    /// <summary>
+    /// Runs a write that does not read the item first.
+    /// It waits only until earlier writes of this kind have started, not finished, so that many can share one disk write.
+    /// </summary>
     public async Task PutAsync(string key, Func<Task> put, CancellationToken cancel)
     {
         var (begun, ended) = (new TaskCompletionSource(), new TaskCompletionSource());
@@ -50,7 +56,8 @@ internal sealed class ItemCallQueue
         }
     }
 
-    // Queues a call, and returns the tasks of the previous call. The tasks include all earlier calls, because a cancelled call can end first.
+    // Queues a call for an item, and returns the tasks that it must wait for.
+    // These cover all earlier calls, not only the previous one, because the previous call may be cancelled while an older one is still running.
     private CallTasks Enqueue(string key, CallTasks own)
     {
         lock (_last)

@@ -9,8 +9,11 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Copies the items of a map, list or log into another one, and skips the items that an earlier run has copied.</summary>
-/// <remarks>A map's item is recognized by its key. Items of logs and sequences have no key, so the nonce of each copy identifies its original.</remarks>
+/// <summary>Copies the items of a map, list or log into another one, and skips the items that an earlier attempt has copied.</summary>
+/// <remarks>
+/// A copied map item is recognized by its key. Items of logs and sequences have no key, so each copy is written with a nonce that is
+/// derived from the source item.
+/// </remarks>
 internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string typeId)
 {
     private readonly HashSet<string> _copied = new(StringComparer.Ordinal);
@@ -46,7 +49,9 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
     }
 
     /// <summary>Copies the remaining items in their order, after the target's existing items.</summary>
-    /// <param name="cancel">Cancels only between two writes, because the next run could duplicate a write that was still in progress.</param>
+    /// <param name="cancel">
+    /// Takes effect only between two writes. If a write were still in progress after the cancellation, a new attempt could copy its items again.
+    /// </param>
     public Task CopyAsync(CancellationToken cancel) => typeId == RecordType.Id ? CopyItemsAsync(cancel) : CopyValuesAsync(cancel);
 
     private async Task CopyItemsAsync(CancellationToken cancel)
@@ -72,7 +77,8 @@ internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string type
         var (writes, occurrences) = (new List<IObjectCommand>(), new Dictionary<Literal, int>());
         foreach (var value in values.Items.ToArray())
         {
-            int number = occurrences[value] = occurrences.GetValueOrDefault(value) + 1;   // Equal items are distinguished by counting their occurrences.
+            // Number the occurrences of equal values, so that each gets a different nonce and is copied.
+            int number = occurrences[value] = occurrences.GetValueOrDefault(value) + 1;
             string nonce = CanonicalJson.Hash(new Literal.Array(from.Id.ToString(), value, number)).ToString()[..NonceLength];
             IObjectCommand add = typeId == LogType.Id ? new LogMessages.Append(value) : new ObjectMessages.Do("insert", -1, value);
             if (_copied.Add(nonce)) writes.Add(new ObjectMessages.Marked(nonce, add));

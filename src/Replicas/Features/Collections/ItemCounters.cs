@@ -6,7 +6,10 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The <see cref="CounterAttribute"/> properties of an item type. It validates them, and turns their changes into additions.</summary>
+/// <summary>
+/// Handles the properties of an item type that have a <see cref="CounterAttribute"/>.
+/// It validates them, and turns a change such as 10 to 9 into "add -1", so that concurrent changes add up.
+/// </summary>
 internal sealed class ItemCounters<T> where T : notnull
 {
     private readonly ItemSerializer<T> _format;
@@ -26,16 +29,19 @@ internal sealed class ItemCounters<T> where T : notnull
     /// <summary>Returns true if the property with a JSON name is a counter.</summary>
     public bool Contains(string name) => _names.Contains(name);
 
-    /// <summary>Throws if the type has counters. Collections that cannot sum additions call this.</summary>
-    /// <param name="reason">The end of the error message "Product.Stock is a [Counter], which".</param>
+    /// <summary>Throws if the type has counter properties. It is called by collections that do not support counters.</summary>
+    /// <param name="reason">The text that completes the error message, after a start such as "Product.Stock is a [Counter], which".</param>
     public void RefuseAny(string reason)
     {
         if (_names.FirstOrDefault() is { } name) throw InvalidCounter(typeof(T), name, reason);
     }
 
-    /// <summary>Returns an item's change with the changed counters turned into additions. A change from or to null still sets the value.</summary>
+    /// <summary>
+    /// Returns <paramref name="written"/> with each new counter value replaced by an addition of the difference.
+    /// A change from or to null still sets the value.
+    /// </summary>
     /// <param name="seen">The stored item.</param>
-    /// <param name="before">The stored item after a round trip through the type.</param>
+    /// <param name="before">The stored item after deserializing and serializing it, which is the value that the app saw.</param>
     /// <param name="written">The properties that have changed.</param>
     public StoredItem WithAdditions(StoredItem seen, StoredItem before, StoredItem written)
     {
@@ -46,7 +52,8 @@ internal sealed class ItemCounters<T> where T : notnull
             var storedProperties = seen.Properties;
             string[] stored = StoredNamesOf(name, storedProperties);
             string? matchingName = stored.FirstOrDefault(each => ItemNumber.TryRead(storedProperties[each], out decimal number) && number == oldValue);
-            // If the type has turned the stored value into a different number, the change sets the number instead of adding.
+            // Set the counter instead of adding to it if the app saw a different number than the stored one, for example because its type
+            // clamps the value. Adding the difference would give a wrong result.
             if (matchingName is null && stored.Length > 0) continue;
             written = written.With(written.Properties.Without(name)).Adding(matchingName ?? name, newValue - oldValue, start: oldValue);
         }
@@ -56,7 +63,10 @@ internal sealed class ItemCounters<T> where T : notnull
     /// <summary>True if an item can have a counter that is stored under a former name.</summary>
     public bool HasRenamed => _names.Any(name => _format.FormerNamesOf(name) is [_, ..]);
 
-    /// <summary>Returns an item's change in which each counter that is set has the name under which it is already stored.</summary>
+    /// <summary>
+    /// Returns <paramref name="written"/> with each counter moved to the name under which the stored item has it.
+    /// The two names differ if the app has renamed the property.
+    /// </summary>
     /// <param name="seen">The stored item, or null if there is none.</param>
     /// <param name="written">The properties to write.</param>
     public StoredItem UnderStoredNames(StoredItem? seen, StoredItem written)
@@ -83,7 +93,8 @@ internal sealed class ItemCounters<T> where T : notnull
         return item;
     }
 
-    // A renamed counter stays under its former name, or else the writes from before and after the renaming would not add up.
+    // Returns the names under which the stored item has a counter: its current name or former names, in any letter case.
+    // A renamed counter keeps its stored name, so that additions from before and after the renaming add up.
     // A former name is skipped if another property has it now.
     private string[] StoredNamesOf(string name, Literal.Map storedProperties) =>
         [.. _format.FormerNamesOf(name).Except(_format.Names).Prepend(name).SelectMany(each => SpellingsOf(each, storedProperties))];
@@ -97,7 +108,8 @@ internal sealed class ItemCounters<T> where T : notnull
         var names = _type.Properties.Where(ItemOptions.Has<CounterAttribute>).Select(property => property.Name).ToHashSet(StringComparer.Ordinal);
         foreach (string name in names)
         {
-            // A sum of doubles depends on the order of the additions. A negative sum would make an item with an unsigned number unreadable.
+            // Allow only int, long and decimal. With doubles, replicas could disagree, because the sum depends on the order of the
+            // additions. With unsigned types, concurrent subtractions could give a negative sum that cannot be deserialized.
             if (_format.TypeOf(name) is var type && type != typeof(int) && type != typeof(long) && type != typeof(decimal))
                 throw InvalidCounter(typeof(T), name, "must be an int, long or decimal without a converter");
             if (notStored.Contains(name)) throw InvalidCounter(typeof(T), name, "must be a property that can be set");

@@ -5,7 +5,10 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Reads and writes one item in the fields of a record. Its properties are stored in two places: see <see cref="ItemLayout"/>.</summary>
+/// <summary>
+/// Reads and writes one map item in the record that stores the map.
+/// The item's main field holds its initial properties, and a property that changes later gets a separate field. See <see cref="ItemLayout"/>.
+/// </summary>
 /// <remarks>Adding a removed item again is written as a change of that item, so it merges with concurrent changes property by property.</remarks>
 internal readonly struct ItemFields
 {
@@ -27,17 +30,22 @@ internal readonly struct ItemFields
         else if (MayHaveExisted) _added = history?.LastValue(StoredItem.Field(key, ""));
     }
 
-    /// <summary>Returns the fields of a map's item at the version of a view.</summary>
+    /// <summary>Returns the stored fields of the map item with this key, as of the version that <paramref name="view"/> shows.</summary>
     public static ItemFields Of(ReplicatedRecord record, RecordView view, string key) =>
         new(view.SummedCandidates, key, MapItems.Latest(record).ChangedPropertiesOf(key), view);
 
     /// <inheritdoc cref="StoredItem.Itself"/>
     public Literal? Itself { get; }
 
-    /// <summary>True if the key may have been used before. It is always true in a partial copy, because a snapshot contains no removals.</summary>
+    /// <summary>
+    /// True if an item with this key exists or may have existed. It is always true in a partial copy, whose snapshot does not record removed items.
+    /// </summary>
     public bool MayHaveExisted { get; }
 
-    /// <summary>The names of all properties that the item may have. A removed item's properties reappear unless the new item overwrites them.</summary>
+    /// <summary>
+    /// The names of all properties that the item may have.
+    /// They include those of an earlier, removed item with the same key, which reappear unless the new item overwrites them.
+    /// </summary>
     public IEnumerable<string> Names => (_added as Literal.Map ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key).Union(_changed);
 
     /// <summary>Returns the item, or null if it does not exist.</summary>
@@ -53,7 +61,10 @@ internal readonly struct ItemFields
         return true;
     }
 
-    /// <summary>Refuses an item that is itself an attachment, because its fields would merge separately and no longer refer to the file.</summary>
+    /// <summary>
+    /// Throws if the item is an attachment reference itself, instead of having one as a property.
+    /// Items merge property by property, which could mix the id of one file with the key of another.
+    /// </summary>
     /// <exception cref="ArgumentException">The item is an attachment.</exception>
     public static void RequireNoAttachment(StoredItem item)
     {
@@ -61,12 +72,15 @@ internal readonly struct ItemFields
         throw new ArgumentException("an attachment cannot be a whole item of a map or list: make it a property of the item, such as 'photo'");
     }
 
-    /// <summary>Appends the fields that turn the stored item into the given item.</summary>
-    /// <remarks>The first field is always the item's own field, even if it is unchanged, so that a concurrent removal does not win.</remarks>
+    /// <summary>Appends to <paramref name="fields"/> the writes that turn the stored item into <paramref name="item"/>.</summary>
+    /// <remarks>
+    /// The first write is always to the item's main field, which says that the item exists.
+    /// It is written even if unchanged, so that the item survives a concurrent removal.
+    /// </remarks>
     /// <param name="item">The wanted state of the item.</param>
     /// <param name="fields">The fields of the operation, to which this method appends.</param>
     /// <param name="inlineCapacity">
-    /// About how many characters of a new item its own field may hold. Every change repeats that field, so long properties get separate fields.
+    /// About how many characters of a new item's properties go into its main field. Every change rewrites that field, so the rest get separate fields.
     /// </param>
     /// <returns>True if the item did not exist, or was a different plain value.</returns>
     public bool Write(StoredItem item, List<(string, Literal)> fields, int inlineCapacity = 1024)
@@ -76,7 +90,8 @@ internal readonly struct ItemFields
         var (first, added) = (fields.Count, new List<KeyValuePair<string, Literal>>());
         foreach (var (name, value) in item.Properties.Entries)
         {
-            // A field that remains from an earlier item under this key is always written, which resolves any conflict in the field.
+            // If a removed item with the same key left a field for this property, write the field even if the value is equal.
+            // That resolves any old conflict in the field.
             string field = StoredItem.Field(_key, name);
             bool isLeftOver = !exists && _candidatesOf(field).Count > 0;
             if (!isLeftOver && value.Equals(keepsOwnField ? ValueOf(name) : ItemJson.Absent)) continue;

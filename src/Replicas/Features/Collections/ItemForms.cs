@@ -5,18 +5,27 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Saves forms. A form is compared with the item as it was at the form's version, and only the difference is written.</summary>
+/// <summary>
+/// Saves an item that a user has edited in a form. The item is compared with its version from when the form was opened, and only the difference is written.
+/// </summary>
 /// <remarks>
-/// The caller compares, because only the caller knows the type: a default for a property that the old item lacks is not an edit. Source: docs/forms.md.
+/// The caller does the comparison, because only the caller knows the item's C# type.
+/// That type may fill in a default for a property that the old item lacks, which must not count as an edit. Source: docs/forms.md.
 /// </remarks>
 internal static class ItemForms
 {
-    /// <summary>Saves an untyped form. A property that the form lacks is removed.</summary>
+    /// <summary>
+    /// Saves an edited item that has no C# type, writing only what differs from the item at <paramref name="version"/>.
+    /// A property that the edited item lacks is removed.
+    /// </summary>
     /// <returns>The saved item with its version, or null if the item was removed right afterwards.</returns>
     public static Task<StoredItem?> SaveAsync(ObjectHandle record, StoredItem form, string version, CancellationToken cancel = default) =>
         SaveAsync(record, form.Key, version, opened => Edits(opened, form, null).InOwnSpelling(opened), cancel);
 
-    /// <summary>Saves a form whose edits the caller computes from the item as it was when the form was opened.</summary>
+    /// <summary>
+    /// Saves a user's edits to an item. It reads the item as it was at <paramref name="version"/>, passes it to <paramref name="editsOf"/>,
+    /// and writes the changed properties that this function returns.
+    /// </summary>
     public static async Task<StoredItem?> SaveAsync(
         ObjectHandle record, string key, string version, Func<StoredItem, StoredItem> editsOf, CancellationToken cancel)
     {
@@ -28,10 +37,13 @@ internal static class ItemForms
         return await record.AskAsync<IReadOnlyList<StoredItem>>(get, null, cancel).ConfigureAwait(false) is [var saved] ? saved : null;
     }
 
-    /// <summary>Returns the form with only the properties in which it differs from the opened item.</summary>
+    /// <summary>Returns the properties that the user has edited, by comparing the submitted item with the item as it was when editing began.</summary>
     /// <param name="opened">The item as it was when the form was opened.</param>
-    /// <param name="form">The submitted form.</param>
-    /// <param name="pattern">The form's pattern for <see cref="EqualValues"/>. A browser sends 1.10 back as 1.1, which is not an edit.</param>
+    /// <param name="form">The submitted item.</param>
+    /// <param name="pattern">
+    /// Tells <see cref="EqualValues"/> which values are decimals or timestamps, to compare them by value.
+    /// A browser sends 1.10 back as 1.1, which is not an edit.
+    /// </param>
     public static StoredItem Edits(StoredItem opened, StoredItem form, Literal.Map? pattern)
     {
         var (before, after) = (opened.Properties, form.Properties);

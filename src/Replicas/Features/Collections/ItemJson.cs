@@ -8,10 +8,11 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Converts between the JSON of an app's items and literals, so that the JSON reads back unchanged.</summary>
+/// <summary>Converts between an app's JSON and literals (the library's restricted JSON values), so that the JSON reads back unchanged.</summary>
 /// <remarks>
 /// Literals have no null, and their numbers are doubles. So null is stored as the map <c>{"null": true}</c>.
-/// A number that a double would spell differently, such as a 64-bit id or the price 1.10, is stored as a string. Numeric properties also read such strings.
+/// A number whose text would change as a double, such as a 64-bit id or the price 1.10, is stored as a string.
+/// Such a string can still be deserialized into a numeric property.
 /// </remarks>
 internal static class ItemJson
 {
@@ -30,13 +31,13 @@ internal static class ItemJson
         _ => Null,
     };
 
-    /// <summary>Writes the JSON from which a literal was made.</summary>
+    /// <summary>Writes a stored value as ordinary JSON, turning each stored null marker back into null.</summary>
     public static void Write(Utf8JsonWriter json, Literal value) => json.WriteRawValue(Write(JsonText.Write(value)), skipInputValidation: true);
 
-    /// <summary>Returns the JSON from which a literal was made, given the literal's UTF-8 text.</summary>
+    /// <summary>Converts the UTF-8 text of a stored value to ordinary JSON, by replacing each <c>{"null":true}</c> with <c>null</c>.</summary>
     public static ReadOnlySpan<byte> Write(ReadOnlySpan<byte> literal)
     {
-        // These bytes cannot occur inside a string, because the quotes would be escaped there.
+        // A plain byte search for this marker is safe. It cannot match inside a JSON string, where the quotes would be escaped.
         var nullMarker = """{"null":true}"""u8;
         int at = literal.IndexOf(nullMarker);
         if (at < 0) return literal;
@@ -54,12 +55,15 @@ internal static class ItemJson
     /// <summary>The literal that represents JSON null.</summary>
     public static readonly Literal Null = Literal.Map.Of(("null", true));
 
-    /// <summary>The value that marks a removed property. It is needed because one operation cannot both write and remove fields.</summary>
+    /// <summary>
+    /// The value that is written to remove a property. A marker is used because one operation cannot both write some fields and remove others.
+    /// </summary>
     public static readonly Literal Absent = ItemLayout.Absent;
 
     private static Literal ReadNumber(string text)
     {
-        // A number with an exponent was written from a double, so it is stored as a double.
+        // Store the number as a double if that reproduces its text, and otherwise as a string.
+        // A number with an exponent is assumed to come from a double, so it is stored as one.
         double number = double.Parse(text, CultureInfo.InvariantCulture);
         if (!double.IsFinite(number)) return text;
         bool fitsDouble = text.AsSpan().ContainsAny('e', 'E') || new Literal.Number(number).ToString() == text;

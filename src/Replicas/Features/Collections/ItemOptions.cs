@@ -60,11 +60,11 @@ internal static class ItemOptions
         && (type.Properties.DistinctBy(property => property.Name, StringComparer.OrdinalIgnoreCase).Count() < type.Properties.Count
             || TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var innerInfo) && HasCaseVariants(innerInfo, seen)));
 
-    /// <summary>Returns the types of a type's elements and properties, and its derived types.</summary>
+    /// <summary>Returns the types that can occur directly inside a value of this type (elements and properties), plus its polymorphic subtypes.</summary>
     public static IEnumerable<Type> TypesIn(JsonTypeInfo type) =>
         [.. ValuesIn(type), .. type.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? []];
 
-    /// <summary>Returns the types of a type's elements and properties.</summary>
+    /// <summary>Returns the element type of a collection, or the property types of an object. Properties with their own converter are left out.</summary>
     public static IEnumerable<Type> ValuesIn(JsonTypeInfo type) =>
     [
         .. type.ElementType is { } element ? [element] : Type.EmptyTypes,
@@ -78,8 +78,9 @@ internal static class ItemOptions
     {
         options.Converters.Add(new JsonStringEnumConverter());
         options.Converters.Add(new StrictStringConverter());
-        options.AllowOutOfOrderMetadataProperties = true;   // Literals sort their keys ordinally, so a type discriminator need not come first.
-        options.AllowDuplicateProperties = true;            // A property can be stored in two spellings, and the last one wins.
+        // Stored JSON has its keys sorted, so the type discriminator ("$type") may not be the first property.
+        options.AllowOutOfOrderMetadataProperties = true;
+        options.AllowDuplicateProperties = true;            // A stored item can have one property twice, in different letter case. The last one wins.
         options.PropertyNameCaseInsensitive = false;
         options.IncludeFields = true;
         options.NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals;

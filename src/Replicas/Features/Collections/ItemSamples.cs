@@ -6,14 +6,17 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Collections;
 
 /// <summary>
-/// Synthetic items that reveal how a type deserializes stored values. They are numbered from 0 to <see cref="Last"/>, and sample 0 is empty.
+/// Made-up items for testing whether an app's type changes stored values when it deserializes them.
+/// The samples are numbered from 0 to <see cref="Last"/>, and sample 0 is empty.
 /// </summary>
 internal static class ItemSamples
 {
     /// <summary>Returns the values of an enum. They are boxed, because a NativeAOT app may lack the code for an array of the enum.</summary>
     public static object[] ValuesOf(Type type) => [.. Enum.GetValuesAsUnderlyingType(type).Cast<object>().Select(number => Enum.ToObject(type, number))];
 
-    /// <summary>Returns the stored form of a sample object, without the property that <paramref name="without"/> names.</summary>
+    /// <summary>
+    /// Returns sample number <paramref name="sample"/> of an object type, as it would be stored. The property named <paramref name="without"/> is left out.
+    /// </summary>
     public static Literal.Map RecordOf(JsonTypeInfo type, int sample, string? without, int depth = 0)
     {
         var map = Literal.Map.Empty;
@@ -27,8 +30,10 @@ internal static class ItemSamples
         return map;
     }
 
-    /// <summary>Returns a sample value of a type, or null if indexes do not support the type.</summary>
-    /// <remarks>Sample 1 is an ordinary value. The others are values that constructors often trim, round or clamp.</remarks>
+    /// <summary>Returns a made-up value of a type, or null if query indexes do not support the type.</summary>
+    /// <remarks>
+    /// Sample 1 is an ordinary value. The others are values that an app's constructor might trim, round or clamp, so that such changes are detected.
+    /// </remarks>
     public static object? ValueOf(Type type, int sample)
     {
         type = QueryExpressions.NonNullable(type);

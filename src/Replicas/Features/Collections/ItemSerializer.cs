@@ -61,7 +61,9 @@ internal sealed class ItemSerializer<T> where T : notnull
         return this;
     }
 
-    /// <summary>Finds the decimals and timestamps in a value, which can be equal although their JSON differs.</summary>
+    /// <summary>
+    /// Locates the decimals and timestamps in a value. They need a special comparison, because equal values can have different JSON, such as 1.1 and 1.10.
+    /// </summary>
     public ValuePatterns Patterns => field ??= new(_type.Options);
 
     /// <summary>The JSON names of the type's properties, without the version property.</summary>
@@ -77,7 +79,8 @@ internal sealed class ItemSerializer<T> where T : notnull
     }
 
     /// <summary>
-    /// True if a write replaces all properties of an item, as for a dictionary. A class leaves the properties that it does not know unchanged.
+    /// True if a write replaces all properties of an item, as it does for a dictionary.
+    /// For a class it is false: stored properties that the class does not declare stay unchanged.
     /// </summary>
     public bool ReplacesAllProperties => _type.Kind != JsonTypeInfoKind.Object;
 
@@ -91,14 +94,14 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <summary>Returns the former names of a property, the latest first.</summary>
     public IReadOnlyList<string> FormerNamesOf(string property) => _formerNames.GetValueOrDefault(property, []);
 
-    /// <summary>Returns the property values that the type gives to an empty stored item. The map is empty if the type cannot read such an item.</summary>
+    /// <summary>Returns the default value of each property, found by deserializing an empty item. The result is empty if that fails.</summary>
     public Literal.Map Defaults()
     {
         try
         {
             return ToLiteral(Read(Literal.Map.Empty)) as Literal.Map ?? Literal.Map.Empty;
         }
-        // A computed property can throw any exception.
+        // Catch everything, because serializing runs the app's computed properties, which can throw any exception on an empty item.
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             return Literal.Map.Empty;
@@ -141,7 +144,10 @@ internal sealed class ItemSerializer<T> where T : notnull
         return Counters.RequireWithinLimits(item);
     }
 
-    /// <summary>Serializes a map item without checking the limits of its counters, because a peer may have written a number beyond them.</summary>
+    /// <summary>
+    /// Serializes a map item without checking the limits of its counters.
+    /// It is used for items that come from the map, where a peer may have written a number beyond those limits.
+    /// </summary>
     public StoredItem WriteWithoutCounterLimits(string key, T value)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -156,7 +162,8 @@ internal sealed class ItemSerializer<T> where T : notnull
             CheckProperty(key, name, literal, roundTripped);
             if (!_notStored.Contains(name)) properties.Add(new(name, literal));
         }
-        // A property that the JSON options omit, such as a null, is marked absent, so that its old value does not remain.
+        // Write a removal marker for each property that the serializer left out, such as an ignored null.
+        // Otherwise the property's old stored value would remain.
         foreach (var property in StoredProperties)
             if (!map.Has(property.Name)) properties.Add(new(property.Name, ItemJson.Absent));
         return new(key, true, Literal.Map.FromPairs([.. properties]));
@@ -197,7 +204,9 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <summary>Wraps a query so that its items come with their versions, if the type has a version property.</summary>
     public IObjectQuery Versioned(IObjectQuery query) => _version is null ? query : new FormMessages.WithVersions(query);
 
-    /// <summary>Wraps a delta so that its items come with their versions, if the type has a version property.</summary>
+    /// <summary>
+    /// Wraps a computation of changes so that each changed item carries its version. Returns it unchanged if the type has no version property.
+    /// </summary>
     public IObjectDelta Versioned(IObjectDelta delta) => _version is null ? delta : new FormMessages.ChangesWithVersions(delta);
 
     /// <summary>Returns a log item with its version property filled. The version is the hash of the entry that appended the item.</summary>
@@ -205,13 +214,18 @@ internal sealed class ItemSerializer<T> where T : notnull
         ? item.With(_version.Name, ItemVersions.TextOf(record.Entry))
         : record.Value;
 
-    /// <summary>Returns this serializer if the type suits a list in a space. Such a list cannot provide versions for its items.</summary>
+    /// <summary>
+    /// Returns this serializer, or throws if the type has a version property.
+    /// It is used for lists in a space (a group of objects with shared transactions), which cannot provide item versions.
+    /// </summary>
     /// <exception cref="HhsException">The type has a version property.</exception>
     public ItemSerializer<T> RequireNoVersion() => _version is null ? this : throw _version.Refused("a list of a space cannot fill: take a map");
 
     // Queries
 
-    /// <summary>Returns the property at the end of a member path that starts at the item, or null if no index can sort by that property.</summary>
+    /// <summary>
+    /// Returns the stored property that a chain of members such as <c>item.Address.City</c> refers to. Returns null if no index can sort by that property.
+    /// </summary>
     public QueryProperty? FindQueryProperty(IReadOnlyList<MemberInfo> members)
     {
         string cacheKey = "";
@@ -241,7 +255,8 @@ internal sealed class ItemSerializer<T> where T : notnull
     }
 
     /// <summary>
-    /// Returns the pattern of a property's value (see <see cref="ValuePatterns"/>), or null if it has none or the property has its own converter.
+    /// Returns a description of where a property's value contains decimals or timestamps, which are compared by value (see
+    /// <see cref="ValuePatterns"/>). Returns null if there are none, or if the property has its own converter.
     /// </summary>
     public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
 
@@ -272,7 +287,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         {
             return JsonSerializer.Deserialize(ItemJson.Write(stored), TypeForReading) ?? throw new JsonException("it is null");
         }
-        // The type's own code can throw any exception on data that another program wrote.
+        // Catch everything, because the app's constructors, setters and converters can throw any exception on data that another program wrote.
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             string where = failure is JsonException { Path: ['$', '.', .. var path] } ? path : "";
@@ -286,13 +301,14 @@ internal sealed class ItemSerializer<T> where T : notnull
     private string? DescribeInvalidValue(string property, ReadOnlySpan<byte> stored)
     {
         if (TypeOf(property) is not { } type) return null;
-        // JsonObject would throw here, because the text may contain the version property twice.
+        // Parse with JsonElement, because the text may contain the version property twice, and JsonObject throws on duplicate keys.
         var item = JsonElement.Parse(ItemJson.Write(stored));
         if (item.ValueKind != JsonValueKind.Object || !item.TryGetProperty(property, out var value)) return null;
         return $"'{Model.Reject.Excerpt(value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText())}' is not a valid {type.Name}";
     }
 
-    // Returns the properties with each value also under its current name, or null if there is nothing to rename.
+    // Returns the properties, with each value that is stored under a former name or in another letter case copied to its current name.
+    // Returns null if there is no such value.
     private Literal.Map? WithCurrentNames(Literal.Map properties)
     {
         var renamed = properties;
@@ -306,7 +322,8 @@ internal sealed class ItemSerializer<T> where T : notnull
         return renamed == properties ? null : renamed;
     }
 
-    // Returns the spelling under which a name is stored, or null. The exact name of another property never counts as a spelling.
+    // Returns the stored key that matches `name` ignoring case, or null. An exact match is preferred.
+    // A key that is the exact name of another property does not match.
     private string? FindStoredSpelling(Literal.Map properties, string name)
     {
         if (properties.Has(name)) return name;

@@ -9,12 +9,15 @@ namespace Hhs.Actors.Collections;
 /// <remarks>A write to another item does not change the version. Replicas with the same writes have the same version text.</remarks>
 internal static class ItemVersions
 {
-    /// <summary>Returns an item with its version filled, given the record version at which it was read. A removed item gets no version.</summary>
+    /// <summary>
+    /// Returns the item with its <c>Version</c> set, computed from the map at version <paramref name="at"/>. A removed item is returned unchanged.
+    /// </summary>
     public static StoredItem Fill(ReplicatedRecord record, DagVersion at, StoredItem item) =>
         item.Itself is null ? item : item.WithVersion(TextOf(Of(record, at, item.Key, MapItems.At(record, at).ChangedPropertiesOf(item.Key))));
 
     /// <summary>
-    /// Fills the versions of the items of a map in a space. A snapshot does not know the order of writes, so each version lists all current writes.
+    /// Sets the version of each item, for a map in a space (a group of objects with shared transactions).
+    /// The order of the writes is not known there, so a version lists the writes of all the item's current values, not only the latest.
     /// </summary>
     public static IEnumerable<StoredItem> Fill(IEnumerable<StoredItem> items, IEnumerable<RecordField> fields)
     {
@@ -32,18 +35,18 @@ internal static class ItemVersions
         var (view, log) = (record.View(at), record.Scope.Log);
         var writes = new List<int>(view.LatestWrites(StoredItem.Field(key, "")));
         foreach (string property in changed) writes.AddRange(view.LatestWrites(StoredItem.Field(key, property)));
-        // A partial copy does not know which write follows which, so its version lists all current writes.
+        // Normally the version omits each write that precedes another in the list. A partial copy lacks the history to tell, so it keeps all of them.
         bool isMinimal = writes.Count == 1 || record.Scope.PartialData is not null;
         return log.PositionOf(isMinimal ? log.VersionOf([.. writes]) : log.MinimalVersionOf(writes));
     }
 
-    /// <summary>Returns the text of a version, or an empty string if the version has too many writes.</summary>
+    /// <summary>Formats an item version, given the hashes of the item's latest writes. Returns an empty string if there are more than 64.</summary>
     public static string TextOf(Position writes) => writes.Count > WritesMax ? "" : string.Join('.', writes.Select(TextOf));
 
-    /// <summary>Returns the text of a version with one write.</summary>
+    /// <summary>Formats an item version that consists of one write: the entry's hash in Base64url.</summary>
     public static string TextOf(ContentHash write) => Base64Url.EncodeToString(write.ToBytes());
 
-    /// <summary>Parses an untrusted version text into its writes. Returns null if the text is not a valid version.</summary>
+    /// <summary>Parses an untrusted item version into the hashes of the writes that it lists. Returns null if the text is not a valid version.</summary>
     public static Position? Parse(string text, int writesMax = WritesMax)
     {
         if (text.Length >= writesMax * (HashUnits + 1)) return null;
@@ -57,5 +60,6 @@ internal static class ItemVersions
     }
 
     private const int WritesMax = 64;
-    private const int HashUnits = ContentHash.TextLength - 1;   // The text of a hash omits the padding character.
+    // The length of one hash in a version text. Base64url omits the final '=' of a normal hash text.
+    private const int HashUnits = ContentHash.TextLength - 1;
 }

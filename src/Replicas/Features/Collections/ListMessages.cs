@@ -10,14 +10,16 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands, queries and deltas for a list. A list is a map with a sequence of its keys nested in the field <c>order</c>.</summary>
+/// <summary>
+/// Commands, queries and change reports for a list. A list is stored as a map of items, plus a sequence of their keys in the field <c>order</c>.
+/// </summary>
 /// <remarks>
-/// Items that are missing from the order come last, sorted by key. A concurrent change has restored such an item, or it was written through the map.
-/// Keys without an item are skipped.
+/// An item whose key is not in the sequence comes last, sorted by key.
+/// This happens if a concurrent change restored a removed item, or if the item was added through the map API. A key without an item is skipped.
 /// </remarks>
 internal static class ListMessages
 {
-    /// <summary>Creates the list's order sequence, unless it exists.</summary>
+    /// <summary>Creates the sequence that stores the order of the list's keys, unless it exists.</summary>
     public sealed record Begin : IObjectCommand
     {
         /// <inheritdoc/>
@@ -28,7 +30,8 @@ internal static class ListMessages
             return new ObjectMessages.Operation(CreateOrderPayload).Build(target, at, author, out why);
         }
 
-        // The nonce is fixed, so that peers that start the same empty list create the same entry, and therefore share one order sequence.
+        // The operation that creates the list's sequence of keys.
+        // Its nonce is fixed, so two peers that begin the same empty list produce an identical entry, and share one sequence instead of creating two.
         private static readonly Literal.Map CreateOrderPayload = RecordPayloads.Add(Order, SequencePayloads.Create(Order)).With(GuardedObject.Nonce, Order);
     }
 
@@ -55,7 +58,7 @@ internal static class ListMessages
         }
     }
 
-    /// <summary>Removes the key of a removed item from the order.</summary>
+    /// <summary>Removes a key from the sequence that orders the list, after its item was removed.</summary>
     public sealed record Forget(string Key) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -75,7 +78,8 @@ internal static class ListMessages
     public sealed record HasOrder : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) =>
-            target.Scope.PartialData is null && OrderOf(target, at) is not null;   // A partial copy contains no nested objects.
+            // A partial copy never counts as a list, because it lacks nested objects, including the sequence that holds the order.
+            target.Scope.PartialData is null && OrderOf(target, at) is not null;
     }
 
     /// <summary>Returns a list of all items in order.</summary>
@@ -98,10 +102,12 @@ internal static class ListMessages
                 .OfType<Literal.String>()
                 .Select(key => key.Value);
             var changedKeys = new HashSet<string>(changed.Concat(moved), StringComparer.Ordinal);
-            // An item that has survived a concurrent removal loses its place and moves to the end.
+            // Also report the keys that left the list's order.
+            // Such an item can still exist if it was changed concurrently with its removal, and it then moves to the end of the list.
             if (splices.Exists(splice => splice.Removed > 0)) changedKeys.UnionWith(KeysOf(record, before).Except(KeysOf(record, after)));
             var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => changedKeys.Remove(each.Item.Key)).ToList();
-            // A key whose item has not arrived yet is not reported.
+            // Report as removed only keys whose item changed and no longer exists.
+            // A key that was only inserted into the order, before its item has arrived, is not reported.
             var removed = changed.Where(changedKeys.Contains).Select(key => new Placed(new(key, null, Literal.Map.Empty), -1));
             return (IReadOnlyList<Placed>)[.. removed, .. placed] is { Count: > 0 } all ? all : null;
         }
@@ -121,7 +127,8 @@ internal static class ListMessages
     private static IEnumerable<string> KeysOf(ReplicatedRecord record, DagVersion at) =>
         OrderOf(record, at)?.View(at).Items().OfType<Literal.String>().Select(key => key.Value) ?? [];
 
-    // Converts an item index to a position in the order sequence. It skips keys without an item, and the key in the parameter "without".
+    // Converts an index among the list's visible items to a position in the sequence of keys.
+    // Keys that have no item are not counted, and neither is the key `without`.
     private static int PositionOf(ReplicatedRecord record, DagVersion at, int index, string? without)
     {
         var view = OrderOf(record, at)!.View(at);

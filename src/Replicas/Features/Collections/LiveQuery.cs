@@ -9,7 +9,9 @@ namespace Hhs.Actors.Collections;
 /// <remarks>Results do not pile up for a slow reader, because the query runs only when the reader asks for the next result.</remarks>
 internal static class LiveQuery
 {
-    /// <summary>Streams the results of a web page's query.</summary>
+    /// <summary>
+    /// Streams the results of a query on untyped items, as a browser app uses it. A new result is yielded whenever a change of the map alters it.
+    /// </summary>
     public static IAsyncEnumerable<IReadOnlyList<StoredItem>> ResultsAsync(ObjectHandle map, QueryMessages.Find find, CancellationToken cancel) => RepeatAsync(
         stop => map.ChangesAsync<object>(new QueryMessages.Concerns(find.Query), Position.Empty, stop),
         async stop => (await map.AskAsync<FoundItems>(find, null, stop).ConfigureAwait(false)).Items,
@@ -46,12 +48,13 @@ internal static class LiveQuery
         {
             try
             {
-                // After a join, the name may refer to a map that has not arrived yet. Its arrival causes another notification.
+                // Run the query on each notification until it gives a result.
+                // It gives none while a newly joined map has not arrived, and the map's arrival causes another notification.
                 await foreach (object _ in pending.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
                     if (await CollectionObject.OrDefaultAsync(runQuery(cancel)).ConfigureAwait(false) is { } result) return result;
                 return null;
             }
-            // After the first result, a node that stops ends the stream normally, whether the stream was waiting for a change or running the query.
+            // If the node stops after the first result, end the stream without an error. This catch covers both waiting for a change and running the query.
             catch (ObjectDisposedException stopped) when (!isFirst && stopped.ObjectName == NodeName)
             {
                 return null;
@@ -71,13 +74,13 @@ internal static class LiveQuery
     {
         try
         {
-            // One pending notification is enough, because its query has not run yet and will also see this change.
+            // Queue a notification only if none is waiting. The query for a waiting one has not run yet, so it will see this change too.
             await foreach (object notification in notifications.ConfigureAwait(false)) if (pending.Reader.Count == 0) pending.Writer.TryWrite(notification);
             pending.Writer.Complete();
         }
         catch (Exception failure)
         {
-            pending.Writer.Complete(failure);   // The reader of the channel receives the exception.
+            pending.Writer.Complete(failure);   // Pass the exception through the channel, so that the consumer of the results gets it.
         }
     }
 

@@ -19,7 +19,9 @@ internal static class AttachmentAudience
     public static bool MayDownload(IJournal journal, ContentHash id, bool isChosenPeer, Func<ContentHash, bool> mayDownload)
     {
         if (new AttachmentRecords(journal).Find(id) is { Referrers.Count: > 0 } record) return record.Referrers.Any(mayDownload) || !HasAllowLists(journal);
-        // No object is known to refer to the attachment, but any object may be about to. A relay cannot tell which hosted object refers to a hosted file.
+        // No object is known to refer to the attachment yet, so its allow list is unknown.
+        // Serve it only if this device chose the peer, or hosts the file as a relay, or has no allow lists at all.
+        // A relay is exempt because it cannot tell which object a hosted file belongs to.
         return isChosenPeer || journal.TryGetSetting(StoreKeys.Relay + id, out _) || !HasAllowLists(journal);
     }
 }

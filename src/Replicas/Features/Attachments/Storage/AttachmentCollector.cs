@@ -19,11 +19,12 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
     /// <summary>Whether the app has added attachments, and so may hold references that it has not yet written to an object.</summary>
     public bool HasAdded { get; set; }
 
-    /// <summary>Scans the objects that have new references. The task completes when that scan has ended.</summary>
+    /// <summary>A callback that scans the objects that may have gained attachment references. Its task completes when the scan has ended.</summary>
     public required Func<Task> ScanChangesAsync { get; init; }
 
     /// <summary>
-    /// Makes the attachment records match the store, and deletes attachments that a killed process left incomplete. Returns true if a record was wrong.
+    /// Corrects the bookkeeping records of attachments to match the stored pieces, and deletes attachments that a killed process was still
+    /// adding. Returns true if a record was wrong.
     /// </summary>
     public async Task<bool> RepairRecordsAsync(ScanThrottle throttle)
     {
@@ -31,7 +32,7 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         var recorded = records.All();
         var wrong = recorded.Where(record =>
             record.Pieces is null || counts.GetValueOrDefault(record.Id) != record.StoredPieces + 1).Select(record => record.Id);
-        // An attachment lacks a record if it came from an archive, or was downloaded just before a crash.
+        // Also find the stored attachments without a bookkeeping record. They were imported from an archive, or downloaded just before a crash.
         var unrecorded = records.StoredIds.Except(recorded.Select(record => record.Id));
         bool wasWrong = false;
         foreach (var id in wrong.Concat(unrecorded).ToList())
@@ -41,7 +42,7 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
             bool isOnlyHosted = old is null && setup.IsHosted(id) && !references.IsReferenced(id);
             if (isOnlyHosted || Adding.ContainsKey(id) || downloads.Find(id) is { Running: not null }) continue;
             var record = records.FromLog(id, old);
-            // Adding was interrupted, so no app has received a reference to this incomplete attachment.
+            // Delete an attachment whose adding was interrupted. That is safe, because an app gets the reference only after all pieces are stored.
             if (old is { Pieces: null } && record is not { IsComplete: true })
             {
                 if (!setup.IsShared || Now - old.LastUsed > AddingSecondsMax) await queue.Resume(DeleteAsync(id));
@@ -54,7 +55,8 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
     }
 
     /// <summary>
-    /// Counts one more day for each unreferenced attachment, and deletes those that reach the limit. Call it after all marked objects were scanned.
+    /// Adds a day to the count of days that each unreferenced attachment has been unused, and deletes those that reach <c>KeepDays</c>.
+    /// Call it after all objects that may contain references were scanned.
     /// </summary>
     public async Task CollectDailyAsync(ScanThrottle throttle)
     {
@@ -64,7 +66,8 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         {
             await throttle.AfterWork(1);
             if (records.Find(id) is not { } record || references.IsReferenced(id) || downloads.IsOpen(id) || MayStillBeReferenced(record)) continue;
-            if (record.LastScanned > Now) records.Put(record with { LastScanned = Now });   // The clock was set back.
+            // A scan time in the future means that the clock was set back, so reset it to now.
+            if (record.LastScanned > Now) records.Put(record with { LastScanned = Now });
             if (Now - Math.Max(record.LastScanned, record.LastUsed) < ScanIntervalSecondsMin) continue;
             if (record.UnreferencedScans + 1 >= setup.Settings.KeepDays) due.Add(id);
             else records.Put(record with { UnreferencedScans = record.UnreferencedScans + 1, LastScanned = Now });
@@ -72,14 +75,15 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         await queue.Resume(DeleteUnreferencedAsync(due, throttle));
     }
 
-    /// <summary>Deletes the unreferenced attachments now. Call it after all marked objects were scanned.</summary>
+    /// <summary>Deletes the unreferenced attachments now. Call it after all objects that may contain references were scanned.</summary>
     public async Task<FreedAttachments> FreeAsync(ScanThrottle throttle)
     {
         RemoveStaleMarkers();
         bool mayBeHeld = HasAdded || setup.IsShared;
         var unreferenced = UnreferencedRecords();
         List<ContentHash> fresh = [.. unreferenced.Where(record => mayBeHeld && IsFresh(record)).Select(record => record.Id)];
-        // Search the history too, because a reference may have been added and removed between two scans.
+        // Keep a recently added attachment if no entry has ever referred to it, because the app may be about to store its reference.
+        // That takes a search of the history, because scans miss a reference that is added and removed between two of them.
         var held = fresh.Except(await queue.Resume(search.FindInHistoryAsync(fresh, throttle)));
         return await queue.Resume(DeleteUnreferencedAsync([.. unreferenced.Select(record => record.Id).Except(held)], throttle));
 
@@ -87,7 +91,8 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
     }
 
     /// <summary>
-    /// Deletes an attachment and its record. If this node hosts the attachment as a relay, only the record is deleted, and the relay's retention rules apply.
+    /// Deletes an attachment and its bookkeeping record.
+    /// If this node also hosts the attachment as a relay, the file stays until the relay's own retention rules delete it.
     /// </summary>
     public async Task DeleteAsync(ContentHash id)
     {
@@ -101,7 +106,8 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         return [.. records.All().Where(record => record.Pieces is not null && !referenced.Contains(record.Id))];
     }
 
-    // Markers, counts and in-memory indexes only speed up routine scans. Before a deletion none of them is trusted, and the whole store is read.
+    // Deletes those of the given attachments that nothing refers to. It first searches the whole store for their ids.
+    // A deletion cannot be undone, so it does not rely on the flags and indexes that speed up routine scans.
     private async Task<FreedAttachments> DeleteUnreferencedAsync(List<ContentHash> ids, ScanThrottle throttle)
     {
         var freed = new FreedAttachments(0, 0, 0);
@@ -135,8 +141,10 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         static long BytesOf(AttachmentRecord record) => (long)record.StoredPieces * PieceCodec.EncryptedBytes;
     }
 
-    // Returns whether an object that cannot be read in full may refer to the attachment. If no reference was ever seen, any marked object may have one.
-    // Partial copies are ignored in that case, because they would otherwise prevent the deletion of all such attachments forever.
+    // Returns whether an object that cannot be read in full, such as a damaged one, may refer to the attachment.
+    // It checks the objects that once referred to the attachment.
+    // If there are none, it checks all objects that may contain references, except partial copies.
+    // A partial copy can never be read in full, so it would block the deletion forever.
     private bool MayStillBeReferenced(AttachmentRecord record)
     {
         var damaged = Journal.Quarantine.Select(one => one.ObjectId).ToHashSet();

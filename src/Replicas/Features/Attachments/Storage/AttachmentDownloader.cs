@@ -6,9 +6,10 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Downloader of missing attachments. It runs three downloads at a time, and tries one peer after another for each.</summary>
+/// <summary>Downloads missing attachments, three at a time. For each attachment, it tries one peer after another.</summary>
 /// <remarks>
-/// A relay that lacks a file does not refuse the request, but waits 30 seconds for the file. So stalled downloads do not count towards the three.
+/// A download that receives nothing does not count towards the three.
+/// It could otherwise block the queue for long, because a relay that lacks a file waits 30 seconds for it instead of refusing.
 /// </remarks>
 internal sealed class AttachmentDownloader
 {
@@ -37,7 +38,7 @@ internal sealed class AttachmentDownloader
         (_retryTimer, _progressTimer) = (new(queue, EndBackOffs), new(queue, ScheduleDue));
     }
 
-    /// <summary>Schedules the start of the downloads that are due, after the current work item.</summary>
+    /// <summary>Schedules a work item that starts the downloads that are due. It runs after the current work item of the manager's queue.</summary>
     public void ScheduleDue()
     {
         if (_isPosted) return;
@@ -73,8 +74,8 @@ internal sealed class AttachmentDownloader
             _retryTimer.Set(DiskSpacePolicy.RetryDelay);
     }
 
-    // A download counts as stalled only if no other download receives pieces.
-    // Otherwise the connection may just be slow, and more downloads would make that worse.
+    // Marks downloads that have received nothing for a while as stalled, which lets further downloads start.
+    // It does so only if no download at all is receiving pieces. Otherwise the connection may just be slow, and more downloads would make that worse.
     private void CheckProgress()
     {
         _running.ForEach(_downloads.CheckProgress);
@@ -88,7 +89,9 @@ internal sealed class AttachmentDownloader
         }
     }
 
-    // Returns whether a running download takes a slot from the next one. An opened photo does not wait for opened videos that are much larger.
+    // Returns whether `running` counts towards the concurrency limit when deciding whether `next` may start.
+    // A stalled download does not count. If both files are being read, neither does one over eight times as large, so that a photo need not
+    // wait for videos.
     private static bool Blocks(PendingDownload running, PendingDownload next) =>
         !running.IsStalled && !(running.IsOpen && next.IsOpen && running.Size > 8 * next.Size);
 
@@ -104,7 +107,7 @@ internal sealed class AttachmentDownloader
         }
         catch (OperationCanceledException) when (download.Running!.IsCancellationRequested)
         {
-            // The download was preempted, or is no longer needed.
+            // Cancellation is not an error: a more urgent download has replaced this one, or the file is no longer needed.
         }
         catch (Exception failure)   // Back off after any failure, because an immediate retry would fail too.
         {
@@ -123,7 +126,8 @@ internal sealed class AttachmentDownloader
 
     private async Task TryNextPeerAsync(PendingDownload download, CancellationToken cancel)
     {
-        // Copy the list now, so that an object that removes its reference during the download is still charged for it.
+        // Copy the ids of the objects that refer to the file now.
+        // The downloaded bytes must count towards their quotas even if an object removes its reference during the download.
         var referrerIds = download.Referrers.ConvertAll(obj => obj.Id);
         if (UpdateAndCheckDone(download, referrerIds, from: null)) return;
         download.HasNewPeer = false;
@@ -142,7 +146,7 @@ internal sealed class AttachmentDownloader
         var transfer = default(Transfer);
         download.AskedPeers.Add(peer);
         _downloads.CheckProgress(download);
-        // Only the first round skips a slow peer. Later rounds wait for it.
+        // A peer that is slow to respond is abandoned for the next peer only in the first round through the peers. Later rounds wait for it.
         download.Unanswered = (_queue.Now, MayMoveOn: download.FailedRounds == 0 && sources.Count > 1);
         _progressTimer.Set(RetryDelays[0]);
         try
@@ -161,13 +165,16 @@ internal sealed class AttachmentDownloader
         }
         if (UpdateAndCheckDone(download, referrerIds, transfer.PeerHasAll ? peer : null)) return;
         if (transfer.Outcome == TransferOutcome.Silent) _timedOutPeers = [.. _timedOutPeers.Where(other => other != peer).TakeLast(TimedOutPeersMax), peer];
-        // A new reader has a reference with a larger size, so this peer is worth asking again.
+        // The request was limited to the file size known at its start.
+        // If a reference with a larger size has turned up since, the limit may have caused the failure, so allow this peer to be asked again.
         if (PieceCodec.CountOf(download.Size) > pieces) download.AskedPeers.Remove(peer);
         (download.FailedRequests, download.Batch.FailedRequests, download.HasNewPeer) = (download.FailedRequests + 1, download.Batch.FailedRequests + 1, true);
     }
 
-    // Returns the peers to ask, in order. Requesting peers come last, and within each group so do peers that timed out.
-    // A requesting peer may really be offering the file. So a download on behalf of peers may use it, but only if another peer has requested the file too.
+    // Returns the peers to ask for the file, best first.
+    // Peers that have requested the file themselves come last, and within each group so do peers that timed out.
+    // A requesting peer may still have the file, because an upload offer looks like a request.
+    // If the download is only on behalf of peers, a peer is asked only if a different peer has requested the file.
     private List<KeyId> SourcesOf(PendingDownload download, List<KeyId> peers)
     {
         var requesters = peers.FindAll(peer => download.Requesters.Contains(DownloadQueue.TagOf(peer)));
@@ -178,7 +185,8 @@ internal sealed class AttachmentDownloader
     private List<PendingDownload> WithSameReferrer(PendingDownload download) =>
         [.. _downloads.All.Where(other => other is { IsDue: true, IsOpen: false, Running: null, Referrers: [var only] } && only == download.Referrers[0])];
 
-    // Open attachments are also requested from the peers that this device stays connected to, because the reader's reference may not come from an object.
+    // Returns the peers that may have the file: those that sync an object that refers to it.
+    // If the app is reading the file, the permanently connected peers are added, because the app may have got the reference from outside any object.
     private async Task<List<KeyId>> PeersAsync(PendingDownload download, CancellationToken cancel)
     {
         var peers = new List<KeyId>();
@@ -192,7 +200,7 @@ internal sealed class AttachmentDownloader
     {
         _downloads.CheckProgress(download);
         var old = _records.Find(download.Id);
-        if (old is { Pieces: null }) return Finish();   // The attachment is being added locally.
+        if (old is { Pieces: null }) return Finish();   // Cancel the download, because this device is adding the same attachment itself.
         if (_records.FromLog(download.Id, old) is not { } record) return _records.IsOtherObject(download.Id) && Finish();
         if (from is { } peer && record.IsComplete) record = record.With(_records.ConfirmationBy(peer, _setup.Today));
         var referrers = record.Referrers.Union(referrerIds).Union(download.Referrers.Select(obj => obj.Id)).ToList();
@@ -214,11 +222,13 @@ internal sealed class AttachmentDownloader
         }
     }
 
-    // Measures the stored size, because the size in a reference is untrusted. The store counts Base64 text, which is a third larger than the bytes.
+    // Returns the attachment's size as measured in the store, because the size in a reference is untrusted.
+    // The store holds Base64 text, so its count is scaled by 3/4.
     private long BytesOf(AttachmentRecord record) => _setup.Journal.BytesOf(record.Id) / 4 * 3;
 
-    // Delays the next round. The first delays are short, because a peer that has just forwarded the reference may still be downloading the file itself.
-    // If thousands of files are missing, the delays grow so that about one request is sent each second.
+    // Delays the next round of asking the peers for a file.
+    // The first delays are short, because the peer that sent the reference may still be downloading the file itself.
+    // If thousands of files are missing, the delays grow so that only about one request is sent each second.
     private void BackOff(PendingDownload download, bool isAsked = false)
     {
         if (isAsked) download.HasNewPeer = false;
@@ -243,7 +253,8 @@ internal sealed class AttachmentDownloader
             {
                 download.BackOffUntil = null;
                 download.AskedPeers.Clear();
-                // After the short delays, requesting peers must request the file again. Otherwise hubs would keep asking each other forever.
+                // After three failed rounds, stop downloading on behalf of other peers until they ask again.
+                // Otherwise two nodes that each fetch a missing file for the other would keep asking each other forever.
                 if (download is { FailedRounds: > 2, Running: null }) (download.RequestedSize, download.Requesters) = (null, []);
             }
         }
@@ -252,10 +263,12 @@ internal sealed class AttachmentDownloader
         ScheduleDue();
     }
 
-    /// <summary>Number of downloads that share the connection.</summary>
+    /// <summary>The maximum number of downloads that receive data at the same time.</summary>
     public const int ConcurrencyMax = 3;
 
-    // This limit includes stalled downloads. Each may use one of a relay's 16 slots for this device, which collections and uploads also need.
+    // The maximum number of running downloads, including stalled ones.
+    // It stays below 16, the number of objects that a relay waits for on behalf of one device, because normal syncing and uploads need some
+    // of those too.
     private const int RunningMax = 12;
     private const int TimedOutPeersMax = 256;
     private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(2), NextPeerAfter = TimeSpan.FromSeconds(5);

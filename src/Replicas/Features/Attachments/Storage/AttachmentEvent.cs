@@ -9,7 +9,9 @@ internal enum AttachmentEvent
     /// <summary>An attachment was added.</summary>
     Added = 2,
 
-    /// <summary>An attachment is being read. The event repeats while the reader is open, because a node can crash without notice.</summary>
+    /// <summary>
+    /// An attachment is being read on another node. That node repeats the event while the reader is open, so that the state can expire if the node crashes.
+    /// </summary>
     Open = 3,
 
     /// <summary>A peer has joined.</summary>
@@ -18,7 +20,7 @@ internal enum AttachmentEvent
     /// <summary>A caller wants to know whether a peer has a copy of an attachment.</summary>
     Asked = 5,
 
-    /// <summary>Another process may have written anything to the store.</summary>
+    /// <summary>Another process has written to the store, and it is not known what has changed.</summary>
     Written = 6,
 
     /// <summary>A peer has requested an attachment.</summary>

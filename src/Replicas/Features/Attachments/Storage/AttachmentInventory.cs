@@ -8,7 +8,10 @@ namespace Hhs.Actors.Attachments;
 internal sealed class AttachmentInventory(
     AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records, ReferenceIndex references, StoreSearch search, RemoteCopies copies)
 {
-    /// <summary>Lists the attachments of an object, sorted by file name. Null selects all of this device's own objects.</summary>
+    /// <summary>
+    /// Lists the attachments of an object, sorted by file name.
+    /// If <paramref name="objectId"/> is null, it lists those of all objects, except objects that are only hosted as a relay.
+    /// </summary>
     public async Task<IReadOnlyList<ListedAttachment>> ListAsync(ContentHash? objectId)
     {
         var found = await queue.Resume(ReferencesInAsync(await queue.Resume(ObjectsAsync(objectId))));
@@ -50,7 +53,10 @@ internal sealed class AttachmentInventory(
         return [.. found.OrderBy(one => one.Name, StringComparer.Ordinal).ThenBy(one => one.Id)];
     }
 
-    /// <summary>Returns the given object, or for null all of this device's own objects that may contain references.</summary>
+    /// <summary>
+    /// Returns the objects to examine: only <paramref name="objectId"/> if it is given.
+    /// Otherwise all objects that may refer to attachments, except those only hosted as a relay.
+    /// </summary>
     public async Task<IReadOnlyList<ContentHash>> ObjectsAsync(ContentHash? objectId)
     {
         if (objectId is { } one) return [one];
@@ -58,7 +64,9 @@ internal sealed class AttachmentInventory(
         return references.OwnMarked;
     }
 
-    /// <summary>Returns whether an object may contain references, without reading its state, which takes seconds for a large object.</summary>
-    /// <remarks>A private object always counts, because its key can arrive without a new entry, and then no marker is set.</remarks>
+    /// <summary>Returns whether an object may refer to attachments. It checks a stored flag, because reading a large object takes seconds.</summary>
+    /// <remarks>
+    /// The result is always true for an encrypted object. Its references can become readable when a key arrives, which does not set the flag.
+    /// </remarks>
     public bool MayHaveReferences(ContentHash id) => ReferenceMarkers.Has(setup.Journal, id) || PrivateObjects.IsPrivate(setup.Journal, id);
 }

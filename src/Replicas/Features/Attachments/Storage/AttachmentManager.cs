@@ -95,7 +95,10 @@ internal sealed class AttachmentManager : IAttachmentManager
         if (_scans.IsAwake) _queue.Post(_downloader.OnWriteRefused);
     }
 
-    /// <summary>Reports that the store has truncated an attachment at a damaged piece. The rest is fetched again without waiting for the daily scan.</summary>
+    /// <summary>
+    /// Reports that the store has found a damaged piece of an attachment, and discarded it with all later pieces.
+    /// They are downloaded again without waiting for the daily scan.
+    /// </summary>
     public void OnPiecesLost() => _queue.Post(Rescan);
 
     /// <summary>Reports that a peer has requested an id that may be an attachment.</summary>
@@ -104,7 +107,7 @@ internal sealed class AttachmentManager : IAttachmentManager
     /// <summary>Handles an event from another process.</summary>
     /// <param name="kind">The kind of event.</param>
     /// <param name="id">The object, attachment or peer that the event is about.</param>
-    /// <param name="size">The size of an opened attachment, or the tag of the requesting peer.</param>
+    /// <param name="size">For <c>Open</c>, the attachment's size. For <c>Sought</c>, the first 64 bits of the requesting peer's key id.</param>
     public void OnRemoteEvent(AttachmentEvent kind, ContentHash id, long size) => _queue.Post(() =>
     {
         switch (kind)
@@ -144,7 +147,7 @@ internal sealed class AttachmentManager : IAttachmentManager
     public Task AbortAddAsync(ContentHash id) => _queue.RunAsync(async () =>
     {
         _collector.Adding.TryRemove(id, out _);
-        _scans.Wake();   // If the deletion fails, the daily scan repeats it.
+        _scans.Wake();   // Make sure that the daily scans are running, because they repeat the deletion below if it fails.
         await _queue.Resume(_collector.DeleteAsync(id));
         return true;
     }, CancellationToken.None);
@@ -171,25 +174,38 @@ internal sealed class AttachmentManager : IAttachmentManager
     /// <summary>Counts the referenced attachments that are incomplete, and the private objects that could not be read in full. Writes nothing.</summary>
     public Task<(int Lacking, int Unread)> CountMissingAsync(CancellationToken cancel) => _queue.RunAsync(_inventory.CountMissingAsync, cancel);
 
-    /// <summary>Counts the remaining transfers. To wait for them, call this method repeatedly until <see cref="PendingAttachments.IsDone"/> is true.</summary>
+    /// <summary>
+    /// Counts the remaining transfers. To wait for them, call this method repeatedly until <see cref="PendingAttachments.IsDone"/> is true.
+    /// </summary>
     /// <param name="objectId">The object, or null for all of this device's own objects.</param>
-    /// <param name="wait">The same instance in each call. If it is null, no peer is asked to confirm, and only scheduled offers count as uploads.</param>
+    /// <param name="wait">
+    /// The state of the caller's wait. Pass the same instance in each call.
+    /// If it is null, peers are not asked to confirm their copies, and only uploads that are already scheduled are counted.
+    /// </param>
     /// <param name="cancel">Cancels this call.</param>
     public Task<PendingAttachments> PendingAsync(ContentHash? objectId, PeerWait? wait = null, CancellationToken cancel = default) =>
         _queue.RunAsync(() => _pending.CountAsync(objectId, wait), cancel);
 
     // Checks before data is dropped
 
-    /// <summary>Returns the attachments that would be lost with an object: no other local object refers to them, and none of its peers confirms them.</summary>
+    /// <summary>
+    /// Returns the attachments that would be lost if the object were deleted.
+    /// No other local object refers to them, and no peer of the object confirms that it has a copy.
+    /// </summary>
     public Task<IReadOnlyList<Attachment>> LocalOnlyAsync(ContentHash objectId, CancellationToken cancel = default) =>
         _queue.RunAsync(() => _lossChecks.LocalOnlyAsync(objectId), cancel);
 
-    /// <summary>Counts an object's complete attachments that a peer has not confirmed, and asks the peer again for the next count.</summary>
+    /// <summary>
+    /// Counts the object's locally complete attachments of which the peer has not confirmed a copy.
+    /// It also asks the peer again in the background, so that a later call sees the answers.
+    /// </summary>
     /// <param name="objectId">The object.</param>
     /// <param name="peer">The peer.</param>
-    /// <param name="confirmed">The caller's cache of confirmed attachments, with the peer's restart count. It saves reading their records again.</param>
+    /// <param name="confirmed">
+    /// A cache that the caller keeps between calls. It maps each confirmed attachment to the peer's restart count at that time.
+    /// </param>
     /// <param name="ignored">The attachments to leave out.</param>
-    /// <param name="canAsk">Whether the peer still answers about the object. If false, its answers from before a restart remain valid.</param>
+    /// <param name="canAsk">Whether the peer can still be asked about the object. If false, its confirmations from before a restart remain valid.</param>
     public Task<int> CountUnconfirmedAsync(ContentHash objectId, KeyId peer, Dictionary<ContentHash,
         int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk) =>
         _queue.RunAsync(() => _lossChecks.CountUnconfirmedAsync(objectId, peer, confirmed, ignored, canAsk), CancellationToken.None);
@@ -197,8 +213,11 @@ internal sealed class AttachmentManager : IAttachmentManager
     /// <summary>Counts the attachments that were added locally, that no entry has ever referred to, and that no peer has confirmed.</summary>
     public Task<int> CountUnreferencedAsync() => _queue.RunAsync(_lossChecks.CountUnreferencedAsync, CancellationToken.None);
 
-    /// <summary>Counts the attachments that several objects refer to, and that no peer of those objects confirms now.</summary>
-    /// <param name="isCovered">Takes an object and an attachment, and returns whether another check covers them. It runs on the manager's queue.</param>
+    /// <summary>Counts the attachments that two or more objects refer to, and of which no peer of those objects confirms a copy when asked now.</summary>
+    /// <param name="isCovered">
+    /// Takes an object id and an attachment id. It returns true to leave the attachment out, because the caller checks it separately.
+    /// It runs on the manager's queue.
+    /// </param>
     public Task<int> CountSharedLocalOnlyAsync(Func<ContentHash, ContentHash, bool> isCovered) =>
         _queue.RunAsync(() => _lossChecks.CountSharedLocalOnlyAsync(isCovered), CancellationToken.None);
 
@@ -214,7 +233,10 @@ internal sealed class AttachmentManager : IAttachmentManager
     }, cancel);
 
     /// <summary>Deletes the unreferenced attachments now, except those that were added in the last hour and have never been referenced.</summary>
-    /// <remarks>The app may hold such a reference from before this start, because a page can outlive the tab that owned the store.</remarks>
+    /// <remarks>
+    /// The app may be about to store a reference to such an attachment.
+    /// That is true even for one added before this manager started: in a browser, a page keeps running when another tab takes over the store.
+    /// </remarks>
     public Task<FreedAttachments> FreeForAppAsync(CancellationToken cancel)
     {
         _queue.Post(() => _collector.HasAdded = true);

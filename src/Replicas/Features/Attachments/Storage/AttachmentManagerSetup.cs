@@ -27,13 +27,16 @@ internal sealed record AttachmentManagerSetup(
     Func<ContentHash, Task> DropAsync,
     Action<Exception> OnError)
 {
-    /// <summary>The current settings. A web page can change them at run time.</summary>
+    /// <summary>The current settings. The property has a setter because an app in a browser can change them at run time.</summary>
     public AttachmentSettings Settings { get; set; } = new();
 
     /// <summary>Returns the number of bytes by which the store can still grow, or null if that is unknown.</summary>
     public Func<long?> FreeBytes { get; init; } = () => null;
 
-    /// <summary>The rank that this device announces in its hello message.</summary>
+    /// <summary>
+    /// This device's rank as a keeper of attachments, which it announces to its peers.
+    /// A device that is short of space deletes its copy of a file only if a higher-ranking peer has one.
+    /// </summary>
     public CopyRank Rank { get; init; }
 
     /// <summary>Whether a simulator runs the manager. The manager then starts no thread, and assumes that no earlier release has written the store.</summary>
@@ -42,10 +45,16 @@ internal sealed record AttachmentManagerSetup(
     /// <summary>Whether other processes write to the store, and may be adding an attachment.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>Forwards an event to the manager on another cluster node, while this manager is not started. Null outside a cluster.</summary>
+    /// <summary>
+    /// Sends an event to the cluster node whose attachment manager does the background work.
+    /// It is used while this node's manager is not started, and is null outside a cluster.
+    /// </summary>
     public Action<AttachmentEvent, ContentHash, long>? Forward { get; init; }
 
-    /// <summary>Returns whether this node only hosts an object as a relay, which means that its operator has given the object no local name.</summary>
+    /// <summary>
+    /// Returns whether this node stores the object only as a relay for others.
+    /// That is the case if it hosts the object, and its operator has given the object no local name.
+    /// </summary>
     public bool IsOnlyHosted(ContentHash id) => IsHosted(id) && !new LocalNames(Journal).All.Any(name => name.Id == id);
 
     public bool IsHosted(ContentHash id) => Journal.TryGetSetting(StoreKeys.Relay + id, out _);

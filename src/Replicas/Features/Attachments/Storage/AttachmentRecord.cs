@@ -4,7 +4,8 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>
-/// Stored record about an attachment that is completely or partly on this device. A reference alone, without stored entries, gets no record.
+/// Persistent bookkeeping for an attachment that is completely or partly stored on this device.
+/// An attachment that is only referenced, with nothing downloaded, has no record.
 /// </summary>
 /// <param name="Id">The attachment.</param>
 internal sealed record AttachmentRecord(ContentHash Id)
@@ -16,8 +17,8 @@ internal sealed record AttachmentRecord(ContentHash Id)
     public int StoredPieces { get; init; }
 
     /// <summary>
-    /// Bytes downloaded, if the file is small enough for automatic download or was fetched for a peer.
-    /// They count towards the quota of each object in <see cref="Referrers"/>.
+    /// The downloaded bytes that count towards the download quota of each object in <see cref="Referrers"/>.
+    /// Only files that are small enough for automatic download, or that were fetched for a peer, count.
     /// </summary>
     public long FetchedBytes { get; init; }
 
@@ -27,7 +28,7 @@ internal sealed record AttachmentRecord(ContentHash Id)
     /// <summary>Number of consecutive daily scans that found no reference to the attachment.</summary>
     public int UnreferencedScans { get; init; }
 
-    /// <summary>Time of the last daily scan that was counted for the attachment, in seconds since 1970.</summary>
+    /// <summary>The time at which a daily scan last increased <c>UnreferencedScans</c>, in seconds since 1970.</summary>
     public long LastScanned { get; init; }
 
     /// <summary>The local objects that refer to the attachment, or once did.</summary>
@@ -42,7 +43,10 @@ internal sealed record AttachmentRecord(ContentHash Id)
 
     public AttachmentRecord With(PeerAnswer answer) => this with { Peers = [.. Peers.Where(old => old.Peer != answer.Peer).TakeLast(PeersMax - 1), answer] };
 
-    /// <summary>Returns a copy with the outcome of an offer. A refusal that repeats before the back-off has expired does not lengthen the back-off.</summary>
+    /// <summary>
+    /// Returns a copy of the record with the peer's answer to an upload offer.
+    /// Each refusal lengthens the wait before the next offer, unless it arrives while the previous wait is still running.
+    /// </summary>
     public AttachmentRecord With(PeerAnswer confirmation, TransferOutcome outcome)
     {
         var old = AnswerOf(confirmation.Peer);
@@ -62,7 +66,9 @@ internal sealed record AttachmentRecord(ContentHash Id)
         ("pieces", Pieces ?? -1),
         ("used", LastUsed)));
 
-    /// <summary>Parses a stored record. Returns null if it is damaged; the next scan then creates a new record, and counts the days from zero.</summary>
+    /// <summary>
+    /// Parses a stored record. Returns null if it is damaged. The next scan then creates a new record, whose count of unreferenced days starts at zero.
+    /// </summary>
     public static AttachmentRecord? Read(ContentHash id, ReadOnlySpan<byte> bytes)
     {
         if (!LiteralReader.TryRead(bytes, int.MaxValue, out var literal, out _) || literal is not Literal.Map map) return null;
@@ -104,15 +110,19 @@ internal sealed record PeerAnswer(KeyId Peer, int Day, int Refusals = 0, bool Is
     public bool HasAll => Refusals == 0;
 
     /// <summary>
-    /// Returns whether to ask the peer again. Refusals back off by 1, 2, 4 and up to 30 days. A confirmation expires on the attachment's next check day.
+    /// Returns whether this answer is too old, so that the peer must be asked again. Repeated refusals last 1, 2, 4 and at most 30 days.
+    /// A confirmation lasts until the attachment's next check day, which comes once every 30 days.
     /// </summary>
     public bool IsExpired(ContentHash attachment, int today)
     {
-        if (today < Day) return true;   // The clock was set back.
+        if (today < Day) return true;   // An answer dated in the future means that the clock was set back, so treat it as expired.
         return HasAll ? HasCheckDayBetween(attachment, Day, today) : today - Day >= Math.Min(CheckPeriodDays, 1 << Math.Min(Refusals - 1, 5));
     }
 
-    /// <summary>Returns whether the attachment's check day is later than <paramref name="after"/> and no later than <paramref name="upTo"/>.</summary>
+    /// <summary>
+    /// Returns whether the attachment has a check day later than <paramref name="after"/> and no later than <paramref name="upTo"/>.
+    /// On a check day, peers are asked about the attachment again.
+    /// </summary>
     /// <remarks>Each attachment has one check day in every 30, derived from its id, so that a store's requests are spread over the month.</remarks>
     public static bool HasCheckDayBetween(ContentHash attachment, int after, int upTo)
     {

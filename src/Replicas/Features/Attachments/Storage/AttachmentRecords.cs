@@ -10,9 +10,10 @@ namespace Hhs.Actors.Attachments;
 /// <summary>Access to the attachment records in a store. Records are not cached, because other processes may write them too.</summary>
 internal sealed class AttachmentRecords(IJournal journal)
 {
-    private Dictionary<ContentHash, long>? _bytesByObject;   // Cache of the downloaded bytes of each object. It is null until the first use.
+    // For each object, the total bytes of attachments downloaded for it. This cache is null until its first use.
+    private Dictionary<ContentHash, long>? _bytesByObject;
 
-    /// <summary>The ids of all attachments in the store, with or without a record.</summary>
+    /// <summary>The ids of all attachments in the store, including those without an <c>AttachmentRecord</c>.</summary>
     public IReadOnlySet<ContentHash> StoredIds => AttachmentIndex.All(journal).Keys.ToHashSet();
 
     public AttachmentRecord? Find(ContentHash id) =>
@@ -39,7 +40,9 @@ internal sealed class AttachmentRecords(IJournal journal)
         return FetchedBytesOf(obj);
     }
 
-    /// <summary>Clears the cached bytes of each object, because other processes may have changed records.</summary>
+    /// <summary>
+    /// Discards the cached totals of downloaded bytes per object, because other processes may have changed the records that they were computed from.
+    /// </summary>
     public void ClearCache() => _bytesByObject = null;
 
     /// <summary>Updates a record if it exists. Nothing is written if the record stays the same.</summary>
@@ -48,16 +51,21 @@ internal sealed class AttachmentRecords(IJournal journal)
         if (Find(id) is { } old && change(old) is var changed && changed != old) Put(changed);
     }
 
-    /// <summary>Creates a peer's confirmation for the given day, with the peer's current restart count.</summary>
+    /// <summary>
+    /// Creates the answer "this peer has the whole attachment", dated <paramref name="day"/>.
+    /// It includes the peer's restart count, so that a later restart can invalidate it.
+    /// </summary>
     public PeerAnswer ConfirmationBy(KeyId peer, int day) => new(peer, day, Restarts: RestartsOf(peer));
 
     /// <summary>
-    /// Returns how often a peer that this device stays connected to was seen to restart. Its answers from before the last restart are invalid.
+    /// Returns how many restarts of a permanently connected peer this device has noticed.
+    /// A peer may lose files in a restart, so its earlier answers about them are invalid.
     /// </summary>
     public int RestartsOf(KeyId peer) => journal.TryGetSetting(StoreKeys.AttachmentsPeer + peer, out var stored) ? BitConverter.ToInt32(stored.Span) : 0;
 
     /// <summary>
-    /// Counts a restart if the peer's instance id is new. For a relay, the first id seen also counts, because earlier releases recorded no ids.
+    /// Increments the peer's restart count if its instance id, which changes with each start, differs from the stored one.
+    /// A relay without a stored id also counts as restarted, because earlier releases stored its answers without its id.
     /// </summary>
     public void CountRestart(NearPeer peer)
     {
@@ -68,23 +76,27 @@ internal sealed class AttachmentRecords(IJournal journal)
         {
             journal.PutSetting(key, (byte[])[.. BitConverter.GetBytes(isKnown || peer.IsRelay ? RestartsOf(peer.Key) + 1 : 0), .. instance]);
         }
-        catch (JournalException)   // A device with a full store must still be able to ask its peers, in order to free space.
+        // Ignore a failed write. A device with a full store must still be able to ask peers for their copies, because that is how it frees space.
+        catch (JournalException)
         {
         }
     }
 
     /// <summary>
-    /// Returns an unsaved record whose piece counts match the stored log. Returns null if the object is not stored, or is not an attachment.
+    /// Returns a record for the attachment with the piece counts taken from its stored entries, without saving the record.
+    /// Returns null if the object is not stored, or is not an attachment.
     /// </summary>
     public AttachmentRecord? FromLog(ContentHash id, AttachmentRecord? old)
     {
         if (!journal.Contains(id, id) || (old?.Pieces ?? PiecesOf(id)) is not { } pieces) return null;
-        var log = journal.ReadLog(id);   // Read the log instead of its index, because building the index would hash every piece.
+        var log = journal.ReadLog(id);   // Count the entries with ReadLog instead of ReadIndex, because building the index would hash every piece.
         int entries = log.Start.Count + log.Rest.Count();
         return entries == 0 ? null : (old ?? new(id)) with { Pieces = pieces, StoredPieces = entries - 1 };
     }
 
-    /// <summary>Returns whether the id belongs to a stored object that is not an attachment. Anybody can write such an id into a reference.</summary>
+    /// <summary>
+    /// Returns whether the id belongs to a stored object that is not an attachment. This can happen because a forged attachment reference can contain any id.
+    /// </summary>
     public bool IsOtherObject(ContentHash id) => journal.Contains(id, id) && PiecesOf(id) is null;
 
     private void Write(ContentHash id, AttachmentRecord? record)

@@ -5,10 +5,14 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Uploader of attachments. It offers them to peers, and reminds relays of referenced files so that the relays do not delete them.</summary>
+/// <summary>
+/// Offers attachments to peers for upload. It also reminds relays of files that are still referenced, so that the relays do not delete them.
+/// </summary>
 /// <remarks>
-/// An offer is also the only way to learn whether a peer has an attachment: a relay downloads a file that it lacks, and other peers answer yes or no.
-/// The stored answers are only hints for scheduling and display. Deletions and the "synced" status rely on <see cref="ConfirmCopyAsync"/> alone.
+/// An offer is also the only way to learn whether a peer has an attachment.
+/// A relay downloads an offered file that it lacks, and other peers only answer whether they have it.
+/// Stored answers are only hints for scheduling and display.
+/// Deletions and the "synced" status ask the peers again, through <see cref="ConfirmCopyAsync"/>.
 /// </remarks>
 internal sealed class AttachmentUploader
 {
@@ -18,10 +22,11 @@ internal sealed class AttachmentUploader
     private readonly ReferenceIndex _references;
     private readonly EarliestTimer _planTimer;
     private readonly PriorityQueue<(ContentHash Id, KeyId Peer), (bool CanWait, int Silences, int Pieces, long Number)> _due = new();
-    // The offers that are queued or running.
+    // The upload offers that are queued or running, by attachment and peer.
     private readonly Dictionary<(ContentHash Id, KeyId Peer), TaskCompletionSource<TransferOutcome>> _planned = [];
     private readonly Dictionary<KeyId, int> _timeouts = [];   // The number of consecutive timeouts of each peer.
-    private readonly HashSet<KeyId> _backingOff = [];   // Peers that have timed out since all offers were last scheduled. Their offers are skipped.
+    // The peers that have timed out recently. No attachments are offered to them until `PlanAllAsync` runs again and clears this set.
+    private readonly HashSet<KeyId> _backingOff = [];
     private readonly HashSet<KeyId> _reminding = [];
     private long _sequence;
     private int _running;
@@ -32,15 +37,21 @@ internal sealed class AttachmentUploader
         _planTimer = new(queue, () => queue.Start(PlanAllAsync()));
     }
 
-    /// <summary>Whether all references have been scanned, so that reminders will not omit any file.</summary>
+    /// <summary>
+    /// Whether relays may be reminded of the files that are still needed.
+    /// It becomes true once all objects have been scanned, so that no referenced file is left out.
+    /// </summary>
     public bool MayRemind { get; set; }
 
     public bool IsPlanned(ContentHash id, KeyId peer) => _planned.ContainsKey((id, peer));
 
-    /// <summary>Schedules the due offers and reminders for all attachments, after a delay.</summary>
+    /// <summary>After the delay, queues all uploads that are due, and reminds relays of the files that they must keep.</summary>
     public void PlanAll(TimeSpan after) => _planTimer.Set(after);
 
-    /// <summary>Queues the due offers of the given attachments to the peers that this device stays connected to, and returns those peers.</summary>
+    /// <summary>
+    /// Queues upload offers of the given attachments to the permanently connected peers, skipping peers whose earlier answer is still
+    /// valid. Returns the permanently connected peers.
+    /// </summary>
     public async Task<IReadOnlyList<NearPeer>> PlanAsync(Func<IEnumerable<AttachmentRecord>> records)
     {
         var persistent = await _queue.Resume(PersistentPeersAsync());
@@ -55,7 +66,8 @@ internal sealed class AttachmentUploader
     }
 
     /// <summary>
-    /// Returns a function that gives the connected peers that may download an attachment, or have confirmed it before. See <see cref="AttachmentAudience"/>.
+    /// Returns a function that maps an attachment to the connected peers that it may be offered to.
+    /// These are the peers that may download it (see <see cref="AttachmentAudience"/>), and those that have confirmed a copy before.
     /// </summary>
     public async Task<Func<AttachmentRecord,
     IEnumerable<NearPeer>>> PeersAsync(IReadOnlyList<AttachmentRecord> records, IReadOnlyList<NearPeer>? persistent = null)
@@ -79,7 +91,8 @@ internal sealed class AttachmentUploader
         var likeliestFirst = peers.DistinctBy(peer => peer.Key).OrderByDescending(peer => (peer.IsRelay, record.AnswerOf(peer.Key) is { HasAll: true }));
         foreach (var peer in likeliestFirst.Take(PeersMax).TakeWhile(peer => peer.IsRelay || !isFound))
         {
-            // A full relay is not asked again too soon, because it downloads part of the file before it declines.
+            // Do not ask a relay again while its earlier answer "no space" is still valid.
+            // Each attempt wastes traffic, because the relay downloads part of the file before it declines.
             bool isFull = record.AnswerOf(peer.Key) is { IsFull: true } && IsAnswerValid(record, peer, _records.RestartsOf(peer.Key));
             var outcome = isFull ? TransferOutcome.Declined : await _queue.Resume(Plan(record, peer.Key, isUrgent));
             isFound |= outcome == TransferOutcome.Whole;
@@ -96,8 +109,9 @@ internal sealed class AttachmentUploader
         return persistent;
     }
 
-    // Returns whether a peer's stored answer is still valid. A relay's answer ends with a restart, because the relay may have lost its disk.
-    // Other peers download missing files by themselves.
+    // Returns whether a peer's stored answer about an attachment is still valid.
+    // A relay's answer expires when the relay restarts, because it may have lost its disk and need a new upload.
+    // That does not apply to other peers, which download missing files by themselves.
     private bool IsAnswerValid(AttachmentRecord record, NearPeer peer, int restarts) =>
         record.AnswerOf(peer.Key) is { } answer && !answer.IsExpired(record.Id, _setup.Today) && (answer.Restarts == restarts || !peer.IsRelay);
 
@@ -118,7 +132,8 @@ internal sealed class AttachmentUploader
         return answer.Task;
     }
 
-    // Urgent offers have extra slots, because three video uploads can take hours.
+    // Starts queued uploads, up to the concurrency limit.
+    // Urgent ones have twice the limit, because they must not wait hours for three large uploads to finish.
     private void StartDue()
     {
         while (_due.TryPeek(out var offer, out var order) && _running < (order.CanWait ? ConcurrencyMax : 2 * ConcurrencyMax))
@@ -158,8 +173,10 @@ internal sealed class AttachmentUploader
         PlanAll(TimeSpan.FromMinutes(Math.Min(timeouts, BackOffMinutesMax)));
     }
 
-    // Reminds a peer of the referenced files that are incomplete locally. Complete files are offered instead.
-    // The store has one date for each peer and nothing for each reference, because thousands of references may point to files that do not exist.
+    // Tells a peer to keep the files that are referenced here but not completely stored here.
+    // Complete files need no reminder, because offering them has the same effect.
+    // Only the date of the last run is stored for each peer, and nothing per file, because thousands of references may point to files that
+    // do not exist.
     private async Task RemindAsync(KeyId peer)
     {
         try
@@ -167,7 +184,9 @@ internal sealed class AttachmentUploader
             var (key, today) = (StoreKeys.AttachmentsReminded + peer, _setup.Today);
             int? last = _setup.Journal.TryGetSetting(key, out var day) && day.Length == sizeof(int) ? BitConverter.ToInt32(day.Span) : null;
             if (last == today || _references.All.All(obj => obj.References.Count == 0)) return;
-            // The first time, remind the peer of all files that are too large for automatic download, because no transfer will count as a use of them.
+            // Select the files whose monthly check day has passed since the last reminders.
+            // The first time, select all files that are too large for automatic download, because no download will show the peer that they
+            // are still needed.
             var due = _references.All.Where(obj => !IsDeniedTo(obj.Id, peer)).SelectMany(obj => obj.References)
                 .Where(file => last is { } before ? PeerAnswer.HasCheckDayBetween(file.Key, before, today) : file.Value > _setup.Settings.FetchMax);
             foreach (var id in due.Select(file => file.Key).Distinct().ToList().Where(id => _records.Find(id) is not { IsComplete: true }))

@@ -2,8 +2,8 @@ namespace Hhs.Actors.Attachments;
 
 /// <summary>Role of an attachment manager: it either does the background work, or forwards its events to the manager that does.</summary>
 /// <remarks>
-/// In a cluster, only one node's manager is started. If a forwarded event is lost, the daily scan makes up for it.
-/// In a short command, the manager is not started and forwards nothing.
+/// In a cluster, only one node's manager does the background work. If a forwarded event is lost, the daily scan makes up for it.
+/// In a short-lived command-line process, the manager neither works in the background nor forwards events.
 /// </remarks>
 internal sealed class ClusterRole(AttachmentManagerSetup setup)
 {
@@ -17,7 +17,9 @@ internal sealed class ClusterRole(AttachmentManagerSetup setup)
 
     public void Start() => _isStarted = true;
 
-    /// <summary>Forwards an event to the started manager. Returns false if this manager is started itself, or is not in a cluster.</summary>
+    /// <summary>
+    /// Forwards an event to the cluster node that does the background work for attachments. Returns false if that is this node, or if there is no cluster.
+    /// </summary>
     public bool TryForward(AttachmentEvent kind, ContentHash id, long size = 0)
     {
         if (_isStarted || setup.Forward is not { } forward) return false;

@@ -14,7 +14,8 @@ namespace Hhs.Actors.Attachments;
 internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records,
     DownloadQueue downloads, ReferenceIndex references, AttachmentUploader uploader, Action onEvicted)
 {
-    // Attachments evicted since the last daily scan. Downloading them again would only evict others.
+    // The attachments that were deleted to free disk space since the last daily scan.
+    // They are not downloaded again automatically, because that would only force others out.
     private readonly HashSet<ContentHash> _evicted = [];
     private TimeSpan? _pausedUntil;
     private Task _eviction = Task.CompletedTask;
@@ -45,8 +46,8 @@ internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue 
     }
 
     /// <summary>
-    /// Evicts attachments until the given bytes fit with half of the reserve left.
-    /// Downloads stop at the full reserve, so downloads and evictions do not alternate.
+    /// Deletes attachments that a peer also has, until the free space is <paramref name="bytes"/> plus half of <c>FreeMin</c>.
+    /// Automatic downloads already stop at the full <c>FreeMin</c>. The gap keeps downloads and deletions from alternating.
     /// </summary>
     public Task MakeSpaceAsync(long bytes) => QueueEvictionAsync(() => setup.Settings.FreeMin / 2 + bytes - setup.FreeBytes() ?? 0);
 
@@ -70,8 +71,9 @@ internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue 
         if (left < initiallyNeeded) onEvicted();
     }
 
-    // Returns whether a peer has a copy and will retain it. A peer retains a file while one of its objects refers to it, so the peer must sync
-    // every local object that does. For an unreferenced file only a relay counts, because it retains such a file longer than this device would.
+    // Returns whether a peer has a copy of the file and will keep it.
+    // A peer keeps a file only while it sees a reference to it, so the peer must sync every local object that refers to the file.
+    // If no object does, only a relay qualifies, because a relay keeps unreferenced files longer than this device would.
     private async Task<bool> HasRetainedCopyAsync(AttachmentRecord record, List<NearPeer> peers)
     {
         var referrers = references.ReferrersOf(record);
@@ -82,11 +84,14 @@ internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue 
             holders = await queue.Resume(references.RetainingPeersAsync(obj, holders.IntersectBy(syncing, peer => peer.Key)));
         }
         if (downloads.IsOpen(record.Id) || !(await queue.Resume(uploader.ConfirmCopyAsync(record, holders))).PeerHasAll) return false;
-        await queue.Resume(references.TryScanOwnAsync());   // The reference may have moved to another object in the meantime.
+        // Scan again, because another object may have gained the reference while the peers were asked. The peer might not sync that object.
+        await queue.Resume(references.TryScanOwnAsync());
         return references.ReferrersOf(record).SetEquals(referrers);
     }
 
-    // Files are evicted only in favour of a higher-ranking peer. Without this total order, two full devices could each delete their copy at the same time.
+    // Returns whether the peer ranks above this device, with ties decided by key.
+    // A device deletes its copy of a file only if a higher-ranking peer has one.
+    // Otherwise two full devices could each rely on the other, and both delete the file.
     private bool Outranks(NearPeer peer) => peer.Rank == setup.Rank ? peer.Key > setup.Identity.KeyId : peer.Rank > setup.Rank;
 
     /// <summary>How long automatic downloads pause when there is no disk space.</summary>

@@ -11,7 +11,9 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
 {
     private readonly Dictionary<ContentHash, PendingDownload> _downloads = [];
     private readonly Dictionary<ContentHash, int> _readers = [];
-    private long? _lastProgress;   // Timestamp of the last piece of an open attachment that arrived while other readers may have been queued behind it.
+    // When a piece last arrived for a file that is being read.
+    // It is updated only while more files are being read than can download at once, and lets the queued readers extend their timeouts.
+    private long? _lastProgress;
 
     public IReadOnlyCollection<PendingDownload> All => _downloads.Values;
 
@@ -56,11 +58,13 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
     }
 
     /// <summary>
-    /// Registers a peer's request for an attachment. Returns the download if this request starts the download of a large file, or else null.
+    /// Registers a peer's request for a large attachment that is missing here too.
+    /// Returns the download if this node now starts to fetch the file for that peer, and otherwise null.
     /// </summary>
     /// <remarks>
-    /// Offers, reminders and downloads begin with the same message, so only a quickly repeated request shows that the peer has found the file nowhere.
-    /// If part of the file is stored locally, one request is enough, because the peer then waits for the rest and does not ask again.
+    /// Normally the peer must ask twice within a short time.
+    /// One request proves nothing, because upload offers and reminders begin with the same message.
+    /// If part of the file is stored here, one request is enough, because the peer then waits for the rest and does not ask again.
     /// </remarks>
     public PendingDownload? OnPeerRequested(ContentHash id, long peer)
     {
@@ -76,7 +80,10 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
         return download;
     }
 
-    /// <summary>Returns the first 64 bits of a peer's key id. Events between cluster nodes have only one number to identify the requesting peer.</summary>
+    /// <summary>
+    /// Returns a short id for a peer: the first 64 bits of its key id.
+    /// An event between cluster nodes has room for only one 64-bit number to identify the peer.
+    /// </summary>
     public static long TagOf(KeyId peer) => BitConverter.ToInt64(peer.Hash.ToBytes());
 
     /// <summary>Checks whether more bytes of a download were stored, and records the progress.</summary>
@@ -87,7 +94,8 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
         {
             download.StoredBytes = setup.Journal.BytesOf(download.Id);
         }
-        catch (JournalException)   // The store's database server is unreachable, so no pieces are being stored.
+        // Treat a store error, such as an unreachable database server, as no progress. No pieces can be stored in that state.
+        catch (JournalException)
         {
         }
         if (download.StoredBytes <= before) return;
@@ -97,7 +105,7 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
 
     /// <summary>
     /// Implements <see cref="IAttachmentManager.QueueIdleTimeAsync"/>.
-    /// An attachment that all peers have refused for about a minute no longer counts as queued.
+    /// If all peers have refused the attachment for about a minute, the result is <c>TimeSpan.MaxValue</c>, so that its reader times out.
     /// </summary>
     public TimeSpan QueueIdleTime(ContentHash id)
     {
@@ -155,7 +163,8 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
     }
 
     /// <summary>
-    /// Returns whether the file is small or requested by a peer, and fits the quota of an object that refers to it. Only downloaded bytes use up a quota.
+    /// Returns whether a file may be downloaded although no local reader has opened it. It must be small or requested by a peer.
+    /// It must also fit into the download quota of an object that refers to it. Locally added files do not use up a quota.
     /// </summary>
     public bool IsAutomatic(PendingDownload download)
     {
@@ -175,6 +184,7 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
 
     private const int RequestersMax = 16;
     private const int QueuedRoundsMax = 12;
-    // A waiting reader repeats its request within 35 seconds. Other downloads soon back off to 60 seconds or more.
+    // Two requests from a peer within this time show that a reader on that peer is waiting for the file.
+    // Such a peer asks again within 35 seconds, while background downloads soon wait 60 seconds or more.
     private static readonly TimeSpan RepeatWindow = TimeSpan.FromSeconds(45);
 }

@@ -2,9 +2,10 @@ using System.Text;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Search for attachment ids in a text, in any escaping.</summary>
+/// <summary>Finds attachment ids in a text, even if they are escaped for JSON, a URL or HTML.</summary>
 /// <remarks>
-/// JSON, URLs and HTML escape only the characters + / and =, and Base64url replaces them. So an id is matched by the letters and digits between them.
+/// An id is Base64. Escaping and Base64url change only its characters +, / and =.
+/// So the search looks for the runs of letters and digits between those characters.
 /// </remarks>
 internal sealed class IdMatcher(IEnumerable<ContentHash> ids)
 {
@@ -28,7 +29,8 @@ internal sealed class IdMatcher(IEnumerable<ContentHash> ids)
 
     private static string[] PartsOf(ContentHash id) => id.ToString().Split('+', '/', '=');
 
-    // Returns the search key of an id: four consecutive letters or digits. An id without such a run is extremely unlikely, and is then only found unescaped.
+    // Returns four consecutive letters or digits of the id, packed into an int, as the key for a fast search.
+    // An id without four such characters in a row is extremely unlikely, and would be found only where it is not escaped.
     private static int AnchorOf(ContentHash id) =>
         BitConverter.ToInt32(Encoding.ASCII.GetBytes(PartsOf(id).FirstOrDefault(part => part.Length >= sizeof(int)) ?? id.ToString()));
 

@@ -3,7 +3,7 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Check before an object is deleted, for changes or attachments that exist only on this device. Source: docs/deleting.md.</summary>
+/// <summary>Checks whether deleting an object would lose changes or attachments that exist only on this device. Source: docs/deleting.md.</summary>
 internal static class LastCopy
 {
     /// <summary>Returns a description of the data that a deletion might lose, or null if it would lose nothing.</summary>
@@ -21,7 +21,8 @@ internal static class LastCopy
         }
         if ((await handle.StatusAsync(cancel).ConfigureAwait(false)).Part is { Unconfirmed: var count })
             return count > 0 ? $"{count} of your changes are not confirmed by a peer yet" : null;
-        // A passivated object must be loaded first, and its peers then need time to announce their heads.
+        // Wait a few seconds for a peer to confirm that it has all local entries.
+        // The answer may not be known at once: a passivated object must be loaded first, and its peers must then announce their heads.
         var wait = new SyncWait(SyncGoal.PeerHasOurs) { Timeout = isConnected ? PeerTimeout : TimeSpan.Zero };
         return await wait.WaitAsync(handle, cancel).ConfigureAwait(false) ? null : "no connected peer has all of the object, so this may be the last copy";
     }

@@ -22,9 +22,9 @@ internal sealed record PendingAttachments(int ToFetch, long BytesToFetch, int Mi
     /// <summary>Number of attachments that no connected peer has or is about to download.</summary>
     public int LocalOnly { get; init; }
 
-    /// <summary>Whether reminders are still being sent, which tell relays that attachments are still needed.</summary>
+    /// <summary>Whether this device is still sending the messages that tell relays to keep referenced attachments.</summary>
     public bool IsReminding { get; init; }
 
-    /// <summary>Whether nothing more can be done with the peers that are connected.</summary>
+    /// <summary>Whether all transfers that are possible with the connected peers have finished.</summary>
     public bool IsDone => ToFetch == Missing + WithoutSpace && ToOffer == 0 && !IsReminding;
 }

@@ -3,12 +3,15 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Checks for attachments whose only copy is on this device, and which would be lost with an object or with the whole store.</summary>
+/// <summary>Finds attachments whose only copy is on this device, and which would be lost if an object or the whole store were deleted.</summary>
 internal sealed class LossChecks(
     AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records, ReferenceIndex references,
     StoreSearch search, AttachmentUploader uploader, AttachmentInventory inventory, RemoteCopies copies)
 {
-    /// <summary>Returns the attachments that no other local object refers to, and that none of the object's peers confirms now.</summary>
+    /// <summary>
+    /// Returns the object's attachments that would be lost if it were deleted.
+    /// No other local object refers to them, and no peer of the object confirms a copy when asked now.
+    /// </summary>
     public async Task<IReadOnlyList<Attachment>> LocalOnlyAsync(ContentHash objectId)
     {
         if (!inventory.MayHaveReferences(objectId) || setup.IsOnlyHosted(objectId)) return [];
@@ -27,13 +30,17 @@ internal sealed class LossChecks(
         return [.. asked.Where(one => !one.Answer.Result.PeerHasAll).Select(one => one.Attachment)];
     }
 
-    /// <summary>Counts an object's complete attachments that a peer has not confirmed, and asks the peer again for the next count.</summary>
+    /// <summary>
+    /// Counts the object's locally complete attachments of which the peer has not confirmed a copy.
+    /// It also asks the peer again in the background, so that a later call sees the answers.
+    /// </summary>
     public async Task<int> CountUnconfirmedAsync(
         ContentHash objectId, KeyId peer, Dictionary<ContentHash, int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk)
     {
-        // Ignore a failure: a full store refuses to update records, but the references have been read by then.
+        // Update the object's references, and ignore a failure (WhenAny does not throw).
+        // With a full store, the scan fails when it saves its records, but it has read the references by then.
         await queue.Resume(Task.WhenAny(references.ScanChangesAsync(objectId)));
-        // A peer that has restarted may have been restored from a backup, so its earlier answers are invalid.
+        // This call updates the peers' restart counts. A restarted peer may have been restored from a backup, so its earlier confirmations no longer count.
         await queue.Resume(uploader.PersistentPeersAsync());
         int restarts = records.RestartsOf(peer);
         var candidates = (references.Find(objectId)?.References.Keys.Except(ignored) ?? []).Where(id => confirmed.GetValueOrDefault(id, -1) != restarts);
@@ -56,12 +63,13 @@ internal sealed class LossChecks(
         var unreferenced = CompleteRecords().Where(record =>
             record.Referrers.Count == 0 && !references.IsReferenced(record.Id) && !record.Peers.Any(answer => answer.HasAll))
             .Select(record => record.Id).ToList();
-        // Search the history too, because a reference may be added and removed between two scans, for example by a rejected write.
+        // Also search the history for references. Scans see only the current state, so they miss a reference that was added and removed
+        // between two scans, for example by a write that was later rejected.
         var referenced = await queue.Resume(search.FindInHistoryAsync(unreferenced, new(queue, isAwaited: true)));
         return unreferenced.Except(referenced).Count();
     }
 
-    /// <summary>Counts the attachments that several objects refer to, and that no peer of those objects confirms now.</summary>
+    /// <summary>Counts the attachments that two or more objects refer to, and of which no peer of those objects confirms a copy when asked now.</summary>
     /// <remarks><see cref="LocalOnlyAsync"/> misses these attachments, because dropping a single object would not lose them.</remarks>
     /// <param name="isCovered">Takes an object and an attachment. An attachment is not counted if this returns true for any of its objects.</param>
     public async Task<int> CountSharedLocalOnlyAsync(Func<ContentHash, ContentHash, bool> isCovered)

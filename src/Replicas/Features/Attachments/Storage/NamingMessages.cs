@@ -11,7 +11,8 @@ namespace Hhs.Actors.Objects;
 internal static class NamingMessages
 {
     /// <summary>
-    /// Query for an object's references, including those in losing values of conflicts and in open transactions. The response is <see cref="Naming"/>.
+    /// Query for the attachment references in an object.
+    /// It includes those in values that lost a conflict, and in transactions that are not final yet. The response is <see cref="Naming"/>.
     /// </summary>
     /// <param name="Since">The version of an earlier response, to read only newer changes if that is faster. Null reads everything.</param>
     /// <param name="Sought">Ids to search for in any text, even outside a reference.</param>
@@ -37,9 +38,9 @@ internal static class NamingMessages
             return Naming.Of(finder, isWhole, InFull) with { Version = log.PositionOf(at), IsAll = before is null };
         }
 
-        // Returns the earlier version if few entries have followed it, or else null.
-        // After many entries, most of their references may have been removed again,
-        // and those files should not be downloaded.
+        // Returns the version `Since` if only a few entries were added after it, so that only those changes are scanned.
+        // Otherwise returns null, for a scan of the current state.
+        // A long run of changes may contain many references that were removed again, whose files should not be downloaded.
         private DagVersion? RecentBaseVersion(DagLog log, DagVersion at)
         {
             if (Since is null || !log.TryVersion(Since, out var before) || before.Tips.Length == 0 || !log.Includes(at, before)) return null;
@@ -56,7 +57,8 @@ internal static class NamingMessages
                 string name = collection.Name[(collection.Name.LastIndexOf('/') + 1)..];
                 if (name == StateCollection.Undescribed.Name) withoutState.Add(ContentHash.Parse(collection.Name.AsSpan(0, ContentHash.TextLength)));
                 else if (name == StateNames.Open) SearchTransactions(target.Scope, items, finder);
-                // Skip the list of a space's objects, because their initial values are in their own collections.
+                // Skip the member list of a space (a group of objects with shared transactions).
+                // It contains each member's initial value, which is searched with that member's own state instead.
                 else if (name != StateNames.Members) finder.SearchItems(collection, items);
             }
             if (withoutState.Count > 0) SearchLog(target, before, at, finder, withoutState);
@@ -67,8 +69,8 @@ internal static class NamingMessages
             foreach (var item in open) if (scope.Log.TryIndex(EntryIn(item), out int entry)) finder.SearchPayload(scope.TextOf(entry).Span);
         }
 
-        // Scans the entries between two versions. If only certain nested objects are wanted, it scans their create entries and the entries
-        // that contain their ids.
+        // Searches the payloads of the entries between two versions for references.
+        // If `onlyOf` lists nested objects, it searches only the entries that create one of those objects or mention its id.
         private static void SearchLog(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder, HashSet<ContentHash>? onlyOf = null)
         {
             var (log, nested) = (target.Scope.Log, new IdMatcher(onlyOf ?? []));
@@ -99,7 +101,9 @@ internal static class NamingMessages
         /// <summary>The version that was scanned, or null if the scan read the store directly instead of querying the object.</summary>
         public Position? Version { get; init; }
 
-        /// <summary>Whether the result has all references. If false, it only has those since an earlier version.</summary>
+        /// <summary>
+        /// Whether the result lists all attachment references of the object. If false, it lists only those written since the version given in the query.
+        /// </summary>
         public bool IsAll { get; init; } = true;
 
         public static Naming Of(ReferenceFinder finder, bool isWhole, bool inFull) => new(

@@ -6,7 +6,7 @@ internal sealed class OpenAttachments(
     AttachmentManagerSetup setup, SerialQueue queue, ClusterRole role, AttachmentRecords records,
     DownloadQueue downloads, ReferenceIndex references, ScanScheduler scans)
 {
-    // For each attachment that another node is reading, the action that cancels the timer of its lease.
+    // For each attachment that another node is reading, an action that cancels the expiry timer. When that timer fires, the attachment counts as closed.
     private readonly Dictionary<ContentHash, Action> _remoteLeases = [];
 
     /// <summary>Registers a local reader until the result is disposed of. Any thread may call it.</summary>
@@ -18,7 +18,10 @@ internal sealed class OpenAttachments(
         return reading;
     }
 
-    /// <summary>Registers a reader on another node, or renews its lease. The lease expires by itself, because that node may crash.</summary>
+    /// <summary>
+    /// Registers that another node is reading an attachment.
+    /// The registration expires unless this call is repeated, because that node may crash without closing the reader.
+    /// </summary>
     public void OpenRemote(ContentHash id, long size)
     {
         bool wasOpen = _remoteLeases.Remove(id, out var stop);

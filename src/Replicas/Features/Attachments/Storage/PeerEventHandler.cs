@@ -29,7 +29,9 @@ internal sealed class PeerEventHandler
         _joinTimer = new(queue, ProcessJoins);
     }
 
-    /// <summary>Schedules downloads from a peer that has joined, and offers to it. Any thread may call it.</summary>
+    /// <summary>
+    /// Handles a newly connected peer: schedules requests to it for missing attachments, and offers it the local ones. Any thread may call it.
+    /// </summary>
     public void OnJoined(KeyId peer)
     {
         if (!_scans.IsAwake && !_role.IsForwarding) return;
@@ -37,7 +39,9 @@ internal sealed class PeerEventHandler
     }
 
     /// <summary>Queues a peer's request for an id that may be an attachment. Any thread may call it.</summary>
-    /// <remarks>A device that only dials, such as a phone, fetches nothing for other peers.</remarks>
+    /// <remarks>
+    /// A device that accepts no incoming connections, such as a phone, ignores the request, because it downloads nothing on behalf of other peers.
+    /// </remarks>
     public void OnRequested(KeyId peer, ContentHash id)
     {
         if (_setup.Rank == CopyRank.Dialling || !_requests.AddAndCheckFirst((peer, id))) return;
@@ -65,6 +69,7 @@ internal sealed class PeerEventHandler
 
     private const int RequestsMax = 1024;
 
-    // A peer joins all its objects at about the same time, and raises one event for each.
+    // How long join events are collected before they are handled together.
+    // A peer that connects causes one event for each object that it syncs, all at about the same time.
     private static readonly TimeSpan JoinBatchDelay = TimeSpan.FromMilliseconds(50);
 }

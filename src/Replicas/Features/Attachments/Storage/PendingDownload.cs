@@ -28,10 +28,10 @@ internal sealed class PendingDownload(ContentHash id, DownloadBatch batch)
     /// <summary>Priority of the download: 2 while a reader has the file open, 1 while a peer waits for it, and otherwise 0.</summary>
     public int Priority => IsOpen ? 2 : RequestedSize is null ? 0 : 1;
 
-    /// <summary>The latest requests from peers for the attachment. See <see cref="DownloadQueue.TagOf"/> for the peer's number.</summary>
+    /// <summary>The latest requests from peers for the attachment. Each peer is identified by the short id from <see cref="DownloadQueue.TagOf"/>.</summary>
     public IReadOnlyList<(long Peer, long Timestamp)> Requests { get; set; } = [];
 
-    /// <summary>The tags of the peers that wait for the attachment.</summary>
+    /// <summary>The peers that wait for this node to download the attachment, each as the first 64 bits of its key id.</summary>
     public IReadOnlyList<long> Requesters { get; set; } = [];
 
     /// <summary>Bytes of the attachment that were stored at the last progress check.</summary>
@@ -43,10 +43,10 @@ internal sealed class PendingDownload(ContentHash id, DownloadBatch batch)
     /// <summary>Number of requests that did not complete the download.</summary>
     public int FailedRequests { get; set; }
 
-    /// <summary>Number of rounds in which no peer delivered a piece.</summary>
+    /// <summary>The number of times that all peers were asked in turn, and none delivered a piece.</summary>
     public int FailedRounds { get; set; }
 
-    /// <summary>Time at which the back-off ends and the next round begins, or null during a round.</summary>
+    /// <summary>The time at which all peers will be asked again after a failed attempt, or null if no back-off is running.</summary>
     public TimeSpan? BackOffUntil { get; set; }
 
     /// <summary>Whether there may be a peer that has not been asked yet. Such a peer is asked even during the back-off.</summary>
@@ -58,16 +58,18 @@ internal sealed class PendingDownload(ContentHash id, DownloadBatch batch)
     public CancellationTokenSource? Running { get; set; }
 
     /// <summary>
-    /// Start time of a request that has delivered nothing yet, and whether the next peer may be tried instead. Null if there is no such request.
+    /// Describes the running request until its first data arrives, and is otherwise null.
+    /// <c>Since</c> is its start time, and <c>MayMoveOn</c> says whether it may be abandoned for the next peer.
     /// </summary>
     public (TimeSpan Since, bool MayMoveOn)? Unanswered { get; set; }
 
-    /// <summary>Whether the transfer is only waiting, so that another download may use its slot.</summary>
+    /// <summary>Whether the transfer has received nothing for a while. It then does not count towards the limit of concurrent downloads.</summary>
     public bool IsStalled { get; set; }
 }
 
 /// <summary>
-/// Group of references that were found in one scan. They lose priority together, so thousands of dead references cannot delay later downloads.
+/// The downloads whose references were found in the same scan. A failure of one lowers the priority of all.
+/// That way, thousands of references to files that nobody has cannot delay downloads that are found later.
 /// </summary>
 internal sealed class DownloadBatch
 {

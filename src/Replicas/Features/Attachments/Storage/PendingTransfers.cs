@@ -9,9 +9,11 @@ internal sealed class PendingTransfers(
     AttachmentManagerSetup setup, SerialQueue queue, ClusterRole role, AttachmentRecords records, DownloadQueue downloads, ReferenceIndex references,
     DiskSpacePolicy disk, AttachmentUploader uploader, ScanScheduler scans, AttachmentInventory inventory)
 {
-    /// <summary>Counts the remaining transfers, and starts the offers that are due.</summary>
+    /// <summary>Counts the remaining downloads and uploads, and starts the uploads that are due.</summary>
     /// <param name="objectId">The object, or null for all of this device's own objects.</param>
-    /// <param name="wait">The state that the caller passes to each call. If it is null, only scheduled offers count as uploads.</param>
+    /// <param name="wait">
+    /// The state of the caller's wait, which is the same instance in each call. If it is null, only uploads that are already scheduled are counted.
+    /// </param>
     public async Task<PendingAttachments> CountAsync(ContentHash? objectId, PeerWait? wait)
     {
         var ids = (await queue.Resume(inventory.ObjectsAsync(objectId))).Where(inventory.MayHaveReferences).ToList();
@@ -34,7 +36,8 @@ internal sealed class PendingTransfers(
         return pending with { IsReminding = wait is { Reminding.IsCompleted: false } && queue.Now < wait.GraceUntil };
     }
 
-    // Discards the answers if a server has connected or restarted, because that server may lack files that were confirmed earlier.
+    // Forgets which files the peers have confirmed if a server has newly connected or restarted, because that server may lack them.
+    // The first call also starts the reminders to relays.
     private void UpdateWait(PeerWait wait, Dictionary<ContentHash, IReadOnlyList<NearPeer>> peers)
     {
         var servers = peers.SelectMany(of => of.Value).Where(peer => peer.Rank > CopyRank.Dialling).Select(peer => (peer.Key, peer.Instance)).ToHashSet();
@@ -42,7 +45,8 @@ internal sealed class PendingTransfers(
         wait.Servers = servers;
         if (wait.Reminding is null) queue.Start(wait.Reminding = RemindAsync());
 
-        // Send reminders during the wait. A device that syncs only with short commands would otherwise never send them for files that it does not download.
+        // Tells relays to keep the referenced files that this device does not download.
+        // It is done here, during a wait for sync, because a device that only runs short command-line syncs would otherwise never do it.
         async Task RemindAsync()
         {
             foreach (var download in downloads.All.Where(download => !download.IsOpen && !downloads.IsAutomatic(download)).ToList())
@@ -65,8 +69,8 @@ internal sealed class PendingTransfers(
         return answer.Value.PeerHasAll ? pending : pending with { LocalOnly = pending.LocalOnly + 1 };
     }
 
-    // Returns the peers' final answer about an attachment, or null while it is pending. Only relays accept offers; other peers download by their own rules.
-    // So a refusal becomes final only when the peers have stopped making progress.
+    // Returns whether the peers have a copy of an attachment, or null if that is not settled yet. Only relays accept uploads.
+    // Other peers download the file when they choose to, so their "no" is final only after a grace period without progress.
     private Transfer? FinalAnswer(PeerWait wait, AttachmentRecord record, IReadOnlyList<NearPeer> peers, bool mayChange)
     {
         if (wait.Answers.TryGetValue(record.Id, out var last))
@@ -89,13 +93,14 @@ internal sealed class PendingTransfers(
     private PendingAttachments CountMissing(PendingAttachments pending, AttachmentRecord record, PeerWait? wait)
     {
         if (downloads.Find(record.Id) is not { } download || !(download.IsOpen || downloads.IsAutomatic(download))) return pending;
-        // If the download completes, a peer evidently has the file, and need not be asked.
+        // Record in advance that a peer has this file. It is being downloaded, so once it is complete here, a peer evidently has it and need not be asked.
         wait?.Answers[record.Id] = Task.FromResult(new Transfer(TransferOutcome.Whole, PeerHasAll: true));
         long bytes = Math.Max(0, download.Size - (long)record.StoredPieces * PieceCodec.Bytes);
         pending = pending with { ToFetch = pending.ToFetch + 1, BytesToFetch = pending.BytesToFetch + bytes };
         bool isIdle = download.Running is null;
         if (isIdle && !download.IsOpen && !disk.SpaceCheck(0)(download)) return pending with { WithoutSpace = pending.WithoutSpace + 1 };
-        // Wait through the first short back-off, because the peer may still be downloading the file itself.
+        // Count the file as unavailable only after a second failed round, or if there was no peer to ask.
+        // After the first round, a peer may still be downloading the file itself.
         bool isGivenUp = isIdle && !download.IsDue && (download.FailedRounds > 1 || download.FailedRequests == 0);
         return isGivenUp || !role.IsStarted ? pending with { Missing = pending.Missing + 1 } : pending;
     }

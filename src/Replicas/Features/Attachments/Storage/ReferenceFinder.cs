@@ -34,14 +34,18 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> searchedI
         else IsFullyRead = false;
     }
 
-    /// <summary>Searches the items of a collection. The runs of a shared text must be passed in document order.</summary>
+    /// <summary>
+    /// Searches the items of a collection for attachment references.
+    /// If the collection is a collaborative text, its items (fragments of the text) must be in document order.
+    /// </summary>
     public void SearchItems(StateCollection collection, IEnumerable<StateItem> items)
     {
         if (collection.Name.EndsWith(StateNames.Runs, StringComparison.Ordinal)) SearchText(items);
         else foreach (var item in items) SearchItem(collection, item);
     }
 
-    // Joins the runs first, because an id that was typed or edited spans several runs.
+    // Searches a collaborative text for the attachment ids.
+    // The text is stored in fragments (runs), which are concatenated first, because an id that was typed or edited can span several of them.
     private void SearchText(IEnumerable<StateItem> runs)
     {
         if (_searchedIds.IsEmpty) return;
@@ -60,8 +64,10 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> searchedI
         {
             // Skip the properties of a removed map item. They stay in the state only in case a concurrent change restores the item.
             if (isRemoved(ItemLayout.Field(key, ""))) return;
-            // If the item has a concurrent removal, a property's field may belong to the removed item, and hide a value that lost a
-            // conflict. So keep all properties.
+            // Detect whether the item was removed concurrently with a write.
+            // Normally, initial property values that were overwritten are ignored below.
+            // After such a removal, the overwriting value may belong to the removed item, and the initial value may still matter in a
+            // conflict. So all values are searched.
             bool hasConcurrentRemoval = value is Literal.Array candidates && candidates.Items.Length > Values(value).Count();
             if (property.Length == 0 && !hasConcurrentRemoval && Values(value).Distinct().ToList() is [Literal.Map added])
                 value = WithoutChanged(added, key, find);
@@ -70,8 +76,9 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> searchedI
         SearchValue(value);
     }
 
-    // Returns a map item without the properties that have changed since it was added. The state stores the item as it was added, but a changed property
-    // has its own field, and its initial value is never visible again.
+    // Returns a map item's initial properties, without those that were overwritten later.
+    // The state keeps the initial values, and stores each later value in a separate field.
+    // An overwritten value is never shown again, so a reference in it must not keep a file alive.
     private static Literal.Map WithoutChanged(Literal.Map added, string key, Func<ReadOnlyMemory<byte>, StateItem?> find) =>
         Literal.Map.FromPairs([.. added.Entries.ToArray().Where(property => find(FieldOf(key, property.Key)) is null)]);
 

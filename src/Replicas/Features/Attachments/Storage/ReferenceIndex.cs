@@ -9,7 +9,10 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>In-memory index of the attachments that each object refers to. It is rebuilt from the marked objects at each start.</summary>
+/// <summary>
+/// In-memory index of the attachments that each object refers to.
+/// At each start, it is rebuilt by scanning the objects that the store flags as possibly containing references.
+/// </summary>
 /// <param name="setup">The manager's dependencies.</param>
 /// <param name="queue">The manager's serial queue.</param>
 /// <param name="records">The stored attachment records.</param>
@@ -19,7 +22,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
     private readonly Dictionary<ContentHash, ScannedObject> _objects = [];
     private Task _lastScan = Task.CompletedTask;
 
-    /// <summary>This device's own objects that have been scanned.</summary>
+    /// <summary>The objects that have been scanned for attachment references. Objects that this device only hosts as a relay are not included.</summary>
     public IReadOnlyCollection<ScannedObject> All => _objects.Values;
 
     /// <summary>This device's own objects that may refer to attachments. Objects that it only hosts as a relay are excluded.</summary>
@@ -40,9 +43,10 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
             obj.References.ContainsKey(record.Id) || (!obj.IsFullyRead && record.Referrers.Contains(obj.Id))).Select(obj => obj.Id)];
 
     /// <summary>
-    /// Filters an object's peers to those that retain its attachments. A peer that stores a private object without its key sees no references.
+    /// Returns those of the given peers that will keep the object's attachments.
+    /// A peer that stores an encrypted object without its key is left out, because it cannot see the references.
     /// </summary>
-    /// <remarks>A relay always counts, because devices remind it of the files.</remarks>
+    /// <remarks>A relay is included even without the key, because devices tell it regularly which files to keep.</remarks>
     public async Task<List<NearPeer>> RetainingPeersAsync(ContentHash id, IEnumerable<NearPeer> peers)
     {
         List<NearPeer> all = [.. peers];
@@ -52,7 +56,8 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
     }
 
     /// <summary>
-    /// Scans this device's changed objects, and ignores failures. A full store refuses to update records, but the references are still read.
+    /// Scans this device's changed objects for attachment references, and ignores failures.
+    /// With a full store, saving the results fails, but the in-memory index is still updated.
     /// </summary>
     public Task TryScanOwnAsync() => Task.WhenAny(ScanIfChangedAsync(OwnMarked, new(queue, isAwaited: true)));
 
@@ -75,7 +80,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
             await queue.Resume(Task.WhenAny(scan));
             if (!scan.IsCompletedSuccessfully)
             {
-                failed = scan;   // The failure is thrown after the other objects were scanned.
+                failed = scan;   // Remember the failure, and throw it after the remaining objects have been scanned.
                 continue;
             }
             var scanResult = await queue.Resume(scan);
@@ -91,7 +96,9 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         foreach (var obj in _objects.Values) (obj.Version, obj.EntryCount) = (null, null);
     }
 
-    /// <summary>Scans an object without updating the index, so that nothing is downloaded for it.</summary>
+    /// <summary>
+    /// Scans an object for attachment references without updating the index. The attachments that it finds are therefore not queued for download.
+    /// </summary>
     public Task<NamingMessages.Naming> ScanWithoutIndexingAsync(ContentHash id, IReadOnlyList<ContentHash> searchedIds) =>
         ReadAsync(id, new(null, searchedIds, InFull: false));
 
@@ -106,7 +113,8 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         {
             await queue.Resume(Task.WhenAny(before));
             if (!_objects.TryGetValue(id, out var obj)) _objects.Add(id, obj = new(id));
-            (obj.IsFullyRead, obj.EntryCount) = (false, null);   // Reset these first, so that they stay reset if the scan fails.
+            // Mark the object as not scanned before starting, so that a failed scan does not leave it marked as up to date.
+            (obj.IsFullyRead, obj.EntryCount) = (false, null);
             var scanResult = await queue.Resume(ReadAsync(id, query(obj)));
             ApplyResult(obj, scanResult);
             if (obj.References.Count > 0) ReferenceMarkers.Set(setup.Journal, id);
@@ -134,7 +142,8 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
             if (record is { IsComplete: true } or { Pieces: null }) continue;
             downloads.AddReference(obj, id, size, batch);
         }
-        // Write the records last, because a full store refuses them. The version then stays null, and the next scan reads the whole object.
+        // Save the records last, because that throws if the store is full, and the in-memory index must be updated anyway.
+        // Clear the scanned version first, so that after such a failure the next scan reads the whole object.
         obj.Version = null;
         foreach (var record in referenced) records.Put(record with { UnreferencedScans = 0, Referrers = [.. record.Referrers.Union([obj.Id])] });
         (obj.Version, obj.IsFullyRead) = (scanResult.Version, scanResult.IsWhole);
@@ -148,7 +157,9 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         return sizes;
     }
 
-    // Chooses between two claimed sizes, so that a second reference with a wrong size cannot prevent the automatic download.
+    // Picks a size when two references to one file disagree.
+    // It takes the larger if that is still within the limit for automatic downloads, and otherwise the smaller.
+    // So a reference with a false size cannot prevent the download.
     private long ChooseSize(long one, long other) => Math.Max(one, other) <= setup.Settings.FetchMax ? Math.Max(one, other) : Math.Min(one, other);
 
     private async Task<NamingMessages.Naming> ReadAsync(ContentHash id, NamingMessages.GetNamed get)
@@ -156,7 +167,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         var (part, finder) = (new StoredPart(setup.Journal, id), new ReferenceFinder(get.Sought));
         bool isWhole = false;
         if (part.Terms is not null) SearchPartialCopy(part, finder);
-        else if (!setup.Journal.Contains(id, id)) isWhole = true;   // The object was deleted.
+        else if (!setup.Journal.Contains(id, id)) isWhole = true;   // The object was deleted, so the empty result is complete.
         else
         {
             try
@@ -177,7 +188,8 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         return NamingMessages.Naming.Of(finder, isWhole, get.InFull);
     }
 
-    // A private object whose invitation was refused throws a different error, so check for that stored refusal too.
+    // Returns false if the store records that this device's invitation to an encrypted object was refused.
+    // Reading such an object fails with an error other than `NoReadAccess`, so it needs this separate check.
     private bool IsReadable(ContentHash id) => !setup.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out _);
 
     private static void SearchPartialCopy(StoredPart part, ReferenceFinder finder)

@@ -16,10 +16,12 @@ internal sealed class RemoteCopies(AttachmentManagerSetup setup, SerialQueue que
     /// <summary>Returns whether a peer has confirmed a complete copy, without asking again. An empty file needs no copy.</summary>
     public bool IsConfirmed(Attachment attachment) => attachment.Size == 0 || HasValidConfirmation(records.Find(attachment.Id));
 
-    /// <summary>Asks the peers about the given attachments, and stores their answers. Does nothing if the manager is not started.</summary>
+    /// <summary>
+    /// Asks the peers whether they have copies of the given attachments, and stores their answers. Does nothing unless this manager does the background work.
+    /// </summary>
     /// <remarks>
-    /// It skips attachments that were just confirmed, because an app may ask many times a second,
-    /// and a peer gives penalty points for joining a topic repeatedly.
+    /// It skips attachments that were just confirmed.
+    /// An app may ask many times a second, and a peer would penalize this device for asking about one attachment that often.
     /// </remarks>
     public async Task RefreshAsync(IEnumerable<ContentHash> ids)
     {

@@ -61,7 +61,7 @@ internal sealed class ScanScheduler
         else if (HasAttachmentData) Wake();
     }
 
-    /// <summary>Begins the daily scans, unless they have begun already or the manager is not started.</summary>
+    /// <summary>Begins the daily scans. Does nothing if they have begun already, or if this manager does no background work.</summary>
     public void Wake()
     {
         if (_isAwake || !_role.IsStarted) return;
@@ -69,14 +69,20 @@ internal sealed class ScanScheduler
         _dailyTimer.Set(TimeSpan.Zero);
     }
 
-    /// <summary>Makes the next scan read unchanged objects too. If the manager is started, that scan is scheduled at once.</summary>
+    /// <summary>
+    /// Makes the next scan for attachment references read all objects, even unchanged ones.
+    /// If this manager does background work, that scan is scheduled at once.
+    /// </summary>
     public void Rescan()
     {
         _references.Invalidate();
         if (_role.IsStarted) _dailyTimer.Set(TimeSpan.Zero);
     }
 
-    /// <summary>Continues the one-time search for objects that have references but no marker, if that search is unfinished.</summary>
+    /// <summary>
+    /// Continues the one-time search of the store, if it is unfinished.
+    /// The search finds objects that refer to attachments but are not flagged for scanning, such as those written by an earlier release.
+    /// </summary>
     /// <param name="isAwaited">Whether a reader waits for the result. The search then runs without pauses.</param>
     public void Search(bool isAwaited)
     {
@@ -95,7 +101,9 @@ internal sealed class ScanScheduler
     /// <summary>Scans the objects that were reported as changed, after any earlier scan of changes has ended.</summary>
     public Task ScanChangesAsync() => _changesScan = ScanChangesAsync(_changesScan);
 
-    /// <summary>Makes the attachment records match the store. If a record was wrong, the next scan reads all objects again.</summary>
+    /// <summary>
+    /// Corrects the bookkeeping records of attachments to match the stored pieces. If a record was wrong, the next scan reads all objects again.
+    /// </summary>
     public async Task RepairRecordsAsync(ScanThrottle throttle)
     {
         if (await _queue.Resume(_collector.RepairRecordsAsync(throttle))) _references.Invalidate();
@@ -110,7 +118,7 @@ internal sealed class ScanScheduler
             if (HasAttachmentData) Wake();
             if (_search.IsPending && _setup.Journal.Objects.Count > 0) _queue.Schedule(SearchDelay, () => Search(isAwaited: false));
         }
-        catch (JournalException)   // The store's database server is unreachable.
+        catch (JournalException)   // The store cannot be read, for example because its database server is unreachable. Try again later.
         {
             _queue.Schedule(RetryDelay, StartFromStore);
         }
@@ -143,7 +151,8 @@ internal sealed class ScanScheduler
         var (throttle, failures) = (new ScanThrottle(_queue, isAwaited: false), new List<Exception>());
         _uploader.PlanAll(TimeSpan.Zero);
         _records.ClearCache();
-        // Each step may fail, because the store is full or one object is broken. Downloads and offers continue for the other objects.
+        // Run each step even if an earlier one failed, for example because the store is full or one object is broken.
+        // That way, downloads and uploads continue for the other objects.
         await _queue.Resume(TryAsync(_disk.CheckDailyAsync));
         await _queue.Resume(TryAsync(() => RepairRecordsAsync(throttle)));
         await _queue.Resume(TryAsync(() => _references.ScanIfChangedAsync(_references.OwnMarked, throttle)));
@@ -162,14 +171,18 @@ internal sealed class ScanScheduler
             {
                 await _queue.Resume(step());
             }
-            catch (Exception failure)   // After any failure, this scan does not count towards deleting attachments.
+            // Collect the failure. The scan may then have missed references, so it is not used to decide which attachments to delete.
+            catch (Exception failure)
             {
                 failures.Add(failure);
             }
         }
     }
 
-    /// <summary>Pause for each item that was processed. It is about ten times as long as the work on the item.</summary>
+    /// <summary>
+    /// The delay before the next background run, for each item that a run processes.
+    /// It is about ten times the time that an item takes, which limits the CPU load.
+    /// </summary>
     public static readonly TimeSpan PausePerItem = TimeSpan.FromMicroseconds(50);
 
     private const int DoublingsMax = 12;

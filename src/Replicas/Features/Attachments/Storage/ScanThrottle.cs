@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Throttle for a scan of the store. Its pauses keep the scan at about 1 % of the processor's time.</summary>
-/// <remarks>The pauses depend on item counts, not on measured time, so they are the same on a virtual clock.</remarks>
+/// <remarks>The pauses are computed from the number of items read, not from measured time, so they also work with the simulated clock of a test.</remarks>
 /// <param name="queue">The manager's serial queue.</param>
 /// <param name="isAwaited">Whether a caller waits for the scan. If so, the scan only yields to other work, and does not pause.</param>
 internal sealed class ScanThrottle(SerialQueue queue, bool isAwaited)

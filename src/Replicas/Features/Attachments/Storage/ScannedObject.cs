@@ -16,6 +16,6 @@ internal sealed class ScannedObject(ContentHash id)
     /// <summary>The object's entry count at its last complete scan, or null if the object must be scanned again.</summary>
     public long? EntryCount { get; set; }
 
-    /// <summary>Whether the whole object could be read. It is false if a key is missing, or if the object is a partial copy.</summary>
+    /// <summary>Whether the whole object could be read. It is false if a decryption key is missing, or if the object is a partial copy.</summary>
     public bool IsFullyRead { get; set; }
 }

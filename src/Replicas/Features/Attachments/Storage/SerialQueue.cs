@@ -28,7 +28,8 @@ internal sealed class SerialQueue(AttachmentManagerSetup setup)
         {
             if (!_stop.IsCancellationRequested) work();
         }
-        catch (Exception failure)   // Any failure is only reported, because the next daily scan rebuilds the state from the store.
+        // Report the failure and continue. Any state that the work item left inconsistent is rebuilt from the store by the next daily scan.
+        catch (Exception failure)
         {
             setup.OnError(failure);
         }
@@ -42,7 +43,8 @@ internal sealed class SerialQueue(AttachmentManagerSetup setup)
         Post(() => OnCompletion(TryAsync(), Complete));
         return done.Task.WaitAsync(cancel);
 
-        // Queries also write records. If the disk is full, their callers get the same exception as for any other write.
+        // Runs the operation, and converts a "disk full" error into the exception that any other refused write throws.
+        // Even a query can hit that error, because queries update attachment records.
         async Task<T> TryAsync()
         {
             try
@@ -55,7 +57,8 @@ internal sealed class SerialQueue(AttachmentManagerSetup setup)
             }
         }
 
-        // The caller must not continue inside a work item, because on an event loop its writes would then be acknowledged before they are stored.
+        // Passes the result to the caller, who must resume outside the current work item.
+        // On the event-loop host, a write that the caller made inside a work item would be acknowledged before it is stored.
         void Complete(Task<T> ended)
         {
             ending.Unregister();

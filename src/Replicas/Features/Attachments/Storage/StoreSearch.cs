@@ -8,16 +8,22 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Search of the whole store for objects that have references but no marker, such as objects written by an earlier release.</summary>
-/// <remarks>It reads the store directly, so passivated objects stay unloaded. It runs once for each store, and again before each deletion.</remarks>
+/// <summary>
+/// Searches the whole store for objects that refer to attachments but lack the marker that makes scans read them.
+/// Objects written by an earlier release lack it, for example.
+/// </summary>
+/// <remarks>
+/// It reads the store directly, so passivated objects stay unloaded. It runs once for each store, and again before attachments are deleted.
+/// </remarks>
 internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queue, AttachmentRecords records)
 {
     private IJournal Journal => setup.Journal;
 
-    /// <summary>Whether the initial search of this store has yet to finish.</summary>
+    /// <summary>Whether the one-time search of this store for objects with attachment references has yet to finish.</summary>
     public bool IsPending => NextObjectNumber != Done;
 
-    // Number of the first object that has not been searched. It is stored because an app may never run long enough to search all objects.
+    // The number of the first object that has not been searched.
+    // It is saved so that the search resumes after a restart, because a single run of the app may be too short for all objects.
     private long NextObjectNumber
     {
         get => Journal.TryGetSetting(StoreKeys.AttachmentSearch, out var next) && next.Length == sizeof(long) ? BitConverter.ToInt64(next.Span) : 0;
@@ -27,13 +33,17 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
             {
                 Journal.PutSetting(StoreKeys.AttachmentSearch, BitConverter.GetBytes(value));
             }
-            catch (JournalException)   // Listing files must also work with a full store. The search is then repeated.
+            // Ignore a failure to save the progress, so that attachments can be listed even if the store is full. The search is then repeated next time.
+            catch (JournalException)
             {
             }
         }
     }
 
-    /// <summary>Finishes the initial search. It skips objects that this node only hosts as a relay.</summary>
+    /// <summary>
+    /// Finishes the one-time search for objects with attachment references, and flags them for scanning.
+    /// It skips objects that this node only hosts as a relay.
+    /// </summary>
     public async Task CatchUpAsync(ScanThrottle throttle)
     {
         if (!IsPending) return;
@@ -51,11 +61,13 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
     }
 
     /// <summary>
-    /// Marks each object whose history contains a reference or one of the given ids. Returns false if a damaged object could not be searched.
+    /// Flags for scanning each object whose history contains an attachment reference, or one of the given ids.
+    /// Returns false if a damaged object could not be searched.
     /// </summary>
     /// <param name="searchedIds">The ids to search for.</param>
     /// <param name="withTexts">
-    /// Receives the unmarked objects that contain a shared text, because such a text can contain an id that is split over several entries.
+    /// Receives the unflagged objects that contain a collaborative text.
+    /// The caller must search those texts, because an id in a text can be split over several entries.
     /// </param>
     /// <param name="throttle">The throttle for the search.</param>
     public async Task<bool> MarkAllAsync(IReadOnlyList<ContentHash> searchedIds, ISet<ContentHash> withTexts, ScanThrottle throttle)
@@ -70,7 +82,9 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         return isFullyRead;
     }
 
-    /// <summary>Returns those of the given ids that occur in the history of a marked object.</summary>
+    /// <summary>
+    /// Returns those of the given attachment ids that occur in any entry, old or new, of the objects that are flagged as containing references.
+    /// </summary>
     public async Task<HashSet<ContentHash>> FindInHistoryAsync(IReadOnlyList<ContentHash> ids, ScanThrottle throttle)
     {
         var finder = new ReferenceFinder(ids);
@@ -89,7 +103,8 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
         }
     }
 
-    // Marks all partial copies without reading them, because they are few and small.
+    // Flags every partial copy as possibly containing attachment references, without reading it.
+    // Partial copies are few and small, so needless scans cost little.
     private void MarkPartialCopies()
     {
         foreach (var id in StoredPart.All(Journal)) ReferenceMarkers.Set(Journal, id);
@@ -138,7 +153,8 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
 
     private IEnumerable<ReadOnlyMemory<byte>> DecryptedPayloadsOf(ContentHash id)
     {
-        // A relay without a user identity is a member of no object, so it cannot decrypt this one.
+        // Skip an encrypted object that this node hosts as a relay, if the node has no user identity.
+        // Only members can decrypt an object, and a member needs such an identity.
         if (!Journal.TryGetSetting(StoreKeys.Person, out _) && setup.IsHosted(id)) yield break;
         var replica = ReplicaStorage.Load(id, Journal, new(id, Journal, 0), setup.Types);
         if (replica.Object is not SealedObject obj) yield break;
@@ -147,7 +163,7 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
     }
 
     private const long Done = long.MaxValue;
-    private const int ObjectWork = 16;   // Opening an object counts as much work as reading this many entries.
+    private const int ObjectWork = 16;   // For throttling, opening one object counts as reading this many entries.
     private static readonly byte[] TextTypeId = Encoding.UTF8.GetBytes(TextType.Id);
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(10);
 }
