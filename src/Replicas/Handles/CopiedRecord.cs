@@ -4,9 +4,10 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Selects the fields that an <see cref="ObjectCopy"/> takes from a record, leaving out the outdated values that a map still stores.</summary>
+/// <summary>Selects the fields that an <see cref="ObjectCopy"/> takes from a record. If the record stores a map, outdated values are left out.</summary>
 /// <remarks>
-/// An item's field holds the item as it was first added, and its property fields remain after the item is removed. See <see cref="ItemLayout"/>.
+/// A map keeps two kinds of outdated values. An item's main field still holds the properties as they were first added.
+/// And the separate fields of changed properties remain after the item is removed. See <see cref="ItemLayout"/>.
 /// </remarks>
 internal sealed class CopiedRecord
 {
@@ -20,12 +21,16 @@ internal sealed class CopiedRecord
     {
         (_record, _at, _view) = (record, at, record.View(at));
         _writtenFields = record.AllFieldNames.ToHashSet(StringComparer.Ordinal);
-        // Field names in a plain record can contain slashes too. Such a record must not be mistaken for a map, or those fields would be lost.
+        // A map stores its items in fields named "key/property", but an ordinary record can have slashes in its field names too.
+        // Check strictly, because a record that is mistaken for a map would lose such fields in the copy.
         _isMap = _writtenFields.All(field => field == ItemLayout.Order || ItemLayout.ParseField(field).Key is not null)
             && _writtenFields.Any(field => ItemLayout.ParseField(field) is (not null, "") && HasProperties(_view.LastValue(field)));
     }
 
-    /// <summary>The property fields that were overwritten under a name in different case, with their old values. <see cref="Fields"/> omits them.</summary>
+    /// <summary>
+    /// The map fields, with their values, that were superseded by a write to the same property in different case, such as <c>title</c> by
+    /// <c>Title</c>. <see cref="Fields"/> omits them.
+    /// </summary>
     public Literal.Map OldSpellings => field ??= _isMap ? FindOldSpellings() : Literal.Map.Empty;
 
     /// <summary>Returns the fields of the copy that hold literals rather than nested objects.</summary>
@@ -37,7 +42,10 @@ internal sealed class CopiedRecord
         return Literal.Map.FromPairs([.. fields]);
     }
 
-    /// <summary>Returns the elements of a nested list to copy. For the order of a typed list, it drops the keys of removed items.</summary>
+    /// <summary>
+    /// Returns the elements of a nested list that belong in the copy.
+    /// If that list holds the item keys of a typed list in order, the keys of removed items are left out.
+    /// </summary>
     public IEnumerable<Literal> Elements(string field, IEnumerable<Literal> all) =>
         _isMap && field == ItemLayout.Order ? all.Where(element => element is not Literal.String key || AddedValueOf(key.Value) is not null) : all;
 
@@ -45,7 +53,8 @@ internal sealed class CopiedRecord
     {
         var value = _view.Value(field);
         if (ItemLayout.ParseField(field) is not ({ } key, var property)) return value;
-        // A field whose item was never written is kept, because it may be a plain record's field with a slash in its name.
+        // The name looks like "key/property", but no item with that key was ever written.
+        // Copy the field unchanged, because it may be an ordinary field with a slash in its name.
         if (!ItemPatch.IsItemField(_record, _at, field)) return value;
         var added = AddedValueOf(key);
         if (OldSpellings.Has(field)) return null;

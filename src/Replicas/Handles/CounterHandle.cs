@@ -21,7 +21,10 @@ public sealed partial class CounterHandle(ObjectHandle handle) : TypedHandle<Cou
     /// <param name="cancel">Cancels the wait.</param>
     public async Task<BigInteger> ValueAsync([Optional] Position? at, CancellationToken cancel) => (await ViewAsync(at, cancel).ConfigureAwait(false)).Total;
 
-    /// <summary>Returns the sum of each author's increments, by key id. Authors are known only if the counter has permissions.</summary>
+    /// <summary>
+    /// Returns the sum of each author's increments, by key id.
+    /// Increments are signed, and so have a known author, only if the counter was created with permissions.
+    /// </summary>
     public async Task<IReadOnlyDictionary<string, BigInteger>> TotalsAsync([Optional] Position? at, CancellationToken cancel) =>
         (await ViewAsync(at, cancel).ConfigureAwait(false)).ByAuthor;
 

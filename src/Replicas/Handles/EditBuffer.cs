@@ -93,7 +93,7 @@ internal abstract class EditBuffer<TUnit>
         do
         {
             editCount = batch.EditCount;
-            // Always yield: the caller runs inside the queue, and the flush below must be queued after the caller's work item.
+            // Always yield here. This method is started by a work item of the edit queue, and the flush below must be queued behind that work item.
             await written.WaitAsync(_pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
             if (written.IsCompleted) return;
         }
@@ -181,13 +181,16 @@ internal abstract class EditBuffer<TUnit>
         public override IReadOnlyList<Literal.Map> Operations() => _units.Count == 0 ? [] : [buffer.WithUnits(plan, _units)];
     }
 
-    // A batch of backspaces and deletes at one cursor. The stored text still contains the deleted units until the batch is written.
+    // A batch of backspaces and deletes at one cursor. Until the batch is written, the stored text or list still contains the deleted characters or items.
     private sealed class DeleteBatch(int start) : Batch
     {
         private readonly List<Literal.Map> _plans = [];
         private int _cursor = start, _count;
 
-        /// <summary>Translates the index of a range to its index in the stored text. Returns null if the range does not touch the cursor.</summary>
+        /// <summary>
+        /// Translates an index that the user sees to an index in the stored text, which still contains this batch's deleted characters.
+        /// Returns null if the range neither starts nor ends at the cursor.
+        /// </summary>
         public int? StoredIndexOf(int index, int count)
         {
             if (index == _cursor) return index + _count;

@@ -5,7 +5,10 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Syncs a text editor with a replicated text: writes the editor's splices at its version, and returns the changes of other writers.</summary>
+/// <summary>
+/// Syncs a text editor with a replicated text. It writes the user's edits based on the version that the editor shows, and returns the
+/// changes of other writers.
+/// </summary>
 internal sealed class EditorSync(ObjectHandle handle)
 {
     /// <summary>Implements the <c>EditAsync</c> methods of <see cref="TextHandle"/>.</summary>
@@ -24,9 +27,10 @@ internal sealed class EditorSync(ObjectHandle handle)
         return new(written, version, splices);
     }
 
-    // Retries a refused write at the latest version if the text there is the same. Granting a permission changes no text, so the editor
-    // is not notified, and its version may lack the grant.
-    // A partly written edit is not retried: its entries may not be durable yet, so a second attempt could miss them and write them twice.
+    // Writes the edit at the version that the editor shows. If that is refused and the latest version has the same text, it retries there.
+    // The reason is that the user may have been granted write permission since: a grant changes no text, so the editor stays at a version
+    // without the grant. A partly written edit is not retried.
+    // Its entries may not be durable yet, so the retry could overlook them and write them twice.
     private async Task<Position> WriteWithRetryAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
     {
         try

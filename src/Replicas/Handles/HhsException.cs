@@ -10,7 +10,9 @@ public class HhsException : Exception
     {
     }
 
-    /// <summary>Creates the exception with a more detailed message, while <see cref="Why"/> stays a fixed value that code can compare.</summary>
+    /// <summary>
+    /// Creates the exception with its own message. The message can contain details, while <see cref="Why"/> stays a constant that callers can test for.
+    /// </summary>
     internal HhsException(Reject why, string message) : base(message) => Why = why;
 
     /// <summary>Creates the exception for an invalid call, with the code <see cref="RejectCode.InvalidOperation"/>.</summary>
@@ -19,7 +21,10 @@ public class HhsException : Exception
     /// <summary>The reason for the refusal: an error code and a description.</summary>
     public Reject Why { get; }
 
-    /// <summary>The entries that a write inside an undo step created before it was refused; null if there are none.</summary>
+    /// <summary>
+    /// The entries that a write had already created when it was refused, so that they can still be undone.
+    /// It is set for a write inside an undo step, and is null if there are no such entries.
+    /// </summary>
     internal IReadOnlyList<ContentHash>? Written { get; init; }
 }
 

@@ -6,7 +6,10 @@ namespace Hhs.Actors.Node;
 /// <summary>The node or peer that runs the objects behind handles. Its methods report errors as <see cref="HhsException"/>.</summary>
 internal interface IObjectHost : IPresenceHost
 {
-    /// <summary>This device's own notes about members and invitations: names, expiry times and revoked devices.</summary>
+    /// <summary>
+    /// Access to the user's own records about members and invitations: the user's names for people, expiry times,
+    /// and revoked devices.
+    /// </summary>
     IOwnNotes Notes { get; }
 
     /// <summary>The clock that the host uses for sync.</summary>
@@ -24,7 +27,10 @@ internal interface IObjectHost : IPresenceHost
     /// <param name="cancel">Cancels the wait.</param>
     Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel);
 
-    /// <summary>Waits until a peer named in the invitation has the entry that opens the invitation. A host that stays connected need not wait.</summary>
+    /// <summary>
+    /// Waits until a peer named in the invitation has received the log entry that makes the invitation valid.
+    /// A host that stays connected sends that entry anyway, and returns at once.
+    /// </summary>
     Task DeliverAsync(string invitation, CancellationToken cancel) => Task.CompletedTask;
 
     /// <summary>Streams an object's changes from now on. If a query is given, its result appears in the same stream, in order with the changes.</summary>

@@ -4,10 +4,16 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Compares the properties of a map item whose names differ only in case. A C# class reads them as one property, and the later write wins.</summary>
+/// <summary>
+/// Handles properties of one map item whose names differ only in case, such as <c>title</c> and <c>Title</c>.
+/// A C# class reads them as one property, which has the value of the later write.
+/// </summary>
 internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, string key)
 {
-    /// <summary>Returns whether one property's field was written after the other property's field. Both fields must have been written.</summary>
+    /// <summary>
+    /// Returns whether <paramref name="property"/> was written later than <paramref name="other"/>.
+    /// Both properties must have been written to a record field of their own.
+    /// </summary>
     public bool IsLater(string property, string other)
     {
         var log = record.Scope.Log;
@@ -17,9 +23,12 @@ internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, st
         return log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0;   // The writes are concurrent, so the higher hash wins.
     }
 
-    /// <summary>Returns the properties, with their values, that a later write replaced under a name in different case.</summary>
+    /// <summary>
+    /// Returns the properties, with their values, that were superseded by a later write to the same name in different case, such as
+    /// <c>title</c> by <c>Title</c>.
+    /// </summary>
     /// <param name="added">The item as it was first added.</param>
-    /// <param name="changed">The names of the properties that have fields of their own.</param>
+    /// <param name="changed">The names of the properties that were written to separate record fields.</param>
     public IEnumerable<KeyValuePair<string, Literal>> Overwritten(Literal added, IEnumerable<string> changed)
     {
         var first = added as Literal.Map ?? Literal.Map.Empty;
@@ -36,7 +45,7 @@ internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, st
 
         Literal ValueOf(string name) => ItemLayout.ValueOf(added, name, view.SummedCandidates(ItemLayout.Field(key, name)));
 
-        // A writer that gives two spellings different values at once, such as a dictionary, means two properties.
+        // Names such as "id" and "ID" are separate properties if one write gave them different values, as a dictionary can. Neither then replaces the other.
         bool AreDistinct(string a, string b) => EntryOf(a) == EntryOf(b) || (first[a] is { } one && first[b] is { } other && !one.Equals(other));
     }
 

@@ -8,12 +8,13 @@ namespace Hhs.Actors.Node;
 
 /// <summary>Changes the members and invitations of a private object on behalf of an <see cref="ObjectHandle"/>.</summary>
 /// <remarks>
-/// A stored change can still lose against another change to the members. Adding, removing and closing therefore read the result back,
-/// and throw if the change had no effect. A nested object has the members of its root. Source: docs/protocol/private.md.
+/// A membership change can be stored and still have no effect, because a conflicting change wins.
+/// So the methods that add a member, remove a member or close an invitation read the result back, and throw if the change had no effect.
+/// A nested object has the members of its root object. Source: docs/protocol/private.md.
 /// </remarks>
 internal sealed class MembershipEditor(ObjectHandle handle)
 {
-    /// <summary>Adds the person and device on a card, and returns the member as the object lists them afterwards.</summary>
+    /// <summary>Adds a member from a card, which holds the public keys of a person and of one device. Returns the member's record after the change.</summary>
     public async Task<MembershipResult> AddAsync(Card card, MemberRight right, CancellationToken cancel)
     {
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
@@ -25,7 +26,9 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         throw ConflictError($"the device {device} of {person} has no access");
     }
 
-    /// <summary>Adds a person whose card the object already has. The key can be the person's or that of one of the person's devices.</summary>
+    /// <summary>
+    /// Adds a person whose card (public keys) is already in the object's log. <paramref name="key"/> identifies the person or one of the person's devices.
+    /// </summary>
     public async Task<MembershipResult> AddAsync(KeyId key, MemberRight? right, CancellationToken cancel)
     {
         string person = (await handle.AllPeopleAsync(cancel).ConfigureAwait(false)).AnyKnown(key.ToString())?.Person ?? key.ToString();
@@ -36,7 +39,7 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         throw ConflictError($"{key} has no access");
     }
 
-    /// <summary>Removes the person with this person or device key, and returns that person.</summary>
+    /// <summary>Removes a member, and returns the removed person. <paramref name="key"/> identifies the person or one of the person's devices.</summary>
     public async Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel)
     {
         var entry = await handle.RootHandle.ApplyAsync(new LinkMessages.SendAway(key.ToString()), cancel).ConfigureAwait(false);
@@ -50,14 +53,18 @@ internal sealed class MembershipEditor(ObjectHandle handle)
     {
         CheckTerms(terms.Right, terms.Uses, terms.Expires);
         var link = SecretKey.Generate(SystemRandom.Instance);
-        // Create the text first: if that fails, no unusable invitation stays open in the object.
+        // Create the invitation's text before registering the invitation in the log.
+        // If creating the text fails, the log then has no open invitation that nobody can use.
         string invitation = await handle.Host.InviteAsync(handle.Root, link, cancel).ConfigureAwait(false);
         await OpenInvitationAsync(link, terms, cancel).ConfigureAwait(false);
         await handle.Host.DeliverAsync(invitation, cancel).ConfigureAwait(false);
         return invitation;
     }
 
-    /// <summary>Opens an invitation in the object's log, and stores its expiry time and guest name. Anyone with the invitation's key can then join.</summary>
+    /// <summary>
+    /// Registers an invitation in the object's log, so that anyone with the invitation's key can join.
+    /// It also saves the expiry time and the guest's name outside that log.
+    /// </summary>
     public async Task OpenInvitationAsync(SecretKey link, AccessInvitationTerms terms, CancellationToken cancel)
     {
         if (terms.For is { } name && handle.Host.Notes.ValidateName(name) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
@@ -75,10 +82,10 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         return closed is { IsOpen: false } ? entry : throw ConflictError($"the invitation {link} is still open");
     }
 
-    /// <summary>Joins a private object by an invitation. It retries with back-off until the entry that opens the invitation has arrived.</summary>
-    /// <remarks>Each attempt first syncs with the connected peers, because the invitation may have been closed since.</remarks>
+    /// <summary>Joins a private object by an invitation. It retries with back-off until the log entry that registers the invitation has arrived.</summary>
+    /// <remarks>Each attempt first syncs with the connected peers, to learn whether the invitation has been closed in the meantime.</remarks>
     /// <param name="link">The invitation's secret key.</param>
-    /// <param name="card">This device's card.</param>
+    /// <param name="card">The public keys of this device and its user.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The invitation is closed or used up, or this person may not use it.</exception>
     public async Task JoinByInvitationAsync(SecretKey link, Card card, CancellationToken cancel)
@@ -114,8 +121,8 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         if (expires <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(expires), expires, "an invitation must expire in the future");
     }
 
-    // Writes the person's known device revocations into the object. This must precede the grant, because the grant gives the key to
-    // every device of the person whose card the object has.
+    // Records in the object which of the person's devices are known to be revoked. Call it before adding the person.
+    // Adding gives the encryption key to all of the person's devices that the object knows, unless they are recorded as revoked.
     private async Task WriteDeviceRevocationsAsync(string person, string device, CancellationToken cancel)
     {
         var known = await handle.Host.Notes.RevocationsAsync().ConfigureAwait(false);

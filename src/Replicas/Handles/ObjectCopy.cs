@@ -9,7 +9,9 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The contents of an object, prepared for a new object that has neither its history nor its members.</summary>
+/// <summary>
+/// The data for creating a copy of an object. The copy is a new object with the same contents, but without the history and the members of the source.
+/// </summary>
 /// <param name="Create">The create payload of the new object.</param>
 /// <param name="Operations">The operations to write into the new object afterwards.</param>
 internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectCommand> Operations)
@@ -32,13 +34,17 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
             if (isSetOfObjects || lists is null || (lists.Count > 0 && schema is not null))
                 return new Reject(RejectCode.Unsupported, $"{type.Title} that contains nested objects cannot be copied");
             var value = ValueOf(target, at);
-            // Fields that a schema requires must exist from the first entry on, so the contents go into the create payload.
+            // If the record has a schema, put the contents into the create payload instead of later operations.
+            // The schema's required fields must exist from the first entry on.
             return schema is not null ? new ObjectCopy(empty.With("schema", schema).With("initial", value!), [])
                 : new ObjectCopy(empty, [.. OperationsFor(type.Name, value), .. lists.SelectMany(list => OperationsForList(list.Field, list.Items))]);
         }
     }
 
-    /// <summary>A query for the value that a copy would have, as a <see cref="PlainValue"/>. An object and its copy return the same value.</summary>
+    /// <summary>
+    /// A query for the contents that a copy of the object would have, as a <see cref="PlainValue"/>.
+    /// Running it on an object and on its copy gives equal results.
+    /// </summary>
     public sealed record GetValue : IObjectQuery
     {
         /// <inheritdoc/>
@@ -46,7 +52,8 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
     }
 
     /// <summary>
-    /// A query for the map fields that a copy omits because they were overwritten under a name in different case. It returns a <see cref="PlainValue"/>.
+    /// A query for the map properties that a copy leaves out because a later write used the same name in different case, such as
+    /// <c>Title</c> after <c>title</c>. It returns a <see cref="PlainValue"/>.
     /// </summary>
     public sealed record GetOldSpellings : IObjectQuery
     {
@@ -55,7 +62,8 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
     }
 
     /// <summary>
-    /// A query for an <see cref="ObjectCopy"/> that retains every spelling of a property name, because pages and dictionaries can read each spelling.
+    /// A query for an <see cref="ObjectCopy"/> that keeps all properties whose names differ only in case, such as <c>title</c> and
+    /// <c>Title</c>. A C# class sees only the latest one, but JavaScript code and dictionaries can read each.
     /// </summary>
     public sealed record GetWithOldSpellings : IObjectQuery
     {
@@ -64,7 +72,8 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         {
             object answer = new Get(null).Answer(target, at);
             if (answer is not ObjectCopy copy) return answer;
-            // The old spellings are written first, so that the same spelling wins in the copy.
+            // Among property names that differ only in case, the latest write wins.
+            // So write the superseded names first, and the winner in the source object also wins in the copy.
             return copy with { Operations = [.. OperationsFor("record", OldSpellingsOf(target, at)), .. copy.Operations] };
         }
     }
@@ -81,7 +90,8 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         }
     }
 
-    // Only a record's value can contain leftovers of its history, so only records are filtered.
+    // Returns the contents to copy. A record can still hold outdated fields of changed or removed map items, so those are filtered out.
+    // Other types need no filter.
     private static Literal? ValueOf(ReplicatedObject target, DagVersion at) =>
         target is ReplicatedRecord record ? new CopiedRecord(record, at).Fields() : target.Description?.Value?.Invoke(target, at);
 

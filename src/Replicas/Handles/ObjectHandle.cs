@@ -43,7 +43,8 @@ public sealed partial class ObjectHandle
     private PinnedVersion? _pinned;
     private ObjectPresence? _presence;
 
-    // Null: the caller accepts any object. False: the caller requires a private object, which is not checked yet. True: the check passed.
+    // The state of the check that the object is private. Null: the caller did not ask for a private object, so no check is needed.
+    // False: the check is still to be done. True: the check has passed.
     private bool? _isPrivate;
 
     internal ObjectHandle(IObjectHost host, ContentHash id) => (_host, Id, Root) = (host, id, id);
@@ -66,9 +67,9 @@ public sealed partial class ObjectHandle
     /// </summary>
     /// <remarks>
     /// Reads return the data at that version, and writes are based on it: index 5 means the index 5 that the user saw.
-    /// The writes then merge with newer changes.
-    /// Each write through the handle advances the handle's version, so await each call before the next one.
-    /// Revocations, seals and transactions are refused at an earlier version, because they affect the writes of other people.
+    /// The writes then merge with newer changes. Each write through the handle advances the handle's version, so await each call before the
+    /// next one. Operations that affect the writes of other people are refused at an earlier version: revoking a permission, writing a
+    /// transaction, and making transactions final.
     /// </remarks>
     /// <param name="version">A version from <see cref="ObjectDelta.Version"/> or <see cref="ObjectProtocol.Status.Frontier"/>.</param>
     public ObjectHandle At(Position version) => new(_host, Id)
@@ -98,11 +99,13 @@ public sealed partial class ObjectHandle
     /// <summary>A new handle to the root object, at the latest local version.</summary>
     internal ObjectHandle RootHandle => new(_host, Root);
 
-    // For an object opened before its data arrived: the expected type id, or empty for any type. Null if the object was already stored locally.
+    // The type id that the object must have when it arrives from a peer; empty if any type is accepted.
+    // Null if the object was already stored locally when it was opened.
     internal string? ExpectedTypeId { get; init; }
 
     /// <summary>
-    /// Returns a handle to the same object that throws unless the object is private. An id, a name or an invitation does not prove that it is.
+    /// Returns another handle to this object, whose reads and writes throw unless the object is private.
+    /// The check is needed because an id, a name or an invitation does not prove that an object is private.
     /// </summary>
     internal ObjectHandle RequirePrivate() => new(_host, Id)
     {
@@ -110,14 +113,15 @@ public sealed partial class ObjectHandle
     };
 
     /// <summary>
-    /// Returns a handle to the root object that hides the changes that this device wrote before it learned of its removal. No member sees those changes.
+    /// Returns a handle that shows the root object as its remaining members see it, for use on a device that was removed as a member.
+    /// The handle hides the changes that this device wrote before it learned of its removal, because the members ignore those changes.
     /// </summary>
     internal ObjectHandle AsMembersSee() => new(_host, Root) { TypeId = TypeId, IsAsMembersSee = true };
 
     // The ids from the root's child down to this object. The path is empty for a root.
     private IReadOnlyList<ContentHash> Path { get; init; } = [];
 
-    // True if queries omit the changes that count only on this removed device.
+    // True if queries hide the changes that this device wrote before it learned that it was removed as a member. The remaining members ignore those changes.
     private bool IsAsMembersSee { get; init; }
 
     // Writing
@@ -133,19 +137,24 @@ public sealed partial class ObjectHandle
     public Task<ContentHash> ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
         EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(WrapForRoot(command)), cancel));
 
-    /// <summary>Resolves a conflict by writing the chosen candidate, and returns the entry's hash.</summary>
+    /// <summary>Resolves a conflict by writing one of the conflicting values again, and returns the entry's hash.</summary>
     /// <param name="conflict">A conflict from <see cref="ConflictsAsync(Position?, CancellationToken)"/>.</param>
-    /// <param name="choice">The index of the candidate to keep.</param>
+    /// <param name="choice">The index of the value to keep, among the conflict's candidates.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">There is no such candidate, the conflict has changed, or you lack a permission.</exception>
     public Task<ContentHash> ResolveAsync(Conflict conflict, int choice, CancellationToken cancel = default) =>
         ApplyAsync(new ObjectMessages.Resolve(ArgumentChecks.NotNull(conflict), choice), cancel);
 
-    /// <summary>Applies the latest locally known state of the object's permissions object to this object.</summary>
+    /// <summary>
+    /// Writes an entry that makes the latest locally known grants and revocations apply to this object.
+    /// Those are kept in a separate permissions object, which this object refers to.
+    /// </summary>
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) =>
         ApplyAsync(new CapabilityMessages.AdvanceReference(), cancel);
 
-    /// <summary>Writes an operation with the given writer name and mark in its stamp.</summary>
+    /// <summary>
+    /// Writes an operation. <paramref name="by"/> can set the author name to record, and a marker by which the writer can find the entry again.
+    /// </summary>
     internal Task<ContentHash> ApplyAsync(IObjectCommand command, Byline by) =>
         EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(WrapForRoot(command)) { By = by }, CancellationToken.None));
 
@@ -153,12 +162,18 @@ public sealed partial class ObjectHandle
     internal Task ApplyAllAsync(IReadOnlyList<IObjectCommand> commands, CancellationToken cancel = default) =>
         WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(WrapForRoot)]), cancel);
 
-    /// <summary>Writes several operations with the given writer name and mark in their stamps, and returns the new entries.</summary>
+    /// <summary>
+    /// Writes several operations, and returns the new entries.
+    /// <paramref name="by"/> can set the author name to record, and a marker by which the writer can find the entries again.
+    /// </summary>
     internal async Task<IReadOnlyList<ContentHash>> ApplyAllAsync(
         IReadOnlyList<IObjectCommand> commands, Byline by, CancellationToken cancel = default) =>
         (await WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(WrapForRoot)]) { By = by }, cancel).ConfigureAwait(false)).Entries!;
 
-    /// <summary>Advances a handle from <see cref="At"/> past an entry that an earlier attempt wrote at its version.</summary>
+    /// <summary>
+    /// Moves the version of a handle from <see cref="At"/> forward to include the entry.
+    /// A retried edit uses this to continue after the entries that its first attempt wrote.
+    /// </summary>
     internal void AdvancePast(ContentHash entry) => _pinned!.Add(entry);
 
     // Reading
@@ -190,7 +205,8 @@ public sealed partial class ObjectHandle
         AskAsync<IReadOnlyList<Conflict>>(new ObjectMessages.Conflicts(), at, cancel);
 
     /// <summary>
-    /// Returns for each entry, in the given order, whether it takes effect. An entry is ignored if its author concurrently lost the permission.
+    /// Returns for each entry, in the given order, whether it takes effect.
+    /// An entry has no effect if its author's permission to write it was revoked concurrently.
     /// </summary>
     public Task<IReadOnlyList<bool>> CountingAsync(
         IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
@@ -246,7 +262,8 @@ public sealed partial class ObjectHandle
                 isCaughtUp = true;
                 if (catchUpResult.Change is T all) yield return all;
             }
-            else if (isCaughtUp) yield return (T)item;   // Changes before the catch-up result are skipped, because that result includes them.
+            // Changes that arrive before the result of the catchUp query are skipped, because that result already includes them.
+            else if (isCaughtUp) yield return (T)item;
         }
     }
 
@@ -259,10 +276,12 @@ public sealed partial class ObjectHandle
             yield return (T)change;
     }
 
-    /// <summary>
-    /// Returns the changes since a version, and the heads of the root's log. The heads of a private object include the grants that a write needs.
-    /// </summary>
-    /// <param name="version">The version.</param>
+    /// <summary>Returns the changes since a version, and the latest version of the root object's whole log.</summary>
+    /// <remarks>
+    /// In a private object, the returned version also covers the entries that grant permissions.
+    /// A later write that is based on this version needs those entries.
+    /// </remarks>
+    /// <param name="version">The version to start after.</param>
     /// <param name="wasFrontier">See <see cref="ObjectMessages.Since.WasFrontier"/>.</param>
     /// <param name="cancel">Cancels the wait.</param>
     internal async Task<ObjectMessages.Changed> ChangedSinceAsync(
@@ -306,11 +325,13 @@ public sealed partial class ObjectHandle
         await new SyncWait(SyncGoal.WeHaveTheirs).WaitAsync(this, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the release of the TypeScript version with which the object is shared. For a nested object, it returns that of the root.</summary>
+    /// <summary>
+    /// Returns the release of the TypeScript implementation that the object is kept compatible with. A nested object has the setting of its root object.
+    /// </summary>
     public Task<SharedOriginal> OriginalAsync(CancellationToken cancel = default) =>
         new ObjectHandle(_host, Root).AskAsync<SharedOriginal>(new SharedOriginal.Get(), null, cancel);
 
-    /// <summary>Makes the object compatible with a release of the TypeScript version from now on. The setting survives restarts.</summary>
+    /// <summary>Makes the object compatible with a release of the TypeScript implementation from now on. The setting survives restarts.</summary>
     /// <remarks>Subscribers to the object's changes have to subscribe again.</remarks>
     /// <param name="original">The release, see <see cref="OriginalVersion"/>.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -320,7 +341,10 @@ public sealed partial class ObjectHandle
     public Task ShareWithOriginalAsync(string original, CancellationToken cancel = default) =>
         SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShareWith(ArgumentChecks.NotNull(original)), cancel);
 
-    /// <summary>Returns the sync progress of a full copy with only the peers that have one of these key ids; null means all peers.</summary>
+    /// <summary>
+    /// Returns the sync progress, counting only the peers with the given key ids, or all peers if <paramref name="keys"/> is null.
+    /// Key ids can be given only for a full copy of the object, not for a partial copy.
+    /// </summary>
     internal Task<SyncProgress> ProgressWithAsync(ContentHash[]? keys, CancellationToken cancel) =>
         keys is null
             ? ProgressAsync(cancel)
@@ -339,8 +363,8 @@ public sealed partial class ObjectHandle
 
     /// <summary>Returns the latest changes, newest first, with their times, authors, and versions before and after. Rejected writes are omitted.</summary>
     /// <remarks>
-    /// One call returns a page: the complete changes among the latest 10,000 or more entries.
-    /// For the next page, pass the last <see cref="HistoryChange.Before"/>.
+    /// One call returns one page of the history. It examines at least the latest 10,000 entries, and returns the changes that lie
+    /// completely within them. For the next page, pass the last change's <see cref="HistoryChange.Before"/> as <paramref name="at"/>.
     /// </remarks>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -356,7 +380,10 @@ public sealed partial class ObjectHandle
     public async Task<ObjectDelta> CompareAsync(Position from, Position to, CancellationToken cancel = default) =>
         (await CompareAsync<ObjectDelta>(new HistoryMessages.Difference(), from, to, cancel).ConfigureAwait(false))! with { Version = to };
 
-    /// <summary>Returns the difference between two versions in the given form; null if that form has no difference to report.</summary>
+    /// <summary>
+    /// Returns the difference between two versions, as computed by <paramref name="delta"/>.
+    /// Returns null if <paramref name="delta"/> finds nothing to report.
+    /// </summary>
     internal async Task<T?> CompareAsync<T>(
         IObjectDelta delta, Position from, Position to, CancellationToken cancel = default) where T : class
     {
@@ -366,7 +393,9 @@ public sealed partial class ObjectHandle
     }
 
     /// <summary>
-    /// Returns the change that contains an entry, cut off after that entry. So it matches an earlier listing, even if the change has grown since.
+    /// Finds the change in the history that contains an entry.
+    /// A change is a group of consecutive entries, and can grow as its author keeps writing.
+    /// The result ends at the given entry, so it matches what an earlier listing of the history showed.
     /// </summary>
     /// <param name="entry">The entry's hash, or its first 6 or more characters.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -394,7 +423,10 @@ public sealed partial class ObjectHandle
     /// <summary>Reverts one change, and leaves later changes in place.</summary>
     /// <param name="change">A change from <see cref="HistoryAsync"/>.</param>
     /// <param name="cancel">Cancels the wait, but the write may still happen.</param>
-    /// <returns>The entries that were written; empty if nothing of the change is left. A counter's change is subtracted again with each call.</returns>
+    /// <returns>
+    /// The entries that were written; empty if the change has already been overwritten or reverted.
+    /// A counter is the exception: each call subtracts the change's amount again.
+    /// </returns>
     /// <exception cref="HhsException">The type does not support undo, the change is not known locally, or you lack a permission.</exception>
     public Task<IReadOnlyList<ContentHash>> RevertAsync(HistoryChange change, CancellationToken cancel = default) =>
         RevertAsync(ArgumentChecks.NotNull(change).Version, change.Before, cancel);
@@ -405,7 +437,8 @@ public sealed partial class ObjectHandle
         PatchAsync(new PatchMessages.Revert(version, before), cancel);
 
     /// <summary>
-    /// Reverts entries of the root's log, whichever nested objects they changed, and returns the new entries. Undoing the new entries is a redo.
+    /// Undoes the given entries by writing new entries, which it returns.
+    /// The given entries may have changed the root object or any object nested in it. To redo, undo the returned entries.
     /// </summary>
     internal Task<IReadOnlyList<ContentHash>> UndoAsync(
         IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
@@ -427,9 +460,11 @@ public sealed partial class ObjectHandle
     public async Task<IReadOnlyList<ObjectMember>> LateGuestsAsync(CancellationToken cancel = default) =>
         await WithNamesAsync((await AllPeopleAsync(cancel).ConfigureAwait(false)).Late).ConfigureAwait(false);
 
-    /// <summary>Adds a person to a private object, with the device on a card. A member who already has a higher right retains it.</summary>
-    /// <remarks>Devices of the person that are known to be revoked, in any private object on this device, get no access.</remarks>
-    /// <param name="card">The result of <c>HhsNode.CardAsync</c> or <c>hhs id --card</c> on the person's device.</param>
+    /// <summary>Adds a person and one of their devices to a private object. A member who already has a higher right retains it.</summary>
+    /// <remarks>If any private object on this device records that one of the person's devices was revoked, that device gets no access.</remarks>
+    /// <param name="card">
+    /// The public keys of the person and the device: the result of <c>HhsNode.CardAsync</c> or <c>hhs id --card</c> on that device.
+    /// </param>
     /// <param name="right">The minimum right of the person: any value except <see cref="MemberRight.Own"/>.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The card is invalid or belongs to a revoked device, the object is not private, or you may not add members.</exception>
@@ -443,7 +478,10 @@ public sealed partial class ObjectHandle
             : Task.FromException<ContentHash>(new HhsException(why));
     }
 
-    /// <summary>Adds a person whose card the object already has: a former member, or a guest whose invitation was closed or used up.</summary>
+    /// <summary>
+    /// Adds a person whose public keys are already in the object's log: a former member, or a guest who tried to join by an invitation that
+    /// was closed or used up.
+    /// </summary>
     /// <param name="key">The key id of the person, or of one of the person's devices.</param>
     /// <param name="right">The minimum right of the person. Null means the right of the guest's invitation, or the right to write if there was none.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -486,19 +524,21 @@ public sealed partial class ObjectHandle
         }
     }
 
-    /// <summary>Adds the person and device on a card, and returns the member as the object lists them afterwards.</summary>
+    /// <summary>Adds a member from a card, which holds the public keys of a person and of one device. Returns the member's record after the change.</summary>
     internal Task<MembershipResult> AddAsync(Card card, MemberRight right, CancellationToken cancel) =>
         Membership.AddAsync(card, right, cancel);
 
-    /// <summary>Adds a person whose card the object already has, and returns the member as the object lists them afterwards.</summary>
+    /// <summary>Adds a person whose card (public keys) is already in the object's log. Returns the member's record after the change.</summary>
     internal Task<MembershipResult> AddAsync(KeyId key, MemberRight? right, CancellationToken cancel) =>
         Membership.AddAsync(key, right, cancel);
 
-    /// <summary>Removes the person with this person or device key, and returns that person.</summary>
+    /// <summary>Removes a member, and returns the removed person. <paramref name="key"/> identifies the person or one of the person's devices.</summary>
     internal Task<MembershipResult> RemoveAsync(KeyId key, CancellationToken cancel) =>
         Membership.RemoveAsync(key, cancel);
 
-    /// <summary>Returns all current and former members, and the late guests.</summary>
+    /// <summary>
+    /// Returns all current and former members, and the guests who did not become members because their invitation was closed while they were joining.
+    /// </summary>
     internal Task<MemberList> AllPeopleAsync(CancellationToken cancel) =>
         RootHandle.AskAsync<MemberList>(new MemberMessages.GetMembers(), null, cancel);
 
@@ -519,7 +559,8 @@ public sealed partial class ObjectHandle
     /// Creates an invitation that gives access to a private object. A guest can read or write as soon as they join, even if this node is offline.
     /// </summary>
     /// <remarks>
-    /// Anyone who sees the invitation can use it first, and can read until it is used up or closed. <see cref="CloseLinkAsync"/> closes it.
+    /// Keep the invitation secret. Anyone who sees it can join before the intended guest, and can read the object until the invitation is
+    /// used up or closed. <see cref="CloseLinkAsync"/> closes it.
     /// </remarks>
     /// <param name="right">The guests' right: read or write.</param>
     /// <param name="uses">The number of people who can use the invitation, at most 1,000.</param>
@@ -582,7 +623,7 @@ public sealed partial class ObjectHandle
     /// <exception cref="HhsException">The object has a different type.</exception>
     internal static void RequireType(ContentHash id, string typeId, string expected)
     {
-        // The real type of a private object is visible only after this device has become a member.
+        // Skip the check for a private object that this device cannot decrypt yet. Its real type becomes visible only when the device is a member.
         if (typeId == SealedType.Id) return;
         if (expected.Length == 0) return;
         if (TypeRegistry.BuiltIn.Describe(expected) is not { } type) return;
@@ -599,7 +640,9 @@ public sealed partial class ObjectHandle
         _isPrivate = true;
     }
 
-    // Without this check, a partial copy would report an unknown version, and a non-member of a private object would get an empty difference.
+    // Throws a clear error if this device cannot read the object's history.
+    // Otherwise a query on a partial copy would fail with a misleading "unknown version", and a non-member of a private object would get an
+    // empty result.
     private async Task RequireHistoryAsync(CancellationToken cancel)
     {
         await CheckPrivateAsync(cancel).ConfigureAwait(false);
@@ -610,10 +653,13 @@ public sealed partial class ObjectHandle
 
     // Sending to the host
 
-    /// <summary>Sends a message to the root object and returns the response, after the check for a private object if that is still due.</summary>
+    /// <summary>
+    /// Sends a message to the root object, and returns the response.
+    /// If the object was opened as private and that has not been verified yet, it verifies that first.
+    /// </summary>
     internal Task<T> SendAsync<T>(object message, CancellationToken cancel = default)
     {
-        // The check itself asks for the status, so that request must bypass it.
+        // The privacy check sends GetStatus through this method. So GetStatus must skip the check, or the calls would recurse forever.
         bool needsPrivacyCheck = _isPrivate == false && message is not ObjectProtocol.GetStatus;
         return needsPrivacyCheck ? SendCheckedAsync<T>(message, cancel) : _host.AskAsync<T>(Root, message, cancel);
     }
@@ -627,7 +673,7 @@ public sealed partial class ObjectHandle
     private async Task<ObjectProtocol.Applied> WriteAsync(object message, CancellationToken cancel)
     {
         var applied = await StepRecorder.SendWriteAsync(this, message, cancel).ConfigureAwait(false);
-        // A write without effect returns no entry, or returns the create entry if the write concerned members.
+        // A write that changed nothing reports either no entry or, for a membership command, the object's first entry (whose hash is Root).
         bool wroteEntry = applied.Entry != default && applied.Entry != Root;
         if (wroteEntry) _pinned?.Add(applied.Entry);
         return applied;
@@ -639,7 +685,8 @@ public sealed partial class ObjectHandle
     private IObjectDelta WrapForRoot(IObjectDelta delta) =>
         Path.Reverse().Aggregate(delta, (inner, child) => new ObjectMessages.ChangesNested(child, inner));
 
-    // Wraps a command in the path from the root. A chosen nonce stays outermost, because it belongs to the entry in the root's log.
+    // Wraps a command for a nested object, so that it can be sent to the root object.
+    // A Marked wrapper is moved outside that wrapping, because its nonce belongs on the entry in the root's log.
     private IObjectCommand WrapForRoot(IObjectCommand command)
     {
         var marked = command as ObjectMessages.Marked;
@@ -665,7 +712,8 @@ public sealed partial class ObjectHandle
     private static async Task<ContentHash> EntryAsync(Task<MembershipResult> change) =>
         (await change.ConfigureAwait(false)).Entry;
 
-    // The version of a handle from At, which advances with each write. Handles of nested objects share it, because they write to the same log.
+    // The version at which a handle from At() reads and writes. It advances with each write.
+    // Handles of nested objects share this instance, because they write to the same log.
     private sealed class PinnedVersion(Position shown)
     {
         private ContentHash? _lastWritten;
@@ -677,7 +725,8 @@ public sealed partial class ObjectHandle
             { } own => [.. shown, own],
         };
 
-        // Only the latest own entry is needed. An entry always follows the previous own entry, and also follows the shown heads if they fit its header.
+        // Records a write. Remembering only the latest entry is enough, because each entry has the previous one as a predecessor.
+        // The entry also follows all heads of `shown`, unless they are too many for its header. In that case, Version adds them.
         public void Add(ContentHash entry) => _lastWritten = entry;
     }
 

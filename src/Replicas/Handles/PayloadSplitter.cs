@@ -30,5 +30,5 @@ internal static class PayloadSplitter
         yield return [.. part];
     }
 
-    internal const int BytesMax = Limits.PayloadBytesMax - (32 << 10);   // The remaining 32 KiB are reserved for field names and a signature.
+    internal const int BytesMax = Limits.PayloadBytesMax - (32 << 10);   // The limit leaves 32 KiB of a payload free for field names and a signature.
 }

@@ -25,7 +25,9 @@ public sealed partial class RegisterHandle(ObjectHandle handle) : TypedHandle<Re
     /// <param name="cancel">Cancels the wait.</param>
     public async Task<Literal?> ValueAsync([Optional] Position? at, CancellationToken cancel) => (await ViewAsync(at, cancel).ConfigureAwait(false)).Value;
 
-    /// <summary>Returns the concurrent writes that no later write has replaced. The last candidate is the winner.</summary>
+    /// <summary>
+    /// Returns the concurrent writes that no later write has replaced. The last item of the list is the winner, whose value the register shows.
+    /// </summary>
     public async Task<IReadOnlyList<ConflictCandidate>> CandidatesAsync([Optional] Position? at, CancellationToken cancel) =>
         (await ViewAsync(at, cancel).ConfigureAwait(false)).Candidates;
 

@@ -25,7 +25,10 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     public Task<ContentHash> InsertAsync(int index, IReadOnlyList<Literal> items, CancellationToken cancel) =>
         InsertAsync(index, items, (_, operation) => Object.ApplyAsync(operation, cancel));
 
-    /// <summary>Inserts items, and writes each part through <paramref name="write"/>, so that the caller can track the parts.</summary>
+    /// <summary>
+    /// Inserts items, split into as many operations as needed.
+    /// It calls <paramref name="write"/> to write each operation, so that the caller can track what was written.
+    /// </summary>
     internal async Task<ContentHash> InsertAsync(int index, IReadOnlyList<Literal> items, Func<Literal[], IObjectCommand, Task<ContentHash>> write)
     {
         ContentHash entry = default;

@@ -31,7 +31,8 @@ public sealed class SequenceTyping : IAsyncDisposable
     public Task DeleteAsync(int index, int count) => _buffer.DeleteAsync(index, count);
 
     /// <summary>
-    /// Writes the buffered edits, and returns the items in order. A refused edit is missing from the result, and only that edit's own task fails.
+    /// Writes the buffered edits, and returns the items in order. If an edit is refused, this call still succeeds without that edit.
+    /// The error is reported by the task that the edit's own call returned.
     /// </summary>
     public async Task<IReadOnlyList<Literal>> ItemsAsync(CancellationToken cancel = default)
     {
@@ -49,7 +50,8 @@ public sealed class SequenceTyping : IAsyncDisposable
     {
         protected override int SizeMax => PayloadSplitter.BytesMax;
 
-        // An entry limits both bytes and items. To enforce both with one number, each item counts as at least its share of the byte limit.
+        // An entry has a byte limit and a limit on the number of items.
+        // Each item counts as at least BytesMax / ItemsMax bytes, so staying within the byte limit also enforces the item limit.
         protected override int SizeOf(IEnumerable<Literal> units) =>
             units.Sum(item => Math.Max(JsonText.Write(item).Length + 1, PayloadSplitter.BytesMax / SequencePayloads.ItemsMax));
 

@@ -56,7 +56,10 @@ public sealed partial class SetHandle(ObjectHandle handle)
     public Task<SetContents> NestedContentsAsync(ContentHash child, CancellationToken cancel = default) =>
         handle.AskAsync<SetContents>(new SetMessages.AskNested(child, new SetMessages.Contents()), null, cancel);
 
-    /// <summary>Applies the latest locally known state of the set's permissions object to the set.</summary>
+    /// <summary>
+    /// Writes an entry that makes the latest locally known grants and revocations apply to the set.
+    /// Those are kept in a separate permissions object, which the set refers to.
+    /// </summary>
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.AdvanceReference(), cancel);
 
     /// <summary>Waits until the set's first entry has arrived. It completes at once if the set was stored locally when you opened it.</summary>

@@ -3,7 +3,10 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Waits until an object reaches a sync goal. It long-polls the object and uses the host's clock. Nodes, pages and commands all use it.</summary>
+/// <summary>
+/// Waits until an object reaches a sync goal, such as having all entries of the connected peers.
+/// It long-polls the object's sync progress, and measures time with the host's clock. Nodes, web pages and command-line commands all use it.
+/// </summary>
 internal sealed class SyncWait(SyncGoal goal)
 {
     /// <summary>The key ids of the peers to consider; null for all peers.</summary>
@@ -15,7 +18,10 @@ internal sealed class SyncWait(SyncGoal goal)
     /// <summary>A shorter timeout that applies while no peer syncs the object.</summary>
     public TimeSpan TimeoutWithoutPeers { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>The delay after which the goal must still be met, because a peer that has just connected may be about to announce more entries.</summary>
+    /// <summary>
+    /// The delay after which a goal that was met is checked once more before the wait succeeds.
+    /// The second check is needed because a peer that has just connected may not have announced all its entries yet.
+    /// </summary>
     public TimeSpan ConfirmDelay { get; init; } = goal == SyncGoal.PeerHasOurs ? TimeSpan.Zero : PollInterval;
 
     /// <summary>A callback that receives the progress several times a second. It returns true to end the wait.</summary>
@@ -39,8 +45,9 @@ internal sealed class SyncWait(SyncGoal goal)
         }
     }
 
-    // Long-polls, and falls back to a plain poll. The response is lost if the object stops or moves. Nodes of earlier releases and a node's
-    // partial copies refuse the long poll.
+    // Waits for the sync progress with a long poll, and falls back to an ordinary poll if that times out or fails.
+    // A long poll gets no response if the object stops or moves to another node.
+    // It is refused by nodes of earlier releases, and for a partial copy on a node.
     private async Task<SyncProgress> LongPollAsync(ObjectHandle handle, ObjectProtocol.AwaitProgress request, CancellationToken cancel)
     {
         using var timeout = new CancellationTokenSource(LongPollTimeout, handle.Host.Time);
@@ -49,7 +56,7 @@ internal sealed class SyncWait(SyncGoal goal)
         {
             return await handle.Host.AskAsync<SyncProgress>(handle.Root, request, linked.Token).ConfigureAwait(false);
         }
-        // If the failure is permanent, the plain poll throws it again.
+        // Fall back to an ordinary poll. This hides no permanent failure, because that poll would throw it again.
         catch (Exception failure) when (failure is HhsException or OperationCanceledException)
         {
             return await PollAfterAsync(handle, PollInterval, cancel).ConfigureAwait(false);

@@ -23,7 +23,10 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     public Task<ContentHash> InsertAsync(int index, string text, CancellationToken cancel = default) =>
         InsertAsync(index, text, (_, operation) => Object.ApplyAsync(operation, cancel));
 
-    /// <summary>Inserts text, and writes each part through <paramref name="write"/>, so that the caller can track the parts.</summary>
+    /// <summary>
+    /// Inserts text, split into as many operations as needed.
+    /// It calls <paramref name="write"/> to write each operation, so that the caller can track what was written.
+    /// </summary>
     internal async Task<ContentHash> InsertAsync(int index, string text, Func<string, IObjectCommand, Task<ContentHash>> write)
     {
         ContentHash entry = default;
@@ -78,12 +81,15 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     public Task<IReadOnlyList<TextAuthorship>> AuthorsAsync(Position? at = null, CancellationToken cancel = default) =>
         Object.QueryHistoryAsync<IReadOnlyList<TextAuthorship>>(now => new HistoryMessages.TextAuthors(now), at, cancel);
 
-    /// <summary>Writes an editor's splices at the version that the editor shows, and returns the changes that other writers have made since.</summary>
+    /// <summary>
+    /// Writes an editor's edits (splices) at the version that the editor shows, and returns the changes that other writers have made since.
+    /// </summary>
     /// <param name="shown">The version that the editor shows. Pass <see cref="Position.Empty"/> in the first call to get the whole text.</param>
-    /// <param name="typed">The splices, by ascending index in the text at that version. Pass an empty list to only fetch changes.</param>
+    /// <param name="typed">The user's splices, by ascending index in the text at that version. Pass an empty list to only fetch changes.</param>
     /// <param name="length">
-    /// The length of that text in the editor, as a check; null to skip the check. The same version of a private text can grow when a missing key arrives.
-    /// If the length differs, typed splices are refused. If there are no typed splices, the result replaces the whole text instead.
+    /// The length of the editor's text before the splices, as a check; null to skip the check.
+    /// The check matters for a private text, which can grow without a new version when a missing decryption key arrives.
+    /// If the length is wrong, a call with splices is refused, and a call without splices returns a replacement of the whole text.
     /// </param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The write is refused. If a splice does not fit the text, or you lack a permission, nothing is written.</exception>
@@ -94,7 +100,10 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
         return EditAsync(ArgumentChecks.NotNull(shown), splices, length, mark: null, cancel);
     }
 
-    /// <summary>Writes an edit with the given mark as the random part of its stamps. A retry with the same mark writes no entry twice.</summary>
+    /// <summary>
+    /// Writes an edit, and records <paramref name="mark"/> in each of its entries.
+    /// A retry with the same value recognizes those entries, and does not write them twice.
+    /// </summary>
     internal Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, int? length, string? mark, CancellationToken cancel) =>
         new EditorSync(Object).EditAsync(shown, typed, length, mark, cancel);
 

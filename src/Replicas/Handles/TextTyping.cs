@@ -31,7 +31,9 @@ public sealed class TextTyping : IAsyncDisposable
     public Task DeleteAsync(int index, int count) => _buffer.DeleteAsync(index, count);
 
     /// <summary>
-    /// Writes the buffered keystrokes, and returns the whole text. A refused keystroke is missing from the result, and only its own task fails.
+    /// Writes the buffered keystrokes, and returns the whole text.
+    /// If a keystroke is refused, this call still succeeds without that keystroke.
+    /// The error is reported by the task that the keystroke's own call returned.
     /// </summary>
     public async Task<string> TextAsync(CancellationToken cancel = default)
     {

@@ -2,10 +2,13 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Undo and redo for one user, whose name appears in the history of the writes. Create one writer for each window or web session.</summary>
+/// <summary>
+/// Provides undo and redo for one user, and records that user's name as the author of the writes. Create one writer for each window or web session.
+/// </summary>
 /// <remarks>
-/// The class is thread-safe. Steps, undos and redos run one at a time, in the order of the calls.
-/// It remembers the latest 100 steps, with at most 100,000 entries in total. An undo preserves the later writes of other people. Source: docs/undo.md.
+/// A step is a group of writes that are undone together. The writer remembers the latest 100 steps, with at most 100,000 entries in total.
+/// An undo preserves the later writes of other people.
+/// The class is thread-safe: steps, undos and redos run one at a time, in the order of the calls. Source: docs/undo.md.
 /// </remarks>
 /// <param name="name">The author name in the history, at most 47 characters; null for the node's name. The name is not authenticated.</param>
 public sealed class Writer(string? name = null)
@@ -98,7 +101,7 @@ public sealed class Writer(string? name = null)
         }
     }
 
-    // After a failure, the parts of the step that were not undone are pushed back onto their stack.
+    // Undoes one step, which has one part for each object that it wrote to. If that fails, the parts that remain are pushed back onto `from`.
     private static async Task UndoStepAsync(List<UndoStepPart> step, StepStack from)
     {
         try
@@ -112,7 +115,8 @@ public sealed class Writer(string? name = null)
                 }
                 catch (HhsException refused) when (refused.Why.Code == RejectCode.NotStored)
                 {
-                    // A storage failure can be retried. Other refusals drop the part, because it would block all earlier steps forever.
+                    // Keep this part of the step after a storage failure, because a retry can succeed.
+                    // After any other refusal the part is dropped. It would fail again each time, and the earlier steps could never be undone.
                     step.Add(part);
                     throw;
                 }

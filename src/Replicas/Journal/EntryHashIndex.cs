@@ -4,14 +4,18 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Maps the arrival numbers of a log's intact records to their hashes, and tracks which entries have successors.</summary>
-/// <param name="stored">The hashes of the entries that are stored in blocks, block after block.</param>
+/// <summary>
+/// Maps the arrival number (the position in the order of storing) of each undamaged entry of a log to its hash. It also tracks which entries have successors.
+/// </summary>
+/// <param name="stored">The hashes of the older entries, which the store has packed into blocks, in order.</param>
 internal sealed class EntryHashIndex(ContentHash[]? stored = null)
 {
     // For each block: the arrival number of its first entry, and that entry's index in the array of hashes.
     private readonly List<int> _blockStarts = [], _blockOffsets = [];
     private int _blocksEnd;   // One more than the highest arrival number in any block.
-    private readonly List<ContentHash?> _hashes = [];   // The hashes of the records after the blocks. Null marks a damaged or missing record.
+    // The hashes of the entries that are stored as single records, which follow the entries that are packed into blocks.
+    // Null marks a damaged or missing record.
+    private readonly List<ContentHash?> _hashes = [];
     private ulong[] _hasSuccessor = new ulong[16];   // One bit per arrival number, set if the entry has a successor.
 
     /// <summary>One more than the highest arrival number.</summary>
@@ -30,7 +34,7 @@ internal sealed class EntryHashIndex(ContentHash[]? stored = null)
             if (block < 0) return null;
             int at = _blockOffsets[block] + (int)number - _blockStarts[block];
             int end = block + 1 < _blockOffsets.Count ? _blockOffsets[block + 1] : EntriesInBlocks;
-            return at < end ? stored![at] : null;   // A number between two blocks belongs to a missing record.
+            return at < end ? stored![at] : null;   // If the number lies in a gap between two blocks, its record is missing.
         }
     }
 

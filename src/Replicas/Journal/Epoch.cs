@@ -8,8 +8,11 @@ namespace Hhs.Actors.Journal;
 /// <param name="Number">The epoch's number. It is positive if the store issued it.</param>
 public readonly record struct Epoch(long Number) : IComparable<Epoch>
 {
-    /// <summary>The epoch of a writer that does not share its store with other processes.</summary>
-    /// <remarks>A shared store treats it as the last epoch that this process acquired. If there is none yet, the store acquires the object.</remarks>
+    /// <summary>The epoch (fencing token) to use for a writer that does not share its store with other processes.</summary>
+    /// <remarks>
+    /// A shared store replaces this value with the epoch that this process last acquired for the object.
+    /// If the process has none yet, the store first makes it the object's writer.
+    /// </remarks>
     public static readonly Epoch OfTheProcess;
 
     /// <inheritdoc/>

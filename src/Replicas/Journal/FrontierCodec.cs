@@ -3,7 +3,9 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Encodes the heads (the frontier) that are stored with an object's counts: a checksum, then the hashes. Too many heads are omitted.</summary>
+/// <summary>
+/// Encodes an object's heads (its frontier) for the store: a checksum, followed by the hashes. If there are too many heads, only the checksum is written.
+/// </summary>
 /// <remarks>The checksum also covers the object's id and its number of entries, so a change to either invalidates the stored heads.</remarks>
 internal static class FrontierCodec
 {
@@ -28,7 +30,8 @@ internal static class FrontierCodec
         if (bytes.Length < ChecksumBytes || (bytes.Length - ChecksumBytes) % ContentHash.SizeBytes != 0) return false;
         var text = bytes[ChecksumBytes..];
         if (BinaryPrimitives.ReadInt64BigEndian(bytes) != RecordCodec.FrontierChecksum(objectId, entries, text)) return false;
-        if (text.IsEmpty && entries > 0) return true;   // There were too many heads to store.
+        // A log with entries always has heads. So an empty list means that they were too many to store, and `frontier` stays null.
+        if (text.IsEmpty && entries > 0) return true;
         var hashes = new ContentHash[text.Length / ContentHash.SizeBytes];
         for (int i = 0; i < hashes.Length; i++) hashes[i] = ContentHash.FromDigest(text.Slice(i * ContentHash.SizeBytes, ContentHash.SizeBytes));
         frontier = Position.Of(hashes);

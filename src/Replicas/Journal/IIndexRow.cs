@@ -13,7 +13,8 @@ internal interface IIndexRow
     ReadOnlySpan<byte> PayloadHash { get; }
 
     /// <summary>
-    /// The payload's hash in the other canonical JSON spelling, if the store recomputed the hash and the spellings differ. Otherwise empty.
+    /// The payload's hash in the second of the two canonical JSON forms that entries can use.
+    /// It is empty unless the store recomputed the hash and the two forms differ.
     /// </summary>
     ReadOnlySpan<byte> OtherPayloadHash => default;
 

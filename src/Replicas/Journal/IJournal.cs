@@ -27,15 +27,17 @@ public interface IJournal : IDisposable
     /// <summary>The findings from opening the store, such as a migration or quarantined records.</summary>
     JournalOpening Opening { get; }
 
-    /// <summary>All objects in the store, in the order in which they were added. Reading this does not count any records.</summary>
-    /// <remarks>An object's heads are those of its last commit, because each commit stores them. Damaged heads are recomputed.</remarks>
+    /// <summary>Summaries of all objects in the store, in the order in which the objects were added.</summary>
+    /// <remarks>
+    /// Each commit stores the object's entry count and heads, so reading this property does not scan records. Stored heads that are damaged are recomputed.
+    /// </remarks>
     IReadOnlyList<ObjectSummary> Objects { get; }
 
-    /// <summary>Returns the objects that have usable entries and a number of at least <paramref name="number"/>, ordered by number.</summary>
+    /// <summary>Returns the objects that have usable entries and a sequence number of at least <paramref name="number"/>, ordered by that number.</summary>
     /// <remarks>
     /// The cost depends on the size of the result, not on the size of the store.
-    /// An object gets the next higher number when it is first acquired or appended to, and keeps that number.
-    /// So an object that was acquired long before its first entry appears late, but with a low number.
+    /// An object gets the next sequence number at its first <c>Acquire</c> or <c>Append</c>, and keeps it.
+    /// But it is listed only once it has an entry. So an object can newly appear with a lower number than objects that were listed before.
     /// </remarks>
     IReadOnlyList<NumberedObject> ObjectsFrom(long number);
 
@@ -46,12 +48,13 @@ public interface IJournal : IDisposable
     /// Makes the caller the only writer of an object. The previous writer can no longer append to it, even in a call that has already started.
     /// </summary>
     /// <returns>
-    /// The epoch that the caller's batches must carry.
+    /// The epoch (a fencing token) that the caller's batches must carry.
     /// A single-process store returns <see cref="Epoch.OfTheProcess"/>, because its lock excludes other writers.
     /// </returns>
     /// <remarks>
-    /// The change is durable when the call returns. Later reads of the object stay valid until the caller writes, or until another writer
-    /// acquires the object. In that case, the caller's next append fails with <see cref="JournalFault.Fenced"/>. The object need not be in the store yet.
+    /// The change is durable when the call returns. What the caller then reads of the object stays current until the caller itself writes,
+    /// unless another writer acquires the object. If another writer does, the caller's next append fails with
+    /// <see cref="JournalFault.Fenced"/>. The object need not be in the store yet.
     /// </remarks>
     Epoch Acquire(ContentHash objectId) => Epoch.OfTheProcess;
 
@@ -63,7 +66,10 @@ public interface IJournal : IDisposable
     /// </remarks>
     void Append(IReadOnlyList<ObjectBatch> batches);
 
-    /// <summary>Reads the headers and tags of one object in arrival order, which is a topological order. It reads no payloads.</summary>
+    /// <summary>
+    /// Reads the header and tags (index keys) of each entry of one object, without the payloads.
+    /// The entries come in arrival order, which is a topological order.
+    /// </summary>
     /// <remarks>The result is empty for an unknown object. Damaged records are omitted, and are in quarantine once the enumeration has ended.</remarks>
     IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId);
 

@@ -51,7 +51,10 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
         NeedsRepair = BadRecords.Count > 0 || counts.Entries != Intact || counts.Next < _hashes.Count || !counts.Trusted || !Equals(counts.Frontier, Frontier);
     }
 
-    /// <summary>Withdraws a record that was already yielded, because its payload is missing. Records that depend on it then fail the scan too.</summary>
+    /// <summary>
+    /// Marks a record that the scan has already yielded as damaged, for use when its payload turns out to be missing.
+    /// The scan then also rejects the records that depend on it.
+    /// </summary>
     internal void Withdraw(long place)
     {
         _hashes.Withdraw(RecordCodec.Number(place));
@@ -86,7 +89,8 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
         return null;
     }
 
-    // The TypeScript version's types allow entries without predecessors. They still need the create entry, which is stored first.
+    // Returns true if the object's first record, its create entry, is damaged or missing. Every entry needs the create entry.
+    // Checking predecessors is not enough, because the data types of the TypeScript implementation allow entries without predecessors.
     private bool IsFirstLost(long number)
     {
         if (Intact > 0 || number == 0) return false;

@@ -21,7 +21,7 @@ public sealed record JournalEntry(Header Header, ReadOnlyMemory<byte> Payload, R
 /// <param name="Epoch">The epoch that <see cref="IJournal.Acquire"/> returned to the writer.</param>
 public sealed record ObjectBatch(ContentHash ObjectId, IReadOnlyList<JournalEntry> Entries, Epoch Epoch = default);
 
-/// <summary>The header and tags of a stored entry, which are enough to load an object's log.</summary>
+/// <summary>The header and tags (index keys) of a stored entry, without its payload. These are enough to load an object's log.</summary>
 public sealed record IndexedEntry(Header Header, ReadOnlyMemory<byte> Tags);
 
 /// <summary>The log of one object, as read from the store.</summary>
@@ -38,7 +38,7 @@ internal sealed record StoredLog(StoredLogData Start, IEnumerable<IndexedEntry> 
 /// <param name="Frontier">The heads, which are the entries without a successor. Null if there are more than 64, or if they cannot be read.</param>
 public sealed record ObjectSummary(ContentHash ObjectId, long EntryCount, Position? Frontier);
 
-/// <summary>An object and its number in the store.</summary>
+/// <summary>An object's id, with the sequence number that the store assigned to the object.</summary>
 public readonly record struct NumberedObject(long Number, ContentHash ObjectId);
 
 /// <summary>A record that is no longer used, because it is damaged or depends on a damaged record.</summary>

@@ -50,7 +50,7 @@ namespace Hhs.Actors.Journal;
     /// <inheritdoc/>
     public void ForgetQuarantine()
     {
-        // Memory is not checked, so nothing is ever quarantined.
+        // There is nothing to forget: this store never checks for damage, so it quarantines nothing.
     }
 
     /// <inheritdoc/>

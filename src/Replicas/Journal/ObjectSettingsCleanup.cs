@@ -2,15 +2,15 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>Deletes an object's settings when the object is deleted. Each key is a prefix from <see cref="StoreKeys"/> followed by the object's id.</summary>
 /// <remarks>
-/// Some settings remain. <see cref="StoreKeys.DroppedPrivate"/> and <see cref="StoreKeys.FormerHome"/> prevent the object from being fetched again,
-/// and <see cref="StoreKeys.LinkEnd"/> tracks invitations that are still valid at peers.
-/// The attachment manager deletes its own keys, and a relay deletes <see cref="StoreKeys.Relay"/>.
+/// Three settings are kept on purpose. <see cref="StoreKeys.DroppedPrivate"/> and <see cref="StoreKeys.FormerHome"/> prevent the object
+/// from being fetched again. <see cref="StoreKeys.LinkEnd"/> holds the expiry times of invitations that are still valid at peers.
+/// Some others are deleted elsewhere: the attachment manager deletes its own keys, and a relay deletes <see cref="StoreKeys.Relay"/>.
 /// </remarks>
 internal static class ObjectSettingsCleanup
 {
     /// <summary>
-    /// Deletes the settings that are derived from the object's entries.
-    /// Call it before deleting the entries, or a crash could leave stale settings for a new copy.
+    /// Deletes the settings that are derived from the object's entries. Call it before deleting the entries.
+    /// Otherwise a crash in between would leave those settings behind, and they would be wrongly applied if the object is fetched again.
     /// </summary>
     public static void DeleteBeforeEntries(IJournal journal, ContentHash id)
     {
@@ -20,7 +20,8 @@ internal static class ObjectSettingsCleanup
     }
 
     /// <summary>
-    /// Deletes the remaining settings. Call it after deleting the entries, because an object without its allow list is offered to everyone.
+    /// Deletes the object's remaining settings, including its allow list. Call it after deleting the entries.
+    /// Otherwise the entries would exist for a moment without an allow list, and any peer could fetch them.
     /// </summary>
     public static void DeleteAfterEntries(IJournal journal, ContentHash id) => Delete(journal, id,
         StoreKeys.JoinedBy, StoreKeys.Link, StoreKeys.LinkRefused, StoreKeys.Invited, StoreKeys.MetPeers,

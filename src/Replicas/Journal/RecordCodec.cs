@@ -5,7 +5,8 @@ using Hhs.Model.Packing;
 namespace Hhs.Actors.Journal;
 
 /// <summary>
-/// Encodes the records of the store's tables: keys, predecessor lists and checksums. A record's key (its place) combines object number and arrival number.
+/// Encodes the records of the store's tables: keys, predecessor lists and checksums.
+/// A record's key, called its place, combines the object's number with the entry's arrival number within that object.
 /// </summary>
 internal static class RecordCodec
 {
@@ -28,7 +29,8 @@ internal static class RecordCodec
     }
 
     /// <summary>
-    /// Writes predecessors as distances from the entry's own number, which usually take one or two bytes instead of 32. Returns the number of bytes written.
+    /// Encodes each predecessor as the difference between its arrival number and the entry's <paramref name="number"/>.
+    /// That usually takes one or two bytes, instead of 32 for a hash. Returns the number of bytes written.
     /// </summary>
     internal static int WritePrev(long number, ReadOnlySpan<long> prev, Span<byte> to)
     {

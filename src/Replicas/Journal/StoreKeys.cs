@@ -2,7 +2,7 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>The keys of the settings that a node or peer saves with <see cref="IJournal.PutSetting"/>.</summary>
 /// <remarks>
-/// A constant that ends in a slash is a prefix. "Per object" means that the object's id follows the prefix, and likewise for other ids.
+/// A constant that ends in a slash is a prefix, which is followed by an id or a name.
 /// Existing stores contain these keys, so a key must never change its meaning.
 /// </remarks>
 internal static class StoreKeys
@@ -10,132 +10,194 @@ internal static class StoreKeys
     /// <summary>The common prefix of all keys about attachments.</summary>
     public const string AttachmentsPrefix = "attachment";
 
-    /// <summary>Per key id: a known peer's addresses, and the objects that the peer takes part in.</summary>
+    /// <summary>Key prefix, followed by a peer's key id. The setting holds the peer's addresses, and the objects that the peer syncs.</summary>
     public const string Acquaintance = "acquaintance/";
 
-    /// <summary>Per stored attachment: the objects that refer to it, the scans that found no reference, and the responses of peers.</summary>
+    /// <summary>
+    /// Key prefix, followed by an attachment's id. The setting holds the data for deciding whether the attachment is still needed: the
+    /// objects that refer to it, the scans that found no reference, and the responses of peers.
+    /// </summary>
     public const string Attachment = "attachment/";
 
-    /// <summary>The progress of the search for attachment references in objects that earlier releases stored.</summary>
+    /// <summary>
+    /// The key of the setting that holds the progress of a search for references to attachments.
+    /// The search covers objects that were stored by earlier releases.
+    /// </summary>
     public const string AttachmentSearch = "attachment-search";
 
-    /// <summary>Per object: a marker that the object may refer to attachments.</summary>
+    /// <summary>Key prefix, followed by an object's id. The setting marks that the object may refer to attachments.</summary>
     public const string AttachmentsIn = "attachments-in/";
 
-    /// <summary>Per key id: how often a peer was found to have restarted, and its last instance id.</summary>
+    /// <summary>
+    /// Key prefix, followed by a peer's key id. The setting holds how often the peer was seen to restart, and the id of its latest run.
+    /// A restart invalidates the peer's earlier answers about attachments.
+    /// </summary>
     public const string AttachmentsPeer = "attachments-peer/";
 
-    /// <summary>Per key id: the day up to which a peer was reminded which attachments are still needed.</summary>
+    /// <summary>
+    /// Key prefix, followed by a peer's key id. The setting holds the day up to which this device has reminded the peer which attachments are still needed.
+    /// </summary>
     public const string AttachmentsReminded = "attachments-reminded/";
 
-    /// <summary>Per object: its allow list.</summary>
+    /// <summary>Key prefix, followed by an object's id. The setting holds the object's allow list: the peers that may sync it.</summary>
     public const string Audience = "audience/";
 
-    /// <summary>Per key id: a marker that the peer is blocked.</summary>
+    /// <summary>Key prefix, followed by a peer's key id. The setting marks that the peer is blocked.</summary>
     public const string Blocked = "blocked/";
 
-    /// <summary>The random name of a store that the nodes of a cluster share.</summary>
+    /// <summary>The key of the setting that holds a random name for the store. The name identifies a store that the nodes of a cluster share.</summary>
     public const string ClusterStore = "cluster/store";
 
-    /// <summary>The versions at which <c>hhs conflicts</c> last numbered the conflict candidates of some objects.</summary>
+    /// <summary>
+    /// The key of the setting in which the command <c>hhs conflicts</c> records, for some objects, the version at which it last listed and
+    /// numbered the conflicting values.
+    /// </summary>
     public const string ConflictsShown = "conflicts-shown";
 
-    /// <summary>Per key id of a blind relay: the secret from which this device's address at that relay is derived.</summary>
+    /// <summary>
+    /// Key prefix, followed by the key id of a blind relay. The setting holds the secret from which this device's address at that relay is derived.
+    /// </summary>
     public const string BlindRelaySecret = "door/";
 
-    /// <summary>Per key id: a false snapshot that was signed with that key.</summary>
+    /// <summary>Key prefix, followed by a signer's key id. The setting holds a snapshot that this key signed, and that the local log proved false.</summary>
     public const string FalseClaim = "false-claim/";
 
     /// <summary>
-    /// Per device key: the device's <see cref="Person"/> and <see cref="Home"/> settings, set aside while the store is used with another identity.
+    /// Key prefix, followed by a device key. While the store is used with another device key, the setting keeps a backup of the first key's
+    /// <see cref="Person"/> and <see cref="Home"/> settings.
     /// </summary>
     public const string FormerPerson = "former-person/";
 
-    /// <summary>Per object: a marker that it is the home object of one of this device's earlier recovery phrases.</summary>
+    /// <summary>
+    /// Key prefix, followed by an object's id. The setting marks the object as the home object (the user's private list of devices and
+    /// objects) of an earlier recovery phrase.
+    /// </summary>
     public const string FormerHome = "former-home/";
 
-    /// <summary>Per private object: the state of the user's device list (from the home object) that was last applied to it.</summary>
+    /// <summary>
+    /// Key prefix, followed by a private object's id. The setting records which state of the user's device list was last copied into that object.
+    /// </summary>
     public const string AppliedDevices = "heard/";
 
-    /// <summary>The first entries of the user's home object. They are saved because only the recovery phrase can sign them.</summary>
+    /// <summary>
+    /// The key of the setting that holds the first entries of the home object (the user's private list of devices and objects).
+    /// They are saved because they cannot be signed again without the recovery phrase.
+    /// </summary>
     public const string Home = "home";
 
-    /// <summary>The seed of a browser tab's secret key.</summary>
+    /// <summary>The key of the setting that holds the seed of a browser tab's secret key.</summary>
     public const string Identity = "identity";
 
-    /// <summary>Per object: the state that its type has computed from a long log, saved for faster loading.</summary>
+    /// <summary>
+    /// Key prefix, followed by an object's id. The setting caches the state that was computed from the object's long log, for faster loading.
+    /// </summary>
     public const string Index = "index/";
 
-    /// <summary>Per object: the invitation with which it was joined.</summary>
+    /// <summary>Key prefix, followed by an object's id. The setting holds the invitation by which this device joined the object.</summary>
     public const string Invited = "invited/";
 
-    /// <summary>Per object: the peers whose invitation a browser tab used to join it.</summary>
+    /// <summary>
+    /// Key prefix, followed by an object's id. In a browser tab, the setting holds the peers from the invitation by which the tab joined the object.
+    /// </summary>
     public const string JoinedBy = "joined-by/";
 
-    /// <summary>Per private object: a marker that it was deleted on this device. It is not fetched again, although the home object lists it.</summary>
+    /// <summary>
+    /// Key prefix, followed by a private object's id. The setting marks that the object was deleted on this device.
+    /// The object is then not fetched again, even though the user's shared list of objects still names it.
+    /// </summary>
     public const string DroppedPrivate = "left/";
 
-    /// <summary>Per object: the key of the access invitation that this device will use as soon as the log has arrived.</summary>
+    /// <summary>
+    /// Key prefix, followed by a private object's id. The setting holds the secret key of an invitation.
+    /// This device uses that key to become a member as soon as the object's log has arrived.
+    /// </summary>
     public const string Link = "link/";
 
-    /// <summary>Per object and invitation: the expiry time of an access invitation that this device created.</summary>
+    /// <summary>
+    /// Key prefix, followed by the ids of an object and an invitation. The setting holds the expiry time of an invitation that this device created.
+    /// </summary>
     public const string LinkEnd = "link-end/";
 
-    /// <summary>Per object: the reason why its access invitation did not make this device a member.</summary>
+    /// <summary>
+    /// Key prefix, followed by a private object's id. The setting holds the reason why this device could not become a member by its invitation.
+    /// </summary>
     public const string LinkRefused = "link-refused/";
 
-    /// <summary>On a server: the users' devices and permissions. On a device: its server, its user, and the server's collections by name.</summary>
+    /// <summary>
+    /// Key prefix of the settings for logging in to a server. A server stores its users' devices and permissions there.
+    /// A device stores its server, its user, and the server's collections by name.
+    /// </summary>
     public const string Login = "login/";
 
-    /// <summary>Per number and key id: an additional member key of this device, besides the node's own key.</summary>
+    /// <summary>
+    /// Key prefix, followed by a sequence number and a key id.
+    /// The setting holds an additional key by which this device is a member of private objects, besides the node's own key.
+    /// </summary>
     public const string Member = "member/";
 
-    /// <summary>Per object: the key ids of the peers that it was synced with.</summary>
+    /// <summary>Key prefix, followed by an object's id. The setting holds the key ids of the peers that the object was synced with.</summary>
     public const string MetPeers = "met/";
 
-    /// <summary>Per local name: the id of the object with that name.</summary>
+    /// <summary>Key prefix, followed by a local name. The setting holds the id of the object with that name.</summary>
     public const string Name = "name/";
 
-    /// <summary>A change of the recovery phrase that this device has started but not finished.</summary>
+    /// <summary>The key of the setting that records a change of the recovery phrase that this device has started but not finished.</summary>
     public const string NewPhrase = "new-phrase";
 
-    /// <summary>Per object: the release of the TypeScript version that it is shared with, if that was chosen after its creation.</summary>
+    /// <summary>
+    /// Key prefix, followed by an object's id. The setting holds the release of the TypeScript implementation that the object is kept
+    /// compatible with, if that was chosen after the object's creation.
+    /// </summary>
     public const string Original = "original/";
 
-    /// <summary>Per object: the selection of its partial copy.</summary>
+    /// <summary>Key prefix, followed by an object's id. The setting says which part of the object the partial copy holds.</summary>
     public const string Part = "part/";
 
-    /// <summary>Per object: the snapshot that its partial copy starts from.</summary>
+    /// <summary>Key prefix, followed by an object's id. The setting holds the snapshot that the object's partial copy starts from.</summary>
     public const string PartBase = "part-base/";
 
-    /// <summary>Per object and number: an entry of a partial copy that came after its snapshot.</summary>
+    /// <summary>
+    /// Key prefix, followed by an object's id and a sequence number.
+    /// The setting holds an entry that the partial copy got after the snapshot that it starts from.
+    /// </summary>
     public const string PartEntry = "part-entry/";
 
-    /// <summary>Per address: a peer that a browser tab stays connected to.</summary>
+    /// <summary>Key prefix, followed by a peer's address. The setting records a peer that a browser tab stays connected to.</summary>
     public const string Peer = "peer/";
 
-    /// <summary>The user that this device belongs to in private objects. See <c>UserSetting</c>.</summary>
+    /// <summary>The key of the setting that says which user this device belongs to, for membership in private objects. See <c>UserSetting</c>.</summary>
     public const string Person = "person";
 
-    /// <summary>Per object: a marker that it is an attachment, with its number of pieces.</summary>
+    /// <summary>
+    /// Key prefix, followed by an object's id. The setting marks the object as an attachment, and holds the number of pieces that it is split into.
+    /// </summary>
     public const string AttachmentPieces = "quiet/";
 
-    /// <summary>Per object: the users for whom this relay hosts it.</summary>
+    /// <summary>Key prefix, followed by an object's id. The setting holds the users for whom this relay hosts the object.</summary>
     public const string Relay = "relay/";
 
-    /// <summary>Per seed: the first space that this node created with that seed.</summary>
+    /// <summary>
+    /// Key prefix, followed by a seed (the string from which a space's id is derived).
+    /// The setting holds the id of the first space that this node created with that seed.
+    /// </summary>
     public const string Seed = "seed/";
 
-    /// <summary>Per object and number: a change that was written on a false snapshot, and is invalid on the true one.</summary>
+    /// <summary>
+    /// Key prefix, followed by an object's id and a sequence number.
+    /// The setting holds a change that a partial copy wrote on top of a snapshot that proved false, and that is invalid on the correct data.
+    /// </summary>
     public const string SetAside = "set-aside/";
 
-    /// <summary>Per SQL file: the objects that the file shows as tables.</summary>
+    /// <summary>Key prefix, with one setting for each SQL file. The setting lists the objects that the file shows as tables.</summary>
     public const string Tables = "tables/";
 
-    /// <summary>Per private object: its number of entries when this device last found no upkeep to do.</summary>
+    /// <summary>
+    /// Key prefix, followed by a private object's id.
+    /// The setting holds the object's entry count when this device last found that no keys or invitations needed maintenance.
+    /// </summary>
     public const string UpkeepDone = "tended/";
 
-    /// <summary>Per address: the key that a tracker has authenticated with.</summary>
+    /// <summary>Key prefix, followed by a tracker's address. The setting holds the key that the tracker has authenticated with.</summary>
     public const string TrackerKey = "tracker-key:";
 
     /// <summary>Returns the settings whose keys are the prefix followed by a hash, such as an object's id. Other keys with that prefix are skipped.</summary>

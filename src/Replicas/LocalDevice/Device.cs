@@ -61,16 +61,20 @@ internal sealed class Device : INamedObjects
         Entrance = new(host);
     }
 
-    /// <summary>Fetches, offers and deletes attachments. The driver starts it, because only one node of a cluster does this work.</summary>
+    /// <summary>
+    /// The component that fetches, serves and deletes attachments. The host starts it instead of this class, because in a cluster only one node may run it.
+    /// </summary>
     public AttachmentManager Attachments { get; }
 
-    /// <summary>Keeps the list of the user's private objects complete.</summary>
+    /// <summary>The component that keeps the list of the user's private objects complete.</summary>
     public PrivateIndexSync PrivateIndex { get; }
 
-    /// <summary>Hands out the keys of private objects that are not loaded, and closes expired invitations.</summary>
+    /// <summary>
+    /// The component that closes expired invitations, and that distributes encryption keys to the members of private objects which are not loaded in memory.
+    /// </summary>
     public KeyMaintenance Maintenance { get; }
 
-    /// <summary>Makes this device a member of private objects, using access invitations.</summary>
+    /// <summary>The component that redeems invitations, which makes this device a member of private objects.</summary>
     public InvitationRedeemer Entrance { get; }
 
     private IJournal Journal => _host.Journal;
@@ -103,7 +107,11 @@ internal sealed class Device : INamedObjects
         string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
         OpenAsync(name, create, null, isPrivate, cancel);
 
-    /// <summary>Opens the object with a name, or creates it. If a new object has a type of the TypeScript version, it follows the given rule set.</summary>
+    /// <summary>
+    /// Opens the object with the given name, or creates it.
+    /// For a new object of a data type from the TypeScript implementation, <paramref name="rules"/> selects the release whose rules the
+    /// object follows.
+    /// </summary>
     public Task<NameBinding> OpenAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel) =>
         ResolveNameAsync(name, async () =>
@@ -173,8 +181,14 @@ internal sealed class Device : INamedObjects
         }
     }
 
-    /// <summary>Joins without a name. Completes when the object has arrived and, for an access invitation, this device is a member.</summary>
-    /// <remarks>The invitation's key is not stored for a later start, because the caller waits for the result and sees any refusal.</remarks>
+    /// <summary>
+    /// Joins an object by an invitation, without giving it a local name.
+    /// Completes when the object has arrived and, if the invitation gives access to a private object, this device is a member.
+    /// </summary>
+    /// <remarks>
+    /// The invitation's secret key is not stored, so the join does not resume after a restart.
+    /// That is not needed, because the caller waits for the result and sees any refusal.
+    /// </remarks>
     public async Task<ObjectHandle> JoinAsMemberAsync(ObjectInvitation invitation, CancellationToken cancel)
     {
         var handle = await JoinAsync(invitation with { Link = null }, null, null, cancel).ConfigureAwait(false);
@@ -185,7 +199,8 @@ internal sealed class Device : INamedObjects
     }
 
     /// <summary>
-    /// Joins without a name, and waits until the object is readable. For a new object, it also waits for all entries of the connected peers.
+    /// Joins an object by an invitation, without giving it a local name, and waits until it is readable.
+    /// If the object was not on this device before, it also waits for all entries that the connected peers have.
     /// </summary>
     /// <param name="invitation">The invitation.</param>
     /// <param name="requireAsync">Throws if the object is not as the app expects. It runs before the download is complete.</param>
@@ -208,11 +223,17 @@ internal sealed class Device : INamedObjects
         await TakeNameWithItemsAsync(name, joined, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Copies the items of the named object into a joined object, and then moves the name to the joined object.</summary>
-    /// <remarks>The name moves only after all items are copied. So an interruption hides no item, and repeating the call finishes the work.</remarks>
+    /// <summary>
+    /// Replaces the local object called <paramref name="name"/> with <paramref name="joined"/>, an object joined from a peer.
+    /// It copies the local object's items into <paramref name="joined"/>, and then moves the name there.
+    /// </summary>
+    /// <remarks>
+    /// The name moves only after all items are copied.
+    /// So after an interruption all items are still reachable by the name, and repeating the call finishes the work.
+    /// </remarks>
     public async Task TakeNameWithItemsAsync(string name, ObjectHandle joined, CancellationToken cancel)
     {
-        // An earlier join may have stopped in the middle of the download.
+        // Finish downloading the joined object first, because an earlier attempt to join may have been interrupted.
         await new SyncWait(SyncGoal.WeHaveTheirs) { TimeoutWithoutPeers = TimeSpan.Zero }.WaitAsync(joined, cancel).ConfigureAwait(false);
         ItemCopier? copier = null;
         await ResolveNameAsync(name, async () =>
@@ -221,14 +242,15 @@ internal sealed class Device : INamedObjects
             copier = await ItemCopier.BeginAsync(name, new(_setup.Objects, own), joined, cancel).ConfigureAwait(false);
             await copier.CopyAsync(cancel).ConfigureAwait(false);
             return joined;
-        // The second copy picks up items that were added during the first.
+        // Copy once more after the name has moved, to pick up items that were added to the old object during the first copy.
         }, cancel, afterNaming: () => copier?.CopyAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     // Deleting objects. Source: docs/deleting.md.
 
     /// <summary>
-    /// Returns a description of the login data that deleting an object would lose, such as rejected writes. Null on a device without a login.
+    /// A callback that describes the unsaved data that deleting an object would lose, such as writes that the login server rejected.
+    /// It is null if this device is not logged in to a server.
     /// </summary>
     public Func<ContentHash, Task<string?>>? LoginLossAsync { get; set; }
 
@@ -294,8 +316,9 @@ internal sealed class Device : INamedObjects
         return target;
     }
 
-    // Runs the work after all earlier work, because two concurrent callers of a new name would otherwise create two objects.
-    // It uses no semaphore, whose continuations run on the thread pool and would break a deterministic simulation.
+    // Runs the work after all earlier work has finished.
+    // Otherwise two concurrent calls that open the same new name would create two objects.
+    // It chains tasks instead of using a semaphore, because a semaphore resumes on the thread pool, which would make simulations nondeterministic.
     private async Task<T> RunSerializedAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         _host.ThrowIfStopped();
@@ -309,11 +332,13 @@ internal sealed class Device : INamedObjects
         }
         finally
         {
-            done.SetResult(before);   // Pass the earlier task on, so that the next caller still waits for it if this wait was cancelled.
+            // The next caller waits for `done` and then for `before`.
+            // So if this call was cancelled while waiting, the next caller still waits for the earlier work.
+            done.SetResult(before);
         }
     }
 
-    // Resumes syncing an object that the store knows: dials its inviters, and continues any pending access invitation.
+    // Resumes syncing an object that was opened before. It dials the peers of the stored invitation, and continues an unfinished attempt to become a member.
     private async Task<ObjectHandle> ResumeAsync(ContentHash id, CancellationToken cancel)
     {
         if (new StoredInviters(Journal).Of(id) is { } invitation) _host.DialInviters(invitation, isNew: false);
@@ -322,12 +347,13 @@ internal sealed class Device : INamedObjects
         return handle;
     }
 
-    // A join returns before the object has arrived. So it must resume after a restart, even if the app does not open the name again.
+    // Resumes the joins that were unfinished when the device stopped.
+    // A join call returns before the object has arrived, so the app relies on it to continue even if the app never opens the object again.
     private async Task ResumeJoinsAsync(CancellationToken stopped)
     {
         try
         {
-            await RunSerializedAsync(async () =>   // Run in the queue, so as not to fetch an object that is being deleted.
+            await RunSerializedAsync(async () =>   // Deletions are serialized in the same way, so this cannot fetch an object that is being deleted.
             {
                 List<ContentHash> unfinished = [];
                 await _host.WithStoreAsync(() => unfinished = UnfinishedJoins(), stopped).ConfigureAwait(false);
@@ -341,7 +367,8 @@ internal sealed class Device : INamedObjects
         }
     }
 
-    // Partial copies are excluded, because the driver resumes those itself.
+    // Returns the objects that were joined but have not arrived, or whose invitation is not redeemed yet.
+    // Partial copies are excluded, because the host resumes those itself.
     private List<ContentHash> UnfinishedJoins()
     {
         var invited = Journal.Settings(StoreKeys.Invited)
@@ -353,7 +380,7 @@ internal sealed class Device : INamedObjects
 
     private async Task<bool> DeleteAsync(ContentHash id)
     {
-        // Remove the names first, because a name that outlives its object would fetch the object again.
+        // Remove the names before the entries. If a name remained after a crash, the deleted object would be fetched again.
         List<string> names = [.. _names.All.Where(name => name.Id == id).Select(name => name.Name)];
         await _host.WithStoreAsync(() => names.ForEach(_names.Remove)).ConfigureAwait(false);
         Entrance.Cancel(id);
@@ -376,7 +403,8 @@ internal sealed class Device : INamedObjects
         return true;
     }
 
-    // Returns a stored object that depends on the given object, or null. Such a dependent would fetch the deleted object again.
+    // Returns a stored object that depends on the object `id`, for example for its permissions, or null.
+    // Deleting `id` would then be pointless, because the dependent object would fetch it again.
     private ContentHash? FindDependent(ContentHash id, CancellationToken cancel)
     {
         if (Dependents.FirstOf(id, Journal, cancel) is { } dependent) return dependent;

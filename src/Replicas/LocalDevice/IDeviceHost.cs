@@ -8,10 +8,13 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.LocalDevice;
 
-/// <summary>The driver of a <see cref="Device"/>: a node, or a peer on an event loop. The members cover all differences between the two.</summary>
+/// <summary>
+/// The host that runs a <see cref="Device"/>: a node, or a peer on an event loop. This interface covers everything in which the two kinds of host differ.
+/// </summary>
 internal interface IDeviceHost : IPersonHost, IAttachmentHost
 {
-    /// <exception cref="ObjectDisposedException">The driver has stopped.</exception>
+    /// <summary>Throws if the host has stopped.</summary>
+    /// <exception cref="ObjectDisposedException">The host has stopped.</exception>
     void ThrowIfStopped();
 
     /// <summary>Runs work on a thread that may use the store, after all earlier writes have reached the store.</summary>
@@ -40,5 +43,8 @@ internal interface IDeviceHost : IPersonHost, IAttachmentHost
     void LogFailure(string message, Exception failure);
 }
 
-/// <summary>The data for an invitation. <c>IsOnLocalNetwork</c> is true if guests on the local network can find this device by its key.</summary>
+/// <summary>
+/// The data that goes into an invitation: the object's type, and the peers and trackers from which a guest can get the object.
+/// <c>IsOnLocalNetwork</c> is true if guests on the local network can find this device by its key.
+/// </summary>
 internal sealed record ObjectSources(string TypeId, IReadOnlyList<PeerAddress> Peers, IReadOnlyList<InvitedTracker> Trackers, bool IsOnLocalNetwork = false);

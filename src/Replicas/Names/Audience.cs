@@ -21,7 +21,8 @@ public abstract record Audience
     public sealed record Keys(IReadOnlyCollection<KeyId> KeyIds) : Audience;
 
     /// <summary>
-    /// Allows the creators of a permissions object, and the holders of the given permission. The list follows this node's copy of that object.
+    /// Allows the peers that hold the given permission in a permissions object, and the creators of that permissions object.
+    /// The allowed peers change as this node receives grants and revocations.
     /// </summary>
     public sealed record Holders(ContentHash CapabilityObject, string Capability) : Audience;
 

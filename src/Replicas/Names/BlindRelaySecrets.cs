@@ -7,7 +7,8 @@ using Hhs.Protocols.Doors;
 namespace Hhs.Actors.BlindRelay;
 
 /// <summary>
-/// The secrets from which this device's addresses at blind relays are derived. They are stored, so that invitations with such an address stay valid.
+/// Stores the secrets from which this device's addresses at blind relays are derived.
+/// Storing them keeps the addresses stable across restarts, so invitations that contain such an address stay valid.
 /// </summary>
 internal static class BlindRelaySecrets
 {

@@ -8,7 +8,8 @@ namespace Hhs.Actors.Node;
 internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Name)
 {
     /// <summary>
-    /// Returns the seeds of the spaces that this node created. SQL accepts a seed as a name, but another object may still have the same name.
+    /// Returns a second table of names, which maps the seed of each space that this node created to the space's id.
+    /// SQL queries can refer to a space by its seed. The table is separate because another object may have the same text as its ordinary name.
     /// </summary>
     public static LocalNames OfSeeds(IJournal journal) => new(journal, StoreKeys.Seed);
 

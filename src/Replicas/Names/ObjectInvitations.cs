@@ -77,12 +77,14 @@ internal static class ObjectInvitations
         return isValid;
     }
 
-    // Tests for fe80::/10. It avoids IPAddress, because a browser would have to download that assembly.
+    // Returns true if a URL's host is a link-local IPv6 address (fe80::/10).
+    // It does not use IPAddress, because a browser would have to download an extra assembly for that class.
     private static bool IsLinkLocal(string text) => Uri.TryCreate(text, UriKind.Absolute, out var uri)
         && uri.HostNameType == UriHostNameType.IPv6
         && uri.DnsSafeHost is ['f' or 'F', 'e' or 'E', '8' or '9' or >= 'a' and <= 'b' or >= 'A' and <= 'B', not ':', ..];
 
-    // Omits a type id that does not fit the invitation format. The id of an unknown type is untrusted text from the object's creator.
+    // Returns the type id for an invitation, or an empty string if the id is too long or not printable ASCII.
+    // That can happen because an object's creator can choose any text as the id of a custom type.
     private static string TypeName(string typeId) =>
         typeId.Length <= InvitationCodec.TypeNameCharsMax && typeId.All(c => c is > ' ' and < '\x7f') ? typeId : "";
 }

@@ -35,7 +35,8 @@ internal static class CommandPlanner
         }
     }
 
-    // The parameter contents is the log of the data. In a private object, that log lacks the entries about members and keys.
+    // Computes the patch for an undo, revert or restore. `contents` is the log of the object's data.
+    // For a private object, that is the decrypted log, which lacks the entries about members and keys.
     private static Patch BuildPatch(LocalObject local, PatchMessages.Patching request, DagLog contents, DagVersion on, DagVersion now)
     {
         switch (request)
@@ -57,7 +58,9 @@ internal static class CommandPlanner
             ? entry : throw new ArgumentException($"object {local.Replica.Id} has no such version here: it lacks entry {hash}");
     }
 
-    // Replaces an IConcurrentCommand with its operations, based on a version without the writes that its author has not seen.
+    // Replaces an IConcurrentCommand with its operations.
+    // They are based on a version that excludes the writes that the command's author has not seen, which makes the operations concurrent
+    // with those writes.
     private static Reject? ExpandConcurrent(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
     {
         if (commands is not [IConcurrentCommand request]) return null;
@@ -74,14 +77,16 @@ internal static class CommandPlanner
         }
         commands = operations;
         if (unseen.Count == 0) return null;
-        // Name a version of the outer log even for a private object, because the outer log holds the permissions.
+        // For a private object, take the version from the stored, encrypted log instead of the log of decrypted contents.
+        // Only the stored log has the entries that grant permissions.
         var on = log.PositionOf(log.VersionWithout(unseen, local.Count));
         commands = [.. operations.Select(operation => new ObjectMessages.At(on, operation))];
         return null;
     }
 
-    // Checks the permission for each kind of operation in advance. Otherwise an author who may insert but not delete would write
-    // half of an undo or edit. The first kind is skipped, because it is validated when the first operation is written.
+    // Checks in advance that the author has the permission for each kind of operation in the list.
+    // Otherwise an author who may insert but not delete would write only half of an undo or edit.
+    // The first operation's kind needs no check here: if that operation is refused, nothing has been written yet.
     private static Reject? CheckPermissions(LocalObject local, IReadOnlyList<IObjectCommand> commands, SecretKey author)
     {
         if (commands.Count < 2) return null;
@@ -98,7 +103,8 @@ internal static class CommandPlanner
         if (command is ObjectMessages.At(_, var inner)) command = inner;
         try
         {
-            // Build as the real write does. For an unencrypted object, TryBuild also checks that the author still has the permission.
+            // Build the payload in the same way as the real write will.
+            // For an unencrypted object, TryBuild also checks that the author still has the permission.
             var payload = root == local.Replica.Object
                 ? local.TryBuild(command, on, author, out var why)
                 : LocalObject.Build(command, root, at, author, out why);

@@ -9,18 +9,17 @@ namespace Hhs.Actors.Objects;
 
 /// <summary>The durable prefix of an object's log: the entries that the journal has stored. Only these are acknowledged, shown or sent to peers.</summary>
 /// <remarks>
-/// The log in memory runs ahead of the disk. The object advances this prefix, and its gossip channel reads the prefix on another thread.
+/// The log in memory can have further entries that are not on disk yet.
+/// The object's thread advances this prefix, and the sync code (the gossip channel) reads it on another thread.
 /// <see cref="DagLog"/> allows such reads for entries below a published count.
-/// <para>
-/// The log runs ahead because waiting for each entry of a chain costs one flush per entry: 100 entries a second if a flush takes 10 ms.
-/// Appending only after the disk write would need an overlay of the graph and of every view, which duplicates the log's code.
-/// Acknowledging before the disk write could lose changes that were reported as safe.
-/// </para>
-/// <para>
-/// The gossip channel reads the log directly (decision 005). Walking the log by messages would fill the mailbox in which writes wait,
-/// and pause the sync machine in the middle of a step. Immutable collections would allocate on every append.
-/// One actor for both jobs would make a user's write wait behind the requests of peers.
-/// </para>
+/// <para>Entries go into the log in memory before they are stored, so that the next entry can build on them at once.
+/// Waiting for the disk each time would allow only 100 entries a second if a flush takes 10 ms.
+/// Keeping unstored entries outside the log would need an overlay of the graph and of every view, which duplicates the log's code.
+/// Acknowledging before the disk write could lose changes that were reported as safe.</para>
+/// <para>The sync code reads the log directly (decision 005), because the alternatives are worse.
+/// Reading by messages would fill the mailbox in which writes wait, and pause the sync state machine in the middle of a step.
+/// Immutable collections would allocate on every append.
+/// One actor for both writing and syncing would make a user's write wait behind the requests of peers.</para>
 /// </remarks>
 internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : ISyncReplica
 {
@@ -28,7 +27,9 @@ internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : IS
     private readonly TipSet _tips = new();
     private volatile int _count;
     private volatile Position _frontier = Position.Empty;
-    private volatile int[] _respelled = [];   // A full array is replaced by a larger copy, so that other threads can keep reading.
+    // The indices of the durable entries whose payloads are hashed as RFC 8785 JSON instead of the default form.
+    // When the array is full, a larger copy replaces it, so other threads can read without a lock.
+    private volatile int[] _respelled = [];
     private volatile int _respelledCount;
 
     /// <inheritdoc/>
@@ -97,14 +98,18 @@ internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : IS
         return Contains(entry) && payloads.TryRead(entry, out json);
     }
 
-    // Null while the rule set is unknown. An incoming entry may reveal the rule set, so the object must decide its JSON spelling.
+    // The canonical JSON form in which the object's payloads are hashed.
+    // It is null while the object's rule set, which determines the form, is unknown.
+    // An incoming entry may reveal the rule set, so until then the sync code must leave the choice to the object.
     Spelling? ISyncReplica.Spelling => replica.IsRuleSetDecided ? replica.Spelling : null;
 
     ReadOnlySpan<int> ISyncReplica.Respelled
     {
         get
         {
-            int count = _respelledCount;   // Read the count first: any array that is read afterwards has at least that many items.
+            // Read the count before the array. Another thread may replace the array with a larger one, so only this order guarantees that
+            // the array has at least `count` items.
+            int count = _respelledCount;
             return _respelled.AsSpan(0, count);
         }
     }

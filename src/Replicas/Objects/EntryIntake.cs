@@ -5,15 +5,20 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Verifies signatures outside the object's thread, and returns the claims whose signatures are valid.</summary>
+/// <summary>
+/// Verifies signatures outside the object's thread, and returns the valid ones.
+/// Each <c>SignatureClaim</c> is a signed payload with the public key to check it against.
+/// </summary>
 internal delegate Task<IReadOnlyList<SignatureClaim>> VerifySignatures(IReadOnlyList<SignatureClaim> claims);
 
 /// <summary>Queue of received entries that await validation. It keeps their order, and validates entries that arrived together as one batch.</summary>
 /// <remarks>
-/// During a long sync, many small offers arrive in quick succession. The queue groups them, and has their signatures verified on other threads,
-/// or by the browser, while the object validates the previous batch. This only saves work: the object still makes every decision,
-/// and verifies any signature that was not verified ahead. A single change is validated without this step.
-/// The queue is bounded, because the sync machine offers at most <see cref="Protocols.Sync.SyncSettings.PendingEntriesMax"/> unvalidated entries.
+/// During a long sync, many small groups of entries arrive in quick succession. The queue combines them into batches.
+/// It has the signatures of one batch verified on other threads, or by the browser, while the object validates the previous batch.
+/// This is only an optimization: the object still makes every decision, and verifies any signature that was not verified ahead.
+/// A single change is validated without this step.
+/// The queue is bounded, because the sync state machine hands over at most <see cref="Protocols.Sync.SyncSettings.PendingEntriesMax"/>
+/// unvalidated entries.
 /// </remarks>
 /// <param name="target">Returns the object, or null while its create entry is missing.</param>
 /// <param name="post">Schedules a call of <see cref="ProcessNext"/> on the object's thread, after the work already queued there. Must be thread-safe.</param>
@@ -29,7 +34,8 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
 
     private sealed class Batch
     {
-        public volatile IReadOnlyList<SignatureClaim>? ValidClaims;   // Null while the signatures are being verified.
+        // The batch's signatures that were found valid. Null while the verification is still running.
+        public volatile IReadOnlyList<SignatureClaim>? ValidClaims;
 
         public Queue<Offer> Offers { get; } = [];
     }
@@ -37,7 +43,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
     /// <summary>True if no entry awaits validation.</summary>
     public bool IsEmpty => _waiting.Count + _verifying.Count == 0;
 
-    /// <summary>True while entries are queued but not validated, because the store has no capacity for them.</summary>
+    /// <summary>True while validation is paused because the store cannot take more entries. Received entries then stay in the queue.</summary>
     public bool IsPaused { get; private set; }
 
     /// <summary>Queues entries for validation.</summary>
@@ -72,7 +78,9 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         try
         {
             while (next.Offers.TryDequeue(out var offer)) Judge(offer);
-            _verifying.TryDequeue(out _);   // Dequeue last: if an offer throws, the rest of its batch must stay queued for the next call or for End.
+            // Remove the batch only after all its entries are validated.
+            // If validation throws, the rest of the batch must stay queued, for the next ProcessNext or for End.
+            _verifying.TryDequeue(out _);
         }
         finally
         {
@@ -81,7 +89,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         }
     }
 
-    /// <summary>Empties the queue, and calls the failure callback of each queued offer.</summary>
+    /// <summary>Empties the queue, and calls the failure callback of each group of entries that was still waiting.</summary>
     public void End()
     {
         foreach (var offer in _verifying.SelectMany(batch => batch.Offers).Concat(_waiting)) offer.Fail?.Invoke();
@@ -89,7 +97,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         _waiting.Clear();
     }
 
-    /// <summary>Verifies signatures in parallel on the thread pool, and returns the valid claims.</summary>
+    /// <summary>Verifies signatures in parallel on the thread pool, and returns the valid ones.</summary>
     public static async Task<IReadOnlyList<SignatureClaim>> VerifyInParallelAsync(IReadOnlyList<SignatureClaim> claims)
     {
         var batches = claims.Chunk(TaskSignaturesMax).Select(batch => Task.Run(() => SignatureClaim.Verify(batch)));
@@ -140,7 +148,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         }
         catch (Exception)
         {
-            // The signatures are then verified during validation.
+            // Ignore the failure. Verifying ahead is only an optimization, and validation checks every signature that was not verified here.
         }
         batch.ValidClaims = validClaims;
         post();
@@ -157,13 +165,15 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
             }
             catch (Exception)
             {
-                // Validation will hit the same error and report it to the entry's sender. Throwing now would block the queue forever.
+                // Skip this entry. Its validation will hit the same error later, and report it to the sender.
+                // Throwing here would leave the batch unfinished, which blocks the queue forever.
             }
         }
         return claims;
     }
 
-    private const int BatchEntriesMax = 512;   // Entries per batch. A request to the object waits behind about this many validations at most.
+    // The approximate maximum number of entries in a batch. It limits how long a request to the object waits for validation to pause.
+    private const int BatchEntriesMax = 512;
     private const int VerifyingMax = 2;
     private const int VerifyAheadOffersMin = 64;
     private const int TaskSignaturesMax = 128;   // Signatures per task. A larger batch is barely cheaper per signature, and blocks its thread longer.

@@ -5,10 +5,11 @@ using Hhs.Model.Types;
 namespace Hhs.Actors.Objects;
 
 /// <summary>
-/// A command that is concurrent with some writes on purpose, because its author has not seen them, as with a form that was open for an hour.
+/// A command whose author has not seen some recent writes, such as saving a form that was open for an hour.
+/// It is deliberately written as concurrent with those writes, instead of after them.
 /// </summary>
 /// <remarks>
-/// Its operations are based on all other known entries.
+/// Its operations follow all known entries except the unseen writes.
 /// It is planned and written in the same call, so it cannot overwrite an entry that arrives in between.
 /// </remarks>
 internal interface IConcurrentCommand : IObjectCommand

@@ -43,7 +43,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
 {
     private readonly PredecessorChooser _predecessors = new(replica, tipsMax);
     private List<JournalEntry> _unstored = [];
-    private bool _isAdmitting;   // While this is true, an exception may leave a half-added entry in the log.
+    // True while a new entry is being added to the log. An exception during that time may leave the entry half added, so the object must then be reloaded.
+    private bool _isAdmitting;
 
     /// <summary>The object's log and type.</summary>
     public Replica Replica => replica;
@@ -57,7 +58,10 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <summary>The device key that decrypts private objects. With null, their contents cannot be read.</summary>
     public SecretKey? DecryptionKey { get; init; }
 
-    /// <summary>Receives an exception from a command, query or delta. Only that caller is then refused. With null, the exception propagates.</summary>
+    /// <summary>
+    /// A callback that is told of an unexpected exception in a command, query or subscription.
+    /// If it is set, only the failing call is refused, and the object keeps running. If it is null, the exception propagates.
+    /// </summary>
     public Action<Exception>? CallFailed { get; init; }
 
     /// <summary>The store that holds the object.</summary>
@@ -69,10 +73,10 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <summary>The log index of the last entry that this instance wrote, or -1 before its first write.</summary>
     public int LastOwnEntry { get; private set; } = -1;
 
-    /// <summary>The number of entries that queries can see. It depends on <see cref="ReadsUnstored"/>.</summary>
+    /// <summary>The number of entries that queries can see: all entries if <see cref="ReadsUnstored"/> is set, and otherwise only the durable ones.</summary>
     public int Count => ReadsUnstored ? replica.Log.Count : Durable.Count;
 
-    /// <summary>The latest version that queries can see. It depends on <see cref="ReadsUnstored"/>.</summary>
+    /// <summary>The latest version that queries can see. It includes entries that are not durable yet only if <see cref="ReadsUnstored"/> is set.</summary>
     public DagVersion VisibleVersion => ReadsUnstored ? replica.Log.FrontierVersion : Durable.Version;
 
     /// <inheritdoc cref="EncryptedObject.Members"/>
@@ -123,7 +127,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return new(batch.Admitted, batch.Last, null);
     }
 
-    // Returns null if the command was written.
+    // Writes one command. Returns the refusal, or null if the command was written.
     private ObjectProtocol.Refused? WriteOne(IObjectCommand command, SecretKey author, Stamp stamp, Batch batch)
     {
         if (WhyNoBaseVersion(command, batch.Last, out var on) is { } unknown) return new(unknown);
@@ -136,7 +140,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         if (TryBuild(command, on, author, out var why) is not { } payload) return new(why);
         if (target.Scope.PartialData?.CheckWritable(target, (Literal.Map)payload) is { } missing) return new(missing);
 
-        // Choose its predecessors: all heads of the base version, unless an entry cannot name so many.
+        // Choose the entry's predecessors. Normally these are all heads of the version `on`. If there are more heads than an entry can list, pick a subset.
         if (on.Tips.Length > tipsMax)
         {
             int own = command is ObjectMessages.At ? on.Tips[^1] : LastOwnEntry;
@@ -145,7 +149,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             (payload, on) = (target.SignAgainAt((Literal.Map)payload, chosen, author), chosen);
         }
 
-        // Append it.
+        // Append the entry to the log.
         if (batch.Append(payload, on, out why) >= 0) return null;
         return new(why) { More = command.Explain(replica.Object!, on, author) };
     }
@@ -166,9 +170,10 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     }
 
     /// <summary>
-    /// Validates entries from a peer, or the create entry. Returns the entries that are already durable, refused, or waiting for another object.
+    /// Validates entries from a peer, or the object's first entry, and adds the valid ones to the log.
+    /// The result lists the entries that were already durable, those that were refused, and those that wait for another object.
     /// </summary>
-    /// <remarks>The result omits newly admitted entries, because they are announced only when they are durable.</remarks>
+    /// <remarks>The result omits the newly added entries, because they are announced only when they are durable.</remarks>
     /// <param name="offered">The entries, in topological order.</param>
     /// <param name="admit">See <see cref="Write"/>.</param>
     public ObjectProtocol.Judged Judge(IReadOnlyList<Entry> offered, Func<Entry, Judgement>? admit = null)
@@ -184,7 +189,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
                 case Judgement.Known: if (Durable.Contains(entry.Hash)) known.Add(entry.Hash); break;
                 case Judgement.Refused(var why): refused.Add((entry.Hash, why)); break;
                 case Judgement.Waiting:
-                    // An entry with a missing predecessor needs no result of its own: that predecessor was reported as refused or deferred.
+                    // Report the entry as deferred only if all its predecessors are in the log.
+                    // A missing predecessor was itself reported as refused or deferred, and that result covers the entries that follow it.
                     if (replica.Log.MissingOf(entry.Header.PrevEntryHashes).Count == 0) deferred.Add(entry.Hash);
                     break;
             }
@@ -224,13 +230,13 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return (last, verdict);
     }
 
-    /// <summary>True if some admitted entries have not been taken for the journal yet.</summary>
+    /// <summary>True if some validated entries have not been handed over for storing yet.</summary>
     public bool HasUnstored => _unstored.Count > 0;
 
-    /// <summary>The admitted entries that have not been taken for the journal yet.</summary>
+    /// <summary>The validated entries that have not been handed over for storing yet.</summary>
     public IReadOnlyList<JournalEntry> Unstored => _unstored;
 
-    /// <summary>Removes and returns the entries that were admitted since the last call, for the caller to store.</summary>
+    /// <summary>Removes and returns the entries that were added to the log since the last call, for the caller to store.</summary>
     public IReadOnlyList<JournalEntry> TakeUnstored()
     {
         var taken = _unstored;
@@ -238,7 +244,10 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return taken;
     }
 
-    /// <summary>Works like <see cref="TakeUnstored"/>, but takes only about 1 MiB of an attachment, so that other objects can commit in between.</summary>
+    /// <summary>
+    /// Works like <see cref="TakeUnstored"/>. But if the object is an attachment, it takes only about 1 MiB at a time, so that a large file
+    /// does not delay the commits of other objects.
+    /// </summary>
     /// <remarks>Take the rest after <see cref="MarkStored"/>.</remarks>
     public IReadOnlyList<JournalEntry> TakeNextUnstored()
     {
@@ -343,9 +352,11 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     }
 
     /// <summary>Finds the version that a command is based on. Returns a refusal if that version is unusable, and otherwise null.</summary>
-    /// <param name="command">The command. Only <see cref="ObjectMessages.At"/> selects a version other than the latest.</param>
-    /// <param name="last">The previous entry of the same call, or default. It is added to the version, because its author has seen it.</param>
-    /// <param name="on">The base version.</param>
+    /// <param name="command">The command. It is based on the latest version, unless it is an <see cref="ObjectMessages.At"/>.</param>
+    /// <param name="last">
+    /// The entry that the previous command of the same call wrote, or default. It is added to the version, so that the commands follow each other.
+    /// </param>
+    /// <param name="on">Receives the version.</param>
     public Reject? WhyNoBaseVersion(IObjectCommand command, ContentHash last, out DagVersion on)
     {
         var log = replica.Log;
@@ -356,12 +367,15 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             return new(RejectCode.InvalidOperation, "nothing can be written at the version before the first entry");
         if (log.TryIndex(last, out int own)) on = log.VersionOf([.. on.Tips, own]);
         on = log.MinimalCover(on);
-        // Queries are faster on the log's own instance of the latest version.
+        // If this is the latest version, use the log's own DagVersion instance for it, because queries are faster on that instance.
         if (on.Tips.SequenceEqual(log.FrontierVersion.Tips)) on = log.FrontierVersion;
         return null;
     }
 
-    /// <summary>Builds a command's payload. A caller's mistake gives null and a reason, because it must not crash the object.</summary>
+    /// <summary>
+    /// Builds a command's payload. If the caller made a mistake, such as a bad argument, it returns null and a reason instead of throwing,
+    /// so that the object keeps running.
+    /// </summary>
     public static Literal? Build(
         IObjectCommand command, ReplicatedObject target, DagVersion on, SecretKey author, out Reject why)
     {
@@ -387,8 +401,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             if (payload is not Literal.Map operation) return payload;
             bool isOnLatest = ReferenceEquals(on, latest) || replica.Log.Includes(on, latest);
             if (isOnLatest) return payload;
-            // On an earlier version, an operation could cancel writes that its author has not seen,
-            // or be ignored at once because the author has lost a permission since.
+            // The write is based on an earlier version, so refuse it in two cases.
+            // An operation such as a revocation could cancel newer writes that its author has not seen.
+            // And if the author has lost the permission since that version, the entry would have no effect.
             if (replica.Object!.AffectsConcurrentWrites(operation)) why = NeedsLatestVersion;
             else if (replica.Object.CheckPermission(operation, latest) is { } lost) why = lost;
             else return payload;
@@ -413,7 +428,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     private bool FollowsOwnEntry(DagVersion on) =>
         LastOwnEntry >= 0 && on.Tips.Length <= tipsMax && replica.Log.Includes(on, LastOwnEntry);
 
-    // Returns the new entry's log index, or -1 and the reason.
+    // Validates a new entry and appends it to the log. Returns its log index, or -1 and the reason for the refusal.
     private int Append(Batch batch, Literal payload, DagVersion on, out Reject why)
     {
         why = default;
@@ -457,9 +472,11 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     private static readonly Reject NeedsLatestVersion =
         new(RejectCode.InvalidOperation, "a change that affects the writes of others must be based on all that is known, not on an earlier version");
 
-    private const int CachedBatchMax = 256;   // Larger batches are not cached, because their payloads would only evict each other.
+    // The largest batch of stored entries whose payloads are cached. The payloads of a larger batch would only push each other out of the cache.
+    private const int CachedBatchMax = 256;
     private const int PiecesPerCommitMax = 16;
-    private const int ImportRoundsMax = 8;   // Limits the time for which one import blocks other requests.
+    // The maximum number of passes over imported entries that still wait for other entries. It limits how long one import blocks other requests.
+    private const int ImportRoundsMax = 8;
 
     /// <summary>The state of one call of <see cref="Write"/>: the entries that it has appended so far.</summary>
     public sealed class Batch(LocalObject owner, Func<Entry, Judgement> admit, int capacity)
@@ -470,7 +487,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         /// <summary>The hashes of the new entries, in the order of writing.</summary>
         public List<ContentHash> Admitted { get; } = new(capacity);
 
-        /// <summary>The entry that the writer's acknowledgement waits for; default if there is none yet.</summary>
+        /// <summary>
+        /// The entry of the last command written so far; default if there is none yet. The write is acknowledged when this entry is durable.
+        /// </summary>
         public ContentHash Last { get; set; }
 
         /// <summary>Appends an entry whose predecessors are the heads of a version. Returns its log index, or -1 and the reason.</summary>
@@ -479,7 +498,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
 
     /// <summary>The result of <see cref="Write"/>.</summary>
     /// <param name="Admitted">The new entries, in the order of writing.</param>
-    /// <param name="Last">The entry of the last written command. It may have existed before. Default if there is none.</param>
+    /// <param name="Last">
+    /// The entry of the last written command, or default if there is none. It is not new if the log already had an identical entry.
+    /// </param>
     /// <param name="Refused">The refusal of the command that stopped the write; null if all commands were written.</param>
     public sealed record WriteResult(IReadOnlyList<ContentHash> Admitted, ContentHash Last, ObjectProtocol.Refused? Refused)
     {

@@ -5,16 +5,19 @@ using Hhs.Protocols.Parts;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>An action that a <see cref="ObjectMachineBase"/> asks its driver to carry out. The driver does so immediately.</summary>
+/// <summary>
+/// An action that a <see cref="ObjectMachineBase"/> asks its driver (the actor or event loop code that runs it) to carry out. The driver does so immediately.
+/// </summary>
 /// <remarks>
-/// Callers and subscribers are the opaque values that the driver passed to <see cref="ObjectMachineBase.Submit"/>:
-/// actors in a node, and pending calls or change readers on the event loop.
+/// An effect identifies a caller or subscriber by the opaque value that the driver passed to <see cref="ObjectMachineBase.Submit"/>.
+/// In a node, that value is an actor. On the event loop, it is a pending call or a reader of changes.
 /// </remarks>
 internal abstract record ObjectEffect
 {
-    private ObjectEffect() { }   // The hierarchy is closed, because a driver must handle every effect.
+    // The constructor is private so that no other effects can be defined, because the code that carries out effects must handle every kind.
+    private ObjectEffect() { }
 
-    /// <summary>Sends the response to a request. A refusal also ends a subscription.</summary>
+    /// <summary>Sends the response to a request. If the response is a refusal and the receiver is a subscriber, its subscription ends.</summary>
     public sealed record Answer(object To, object Message) : ObjectEffect;
 
     /// <summary>Call <see cref="ObjectMachine.TimerFired"/> after the given delay. This replaces a running timer of the same kind.</summary>
@@ -28,21 +31,29 @@ internal abstract record ObjectEffect
         public static readonly RetryWaiting Instance = new();
     }
 
-    /// <summary>The object has no entries on this device, and an attempt to get it has failed.</summary>
+    /// <summary>
+    /// Reports that an attempt to get the object has failed, and that this device has none of its entries. The driver may then stop running the object.
+    /// </summary>
     public sealed record GiveUp(Reject Why) : ObjectEffect;
 
-    /// <summary>Passes entries that became durable, or the validation results of an offer, to the sync machine, which informs the peers.</summary>
+    /// <summary>
+    /// Passes results to the sync state machine, which informs the peers.
+    /// The results are either entries that became durable, or the outcome of validating entries that a peer sent.
+    /// </summary>
     /// <param name="Judged">The entries, grouped by result.</param>
-    /// <param name="OfferedBy">The sender of the offer; null for entries that became durable.</param>
+    /// <param name="OfferedBy">The sender of the validated entries; null for entries that became durable.</param>
     public sealed record Gossip(ObjectProtocol.Judged Judged, object? OfferedBy = null) : ObjectEffect;
 
     /// <summary>Entries became durable. Notify the objects that depend on this object, for example for their permissions.</summary>
     public sealed record NotifyDependents(IReadOnlyList<JournalEntry> Entries) : ObjectEffect;
 
-    /// <summary>A request needs another object, and no peer will connect. Refuse the request, unless a local write makes it answerable first.</summary>
+    /// <summary>
+    /// Asks the driver to refuse a request that needs a missing object, because no peer will connect to deliver that object.
+    /// The driver may wait briefly first, in case a local write makes the request answerable.
+    /// </summary>
     public sealed record RefuseSoon(object To, ObjectProtocol.Refused Refusal) : ObjectEffect;
 
-    /// <summary>Tells the sync machine to offer again the entries that were waiting for another object.</summary>
+    /// <summary>Tells the sync state machine to submit for validation again the entries that were waiting for another object.</summary>
     public sealed record RetryDeferred : ObjectEffect
     {
         public static readonly RetryDeferred Instance = new();
@@ -53,17 +64,22 @@ internal abstract record ObjectEffect
     {
         public static readonly Fetch Instance = new();
 
-        /// <summary>See <see cref="ObjectProtocol.Open.PiecesMax"/>.</summary>
+        /// <summary>If set, the object must be an attachment of at most this many pieces. See <see cref="ObjectProtocol.Open.PiecesMax"/>.</summary>
         public int? PiecesMax { get; init; }
     }
 
-    /// <summary>A partial copy has moved to a new snapshot, which may depend on further objects.</summary>
+    /// <summary>
+    /// Reports that a partial copy now starts from a new snapshot. The new snapshot may depend on other objects that the old one did not need.
+    /// </summary>
     public sealed record SnapshotChanged : ObjectEffect
     {
         public static readonly SnapshotChanged Instance = new();
     }
 
-    /// <summary>Entries were admitted. Pass <see cref="LocalObject.TakeUnstored"/> to the journal, then call <see cref="ObjectMachine.Stored"/>.</summary>
+    /// <summary>
+    /// Asks the driver to store new entries. Pass the result of <see cref="LocalObject.TakeUnstored"/> to the journal, then call
+    /// <see cref="ObjectMachine.Stored"/>.
+    /// </summary>
     /// <remarks>Store only one batch at a time. The effect is raised again after each batch while entries remain.</remarks>
     /// <param name="MayCompleteInline">True if the driver may call <see cref="ObjectMachine.Stored"/> before it returns from this effect.</param>
     public sealed record Store(bool MayCompleteInline) : ObjectEffect
@@ -82,18 +98,18 @@ internal abstract record ObjectEffect
     /// <summary>Logs a warning about the object.</summary>
     public sealed record Warn(string Message) : ObjectEffect;
 
-    /// <summary>Reports that entries were written locally and admitted. They may not be durable yet.</summary>
+    /// <summary>Reports that entries were written locally and added to the log. They may not be durable yet.</summary>
     /// <param name="Entries">The entries; at least one.</param>
-    /// <param name="By">The caller, or null for the upkeep of members.</param>
+    /// <param name="By">The caller that requested the write. Null for automatic writes that maintain a private object's keys and invitations.</param>
     public sealed record Wrote(IReadOnlyList<ContentHash> Entries, object? By) : ObjectEffect;
 }
 
 /// <summary>Timers of an <see cref="ObjectMachine"/>.</summary>
 internal enum ObjectTimer
 {
-    /// <summary>A new signed snapshot is due for the peers that hold a partial copy.</summary>
+    /// <summary>Fires when it is time to sign a new snapshot of the object, and to send it to the peers that hold a partial copy.</summary>
     Claim,
 
-    /// <summary>The upkeep of a private object's members and invitations is due. See <see cref="MemberUpkeep"/>.</summary>
+    /// <summary>Fires when it is time to maintain a private object's keys and invitations. See <see cref="MemberUpkeep"/>.</summary>
     Upkeep,
 }

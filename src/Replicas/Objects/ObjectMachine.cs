@@ -73,7 +73,10 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         }
     }
 
-    /// <summary>True if the driver must call <see cref="CheckUpkeep"/> once, after the requests that caused the object to be loaded.</summary>
+    /// <summary>
+    /// True if a private object's keys or invitations may need maintenance.
+    /// The driver must then call <see cref="CheckUpkeep"/> once, after it has handled the requests that caused the object to be loaded.
+    /// </summary>
     public bool MayNeedUpkeep => _upkeep.MayBeNeeded;
 
     /// <summary>Creates the object from its create entry, unless the log already has entries.</summary>
@@ -86,13 +89,15 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         StoreNext(ObjectEffect.Store.Later);
     }
 
-    /// <summary>Validates entries that a peer offers, and has the valid ones stored.</summary>
+    /// <summary>Validates entries that a peer has sent, and asks the driver to store the valid ones.</summary>
     /// <param name="offered">The entries, in topological order.</param>
     /// <param name="from">The sender. It is passed back with the results, in <see cref="ObjectEffect.Gossip"/>.</param>
     /// <param name="admit">A wrapper like <see cref="Admit"/>, for these entries.</param>
     public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null)
     {
-        if (!TakesEntries) return;   // Without a result, the sync machine keeps the entries pending, and stops requesting more at its limit.
+        // Send no result if the object is read-only or closed.
+        // The sync state machine then keeps the entries pending, and stops requesting more once it has too many pending entries.
+        if (!TakesEntries) return;
         var judged = local.Judge(offered, admit);
         if (!judged.IsEmpty) Do(new ObjectEffect.Gossip(judged, from));
         StoreNext(ObjectEffect.Store.AtOnce);
@@ -106,12 +111,15 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         Do(new ObjectEffect.Gossip(new(stored, [], [])));
         _partHolders?.OnLogGrew();
         StoreNext(ObjectEffect.Store.Later);
-        // Notify dependent objects before the writer. After granting a permission, the writer may use it on such an object at once.
+        // Notify dependent objects before acknowledging the write.
+        // If the write granted a permission, the caller may use that permission on a dependent object right after the acknowledgement.
         Do(new ObjectEffect.NotifyDependents(entries));
         AcknowledgeDurable();
-        if (Durable.Count == entries.Count) RetryWaiting();   // This was the first batch, so the object has just arrived.
+        // If these are the first durable entries, the object has just arrived, so retry the requests that waited for it.
+        if (Durable.Count == entries.Count) RetryWaiting();
         TellSubscribers();
-        _upkeep.Schedule();   // New entries may leave a member without a key, or use up an invitation.
+        // Schedule a check of keys and invitations. After the new entries, a member may lack the encryption key, or an invitation may be used up.
+        _upkeep.Schedule();
         _references.OnStored(isMember: _upkeep.IsScheduled);
     }
 
@@ -129,7 +137,9 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         base.DependenciesChanged();
     }
 
-    /// <summary>Handles a message from a peer that holds a partial copy. No snapshot is built before the first such message.</summary>
+    /// <summary>
+    /// Handles a message from a peer that holds a partial copy. The component that builds snapshots for such peers is created at the first message.
+    /// </summary>
     public void OnPartMessage(PeerId peer, PartMessage message) =>
         (_partHolders ??= new(local, Setup, Do)).OnRequest(peer, message);
 
@@ -141,13 +151,16 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         else RunScheduledUpkeep();
     }
 
-    /// <summary>Schedules any outstanding upkeep, because the object may have been unloaded before its upkeep timer fired.</summary>
+    /// <summary>
+    /// Schedules the maintenance of a private object's keys and invitations, if any is outstanding.
+    /// Call it after loading, because the object may have been unloaded before its maintenance timer fired.
+    /// </summary>
     public void CheckUpkeep()
     {
         if (!_isClosed) _upkeep.ScheduleIfNeeded();
     }
 
-    /// <summary>Runs the upkeep of members and invitations now, if it is scheduled.</summary>
+    /// <summary>Runs the maintenance of a private object's keys and invitations now, if it is scheduled.</summary>
     public void RunScheduledUpkeep()
     {
         if (!_upkeep.TakeScheduled()) return;
@@ -156,7 +169,10 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         StoreNext(ObjectEffect.Store.Later);
     }
 
-    /// <summary>Stops taking entries from peers and stops the upkeep, so that the pending entries get stored and the object can shut down.</summary>
+    /// <summary>
+    /// Stops accepting entries from peers, and stops the automatic writes for keys and invitations.
+    /// The pending entries can then all be stored, so that the object can shut down.
+    /// </summary>
     public void Close() => _isClosed = true;
 
     public override void End(Reject why, Reject forSubscribers)
@@ -209,7 +225,8 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         if (local.Judge([create.Create], Admit).Refused is [var (_, why)])
         {
             if (caller is not null) Refuse(caller, why);
-            FetchFailed(why);   // The object's id is the hash of this entry, so no peer can have a valid create entry.
+            // Stop waiting for peers too. The object's id is the hash of this invalid create entry, so no peer can have a valid one.
+            FetchFailed(why);
             return false;
         }
         if (caller is not null) Do(new ObjectEffect.Wrote([Replica.Id], caller));
@@ -241,7 +258,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
             verdict is Judgement.Waiting(var on) && on.All(dependency => dependency.Object is not null);
     }
 
-    // Refuses only this import. Other requests keep waiting, because a peer may still deliver the object.
+    // Refuses a failed import. Other requests that wait for the object keep waiting, because a peer may still deliver it.
     private void RefuseImport(object caller, Judgement? verdict)
     {
         var why = verdict is Judgement.Refused(var refusal) ? refusal : ObjectProtocol.Take.Early;

@@ -40,7 +40,7 @@ internal abstract class ObjectMachineBase
     /// <summary>The local copy of the object. Null for a partial copy that has not arrived yet.</summary>
     public abstract LocalObject? Local { get; }
 
-    /// <summary>See <see cref="LocalObject.Status"/>.</summary>
+    /// <summary>The object's status, or a refusal if the object has not arrived. See <see cref="LocalObject.Status"/>.</summary>
     public abstract object Status { get; }
 
     /// <summary>True if any request is waiting.</summary>
@@ -59,7 +59,8 @@ internal abstract class ObjectMachineBase
     /// <summary>Handles new entries in an object that this object depends on, such as its permissions object.</summary>
     public virtual void DependenciesChanged()
     {
-        TellSubscribers();   // Notify first, so that a subscriber has these changes before the response to its waiting query.
+        // Notify subscribers before retrying queries, so that a subscriber gets these changes before the response to its own waiting query.
+        TellSubscribers();
         RetryWaiting();
     }
 
@@ -76,7 +77,10 @@ internal abstract class ObjectMachineBase
     /// <summary>Refuses the waiting requests that match the predicate, or all of them if it is null.</summary>
     public void RefuseWaiting(Reject why, Predicate<object>? filter = null) => _waiting.Refuse(new(why), filter);
 
-    /// <summary>Removes and returns the subscribers, each with the message that resumes its subscription on another machine.</summary>
+    /// <summary>
+    /// Removes and returns the subscribers, so that another state machine can take them over.
+    /// Each comes with the message that resumes its subscription where it left off.
+    /// </summary>
     public IReadOnlyList<(object Subscriber, ObjectProtocol.Subscribe Subscribe)> TakeSubscribers() =>
         [.. _subscribers.TakeAll().Select(subscription =>
             (subscription.Subscriber, new ObjectProtocol.Subscribe(subscription.Delta) { From = subscription.Told }))];
@@ -116,7 +120,10 @@ internal abstract class ObjectMachineBase
     /// <summary>Writes the commands, has their entries stored, and responds to the caller.</summary>
     protected abstract void Write(IReadOnlyList<IObjectCommand> commands, Byline? by, Request request);
 
-    /// <summary>Returns the stamp (time, mark and author name) for a caller's write. Values in the byline override the driver's defaults.</summary>
+    /// <summary>
+    /// Returns the stamp to record in a caller's write: the time, the author name, and an optional marker for finding the entry again.
+    /// Values in <paramref name="by"/> override the defaults.
+    /// </summary>
     protected Stamp StampOf(Byline? by, object caller)
     {
         var defaults = Setup.StampFor?.Invoke(caller) ?? default;
@@ -159,7 +166,7 @@ internal abstract class ObjectMachineBase
         Answer(request.Caller, answer);
     }
 
-    // The wait has no timeout of its own, because the caller has one.
+    // Queues a request until the missing object arrives. The wait has no timeout of its own, because the caller has one.
     private void WaitFor(MissingDependencyException missing, Request request)
     {
         Wait(request, new(new(RejectCode.Declined, missing.Message)));

@@ -26,6 +26,9 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     /// <summary>Returns true if a caller has stopped waiting. If this is not set, only a request's deadline ends its wait.</summary>
     public Predicate<object>? HasStoppedWaiting { get; init; }
 
-    /// <summary>Returns true if a caller delays its own response until the next commit. Such a caller's write is acknowledged before it is durable.</summary>
+    /// <summary>
+    /// Returns true for a caller that itself waits for the next commit before it reports success to anyone.
+    /// A write of such a caller is acknowledged at once, before it is durable.
+    /// </summary>
     public Predicate<object>? DelaysResponse { get; init; }
 }

@@ -23,8 +23,9 @@ public static class ObjectMessages
 
     /// <summary>Writes a command as of an earlier version. It is built, validated and signed at that version, and merges with later changes.</summary>
     /// <remarks>
-    /// The author needs the permission both at that version and now. An operation that affects the writes of others, such as a revocation,
-    /// is refused on an earlier version. This must be the outermost command: for a nested object, wrap the command for the root object.
+    /// The author needs the permission both at that version and now.
+    /// An operation that affects the writes of others, such as a revocation, is refused on an earlier version.
+    /// This command cannot be wrapped in another command. To write to a nested object, put the <c>Update</c> command inside this one.
     /// </remarks>
     /// <param name="Version">The version that the author saw, as reported by a query or a change. Its entries must be durable.</param>
     /// <param name="Command">The command.</param>
@@ -39,7 +40,7 @@ public static class ObjectMessages
     }
 
     /// <summary>Writes a command with a nonce that the writer has chosen, so that the writer can find the entry again.</summary>
-    /// <remarks>The sets of the TypeScript version have no field for a nonce, so it is omitted for them.</remarks>
+    /// <remarks>The set type of the TypeScript implementation has no field for a nonce, so a write to such a set gets none.</remarks>
     internal sealed record Marked(string Nonce, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -65,19 +66,24 @@ public static class ObjectMessages
         public object Answer(ReplicatedObject target, DagVersion at) => target is IConflictView view ? view.Conflicts(at, at) : (IReadOnlyList<Conflict>)[];
     }
 
-    /// <summary>Resolves a conflict by choosing one candidate. It is refused if the candidates have changed since the conflict was read.</summary>
+    /// <summary>
+    /// Resolves a conflict by choosing one of the concurrently written values (the candidates).
+    /// It is refused if those values have changed since the conflict was read.
+    /// </summary>
     public sealed record Resolve(Conflict Conflict, int Choice) : IObjectCommand
     {
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            // Update wraps the command, so that each object on the path signs it as its own permissions require.
+            // The conflict is in a nested object. Pass the command down one level with Update, so that each object on the way signs it as
+            // its own permissions require.
             if (Conflict.Path is [var child, ..])
                 return new Update(child, this with { Conflict = Conflict with { Path = [.. Conflict.Path.Skip(1)] } }).Build(target, at, author, out why);
             var now = target is IConflictView conflictView
                 ? conflictView.Conflicts(at, at).FirstOrDefault(c => c.Path.Count == 0 && c.Subject == Conflict.Subject)
                 : null;
-            // Resolving overrides every candidate, so refuse if there is one that the caller has not seen.
+            // Resolving overwrites all conflicting values.
+            // So refuse if they have changed since the caller read them, or a value that the caller never saw could be lost.
             if (now is null || !now.Candidates.Select(c => c.Entry).SequenceEqual(Conflict.Candidates.Select(c => c.Entry)))
                 return CommandHelpers.Refuse("the conflict has changed since it was shown: look again", out why);
             return new Operation(((IConflictView)target).Resolve(now, Choice)).Build(target, at, author, out why);
@@ -91,7 +97,8 @@ public static class ObjectMessages
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
             target.Delta(before, after) is { IsEmpty: false } delta ? delta with { Version = BoundedPosition(target, after) } : null;
 
-        // Returns null for a version with too many heads, because tens of thousands of hashes do not fit into a cluster message.
+        // Returns the version's heads, or null if there are too many.
+        // A version can have tens of thousands of heads, which would not fit into a message between cluster nodes.
         internal static Position? BoundedPosition(ReplicatedObject target, DagVersion version) =>
             version.Tips.Length > Limits.PrevEntryHashesMax ? null : target.Scope.Log.PositionOf(version);
     }
@@ -107,7 +114,9 @@ public static class ObjectMessages
     internal sealed record Since(IObjectDelta Delta, Position Version) : IObjectQuery
     {
         /// <summary>
-        /// True if the version was the latest one on this device. If the device was removed by then, it actually showed an earlier version.
+        /// True if the caller got <c>Version</c> by reading the latest state.
+        /// This matters if the device had been removed from a private object by then.
+        /// It was then shown the contents of an earlier version, so the changes must be computed from there.
         /// </summary>
         public bool WasFrontier { get; init; }
 
@@ -139,7 +148,8 @@ public static class ObjectMessages
     }
 
     /// <summary>
-    /// Writes an operation by its name in the object's type, such as <c>add</c> with the argument 5. It is signed if the object has permissions.
+    /// Writes one of the named operations of the object's type, such as <c>add</c> with the argument 5 for a counter.
+    /// The operation is signed if the object has permissions.
     /// </summary>
     public sealed record Do(string Word, params IReadOnlyList<Literal> Arguments) : IObjectCommand
     {
@@ -240,7 +250,9 @@ public abstract record ObjectQuery<T> : IObjectQuery where T : ReplicatedObject
 
 /// <summary>The contents of an object of any type, as a JSON value.</summary>
 /// <param name="Value">The value. Null if the object has none, or if its type does not provide one.</param>
-/// <param name="Row">The name for one item of an array value. Null if the value has no rows.</param>
+/// <param name="Row">
+/// What one item of the value is called in a table or export, such as <c>element</c> for a set. Null if the value is not an array of rows.
+/// </param>
 public sealed record PlainValue(Literal? Value, string? Row);
 
 /// <summary>Helpers for commands and queries: signing a payload, and building refusals.</summary>

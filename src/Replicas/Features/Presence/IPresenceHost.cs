@@ -2,10 +2,10 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>The node or peer that runs the <see cref="PresenceMachine"/> for handles.</summary>
+/// <summary>The node or peer that handles use for presence, which shows who has an object open now. It runs the <see cref="PresenceMachine"/>.</summary>
 internal interface IPresenceHost
 {
-    /// <summary>The name from the host's settings; null if none is set.</summary>
+    /// <summary>The user's display name from the host's settings; null if none is set.</summary>
     string? OwnName { get; }
 
     /// <summary>The tokens that end all presence subscriptions when any one of them is cancelled.</summary>

@@ -77,7 +77,9 @@ public sealed class ObjectPresence
         }
     }
 
-    /// <summary>Publishes the value that the function computes from the previous value. Null means not present.</summary>
+    /// <summary>
+    /// Publishes a new presence value, which <paramref name="change"/> computes from the previous value. A null value means that this session is not present.
+    /// </summary>
     internal async Task ChangeAsync(Func<Literal.Map?, Literal.Map?> change, CancellationToken cancel)
     {
         _host.RequirePresence();
@@ -94,11 +96,12 @@ public sealed class ObjectPresence
             }
             (_value, number) = (Validate(value), ++_lastRequested);
         }
-        // Read the keys after setting the value, so that a member who was removed before this call cannot decrypt it.
+        // Read the encryption keys only now, after the value is set.
+        // The keys then reflect every member removal before this call, so a removed member cannot decrypt the value.
         var keys = await _keyTracker.KeysAsync(cancel).ConfigureAwait(false);
         lock (_lock)
         {
-            if (number < _lastSent) return;   // A later call has already been sent.
+            if (number < _lastSent) return;   // A later call has already sent a newer value, or has left.
             _lastSent = number;
             _host.Post(new PresenceRequest.Publish(_object.Root, _session, value, keys));
             if (keys is null || _keyTracking is not null) return;
@@ -107,7 +110,7 @@ public sealed class ObjectPresence
         }
     }
 
-    /// <summary>Removes this session from the presence. It never throws.</summary>
+    /// <summary>Announces that this session no longer has the object open. It never throws.</summary>
     internal void Leave()
     {
         lock (_lock)

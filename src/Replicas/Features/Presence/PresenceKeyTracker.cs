@@ -10,7 +10,8 @@ internal sealed class PresenceKeyTracker(ObjectHandle handle)
 {
     private bool? _isPrivate;
 
-    // Returns the current keys, or null if the object is not private. It first waits for the object, so nothing is sent unencrypted by mistake.
+    // Returns the current encryption keys, or null if the object is not private.
+    // It first waits until the object has arrived, because only then is it known whether presence must be encrypted.
     public async Task<PresenceKeys?> KeysAsync(CancellationToken cancel)
     {
         if (_isPrivate is null)
@@ -23,8 +24,9 @@ internal sealed class PresenceKeyTracker(ObjectHandle handle)
         return await handle.RootHandle.AskAsync<PresenceKeys>(new PresenceMessages.GetKeys(), null, cancel).ConfigureAwait(false);
     }
 
-    // Refreshes the keys after each entry, because any entry can add a key or remove a member.
-    // Only a session that publishes presence distributes keys, so that watching never writes.
+    // Reads the encryption keys again after each new entry, because any entry can add a key or remove a member.
+    // If `isPublisher` is true, it also distributes any keys that are due.
+    // That writes to the log, so a session that only watches does not do it.
     public async Task TrackKeysAsync(bool isPublisher, Action<Exception> onError, CancellationToken cancel)
     {
         var (anyChange, root) = (new ObjectMessages.Something(), handle.RootHandle);
@@ -39,7 +41,9 @@ internal sealed class PresenceKeyTracker(ObjectHandle handle)
                     await foreach (object _ in changes.ConfigureAwait(false)) await RekeyAsync().ConfigureAwait(false);
                     return;
                 }
-                catch (HhsException)   // The object is restarting or was dropped. If it was dropped, the next query fails too.
+                // The object is restarting or was deleted. Subscribe again after a delay.
+                // If the object was deleted, the key query below throws and ends the loop.
+                catch (HhsException)
                 {
                     await Task.Delay(ResubscribeDelay, cancel).ConfigureAwait(false);
                     await RekeyAsync().ConfigureAwait(false);

@@ -5,17 +5,21 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Queries that presence sends to a private object.</summary>
+/// <summary>The queries that the presence feature (who has an object open now) sends to a private object to get encryption keys.</summary>
 internal static class PresenceMessages
 {
-    /// <summary>A query for the current <see cref="PresenceKeys"/>. It never leaves the process, because clusters do not support presence.</summary>
+    /// <summary>
+    /// A query for the current <see cref="PresenceKeys"/>.
+    /// It is never sent to another process: only a cluster would do that, and clusters do not support presence.
+    /// </summary>
     public sealed record GetKeys : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => Of(null);
 
         /// <summary>
-        /// Returns this device's keys with a process-wide sequence number, which orders results even if the object was reloaded between them.
+        /// Returns this device's presence keys with a sequence number, which tells the receiver which of two results is newer.
+        /// The counter is process-wide, so it keeps increasing when the object is reloaded.
         /// </summary>
         public static PresenceKeys Of(MemberView? members) => (members?.KeysOfPresence() ?? new([])) with { Number = Interlocked.Increment(ref _sequence) };
 

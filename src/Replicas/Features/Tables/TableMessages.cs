@@ -16,8 +16,13 @@ namespace Hhs.Actors.Collections;
 /// <summary>Commands and queries for editable SQL tables. Source: docs/tables.md.</summary>
 internal static class TableMessages
 {
-    /// <summary>A query for the entries since a version that their writers have named. It returns <see cref="Names"/>.</summary>
-    /// <remarks>A name is a nonce that contains a dot. Random nonces have no dot. A stamp can have a dot in its writer name, so stamps are skipped.</remarks>
+    /// <summary>
+    /// A query for the entries after a version that carry a name, which a writer gives to an entry to find it again. It returns <see cref="Names"/>.
+    /// </summary>
+    /// <remarks>
+    /// The name is stored in the entry's nonce field, and always contains a dot. A random nonce has no dot.
+    /// The nonce field can also hold a stamp (time and author name), which may contain a dot but does not count as a name.
+    /// </remarks>
     /// <param name="Version">The version to start after; the empty version for all entries.</param>
     public sealed record NamedSince(Position Version) : IObjectQuery
     {
@@ -38,8 +43,10 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>The result of <see cref="NamedSince"/>.</summary>
-    /// <param name="Entries">The named entries, each after its predecessors. Null if a named entry is not durable yet, in which case you query again.</param>
+    /// <summary>The result of <see cref="NamedSince"/>: the entries to which their writers gave a name in order to find them again.</summary>
+    /// <param name="Entries">
+    /// The names and entries, each entry after its predecessors. Null if one of the entries is not durable yet; the caller must then query again.
+    /// </param>
     /// <param name="At">The version up to which the list is complete.</param>
     public sealed record Names(IReadOnlyList<(string Name, ContentHash Entry)>? Entries, Position At);
 
@@ -68,13 +75,15 @@ internal static class TableMessages
     }
 
     /// <summary>
-    /// A query for map items without their properties, which can number hundreds. It returns a list of the items that exist or once existed.
+    /// A query for the map items with the given keys. It omits their properties, because an item can have hundreds.
+    /// It returns a list of the items that exist or once existed.
     /// </summary>
     public sealed record FindBare(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            MapItems.At(target, at);   // Build the item index now, because a write uses it to find the spellings of properties.
+            // Build the index of the map's items now. A later write uses that index to find the upper and lower case in which property names are stored.
+            MapItems.At(target, at);
             var view = target.View(at);
             return (IReadOnlyList<StoredItem>)[.. from key in Keys
                 let fields = ItemFields.Of(target, view, key)
@@ -110,9 +119,11 @@ internal static class TableMessages
     }
 
     /// <summary>Inserts items into a list, or moves one item.</summary>
-    /// <param name="Items">The items to insert; empty to move <paramref name="Old"/>.</param>
-    /// <param name="Old">The stable id of the item to replace. The index ignores that item, and a separate operation deletes it.</param>
-    /// <param name="Index">The target index, where any index past the end appends; null for the index of the old item.</param>
+    /// <param name="Items">The items to insert. If there are none, the command moves <paramref name="Old"/> instead.</param>
+    /// <param name="Old">
+    /// The stable id of the item that is moved or replaced. This command does not delete a replaced item; a separate operation does.
+    /// </param>
+    /// <param name="Index">The target index, counted without the old item. An index past the end appends. Null means the index of the old item.</param>
     public sealed record PlaceItems(IReadOnlyList<Literal> Items, string? Old, int? Index) : ObjectCommand<ReplicatedSequence>
     {
         internal override Literal.Map PayloadFor(ReplicatedSequence target, DagVersion at)
@@ -124,7 +135,10 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>A query for the operations that remove keys from a list's order. It returns a key and a payload for each key that is in the order.</summary>
+    /// <summary>
+    /// A query that plans the removal of items from a typed list, which stores its order as a nested list of keys.
+    /// For each given key in that nested list, it returns the key and the payload that deletes the key.
+    /// </summary>
     public sealed record PlanForget(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -139,14 +153,16 @@ internal static class TableMessages
     }
 
     /// <summary>
-    /// A query for the elements of any set by the hashes of their canonical JSON. It returns a list of <see cref="Literal"/> with the elements that exist.
+    /// A query that looks up set elements by the hashes of their canonical JSON.
+    /// It works on every set type, and returns the elements that exist as a list of <see cref="Literal"/>.
     /// </summary>
     public sealed record FindElements(IReadOnlyList<ContentHash> Hashes) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            // Sets of newer TypeScript releases hash some elements differently, and other set types have no hash index. Both kinds are scanned below.
+            // Use the set's own hash index if possible. Two kinds of set must be scanned instead: set types without such an index, and sets
+            // shared with newer releases of the TypeScript implementation, which hash some elements differently.
             if (ReplicatedSet.In(target)?.View(at) is { } view && target.Scope.Rules.Spelling != Spelling.Rfc8785)
                 return (IReadOnlyList<Literal>)[.. Hashes.Where(view.HasByHash).Select(view.ElementOf).OfType<Literal>()];
             var wanted = Hashes.ToHashSet();

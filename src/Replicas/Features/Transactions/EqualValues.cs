@@ -7,28 +7,37 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Compares values that have several representations, such as the decimals 0 and 0.00, or one instant in two time zones.</summary>
+/// <summary>
+/// Lets a transaction's condition match a value that has several representations, such as the decimals 0 and 0.00, or one instant in two time zones.
+/// </summary>
 /// <remarks>
-/// Replicas compare the literals of a condition exactly.
-/// So if the stored value equals the expected value, the writer puts the stored representation into the condition.
-/// A pattern locates such values, because as strings "1.10" and "1.1" must still differ.
-/// The pattern is the literal with a marker in place of each such value.
+/// Replicas compare the JSON in a condition exactly.
+/// So if the stored value means the same as the expected value, the writer puts the stored representation into the condition.
+/// Ordinary strings such as "1.10" and "1.1" must still differ, so a pattern says where the decimals and times are.
+/// The pattern is a copy of the expected JSON, with a marker in place of each decimal or time.
 /// </remarks>
 internal static class EqualValues
 {
     /// <summary>
-    /// Returns the condition, annotated to compare by value wherever the pattern has a marker. Without a pattern, the condition is unchanged.
+    /// Returns the condition with an annotation that makes its decimals and times compare by value, so that 0 equals 0.00.
+    /// <paramref name="pattern"/> marks where those values are. If it is null, the condition is returned unchanged.
     /// </summary>
     public static Requirement Annotate(Requirement condition, Literal? pattern) =>
         pattern is null ? condition : condition with { ByValue = new(Literal.Map.Of(("condition", condition.Literal), ("pattern", pattern))) };
 
-    /// <summary>Returns the condition to write into an entry, with equal values in the representation that the space stores.</summary>
+    /// <summary>
+    /// Returns the condition to write into an entry.
+    /// Where an expected value equals the stored value but is written differently, such as 0 and 0.00, the stored form replaces it.
+    /// </summary>
     public static Literal WithStoredValues(Requirement requirement, Settlement state) =>
         requirement.ByValue is { } annotations
             ? WithStoredValues(requirement.Literal, [.. annotations.Items.ToArray().Cast<Literal.Map>()], state)
             : requirement.Literal;
 
-    /// <summary>Returns whether two literals have the same value, according to the pattern of the first literal.</summary>
+    /// <summary>
+    /// Returns whether two JSON values are equal. The parts of <paramref name="wanted"/> that <paramref name="pattern"/> marks as decimals
+    /// or times are compared by value, so that 0 equals 0.00.
+    /// </summary>
     public static bool AreEqual(Literal wanted, Literal? pattern, Literal? stored)
     {
         if (wanted.Equals(stored)) return true;
@@ -79,9 +88,15 @@ internal static class EqualValues
 
     private static string TextOf(Literal value) => value is Literal.String text ? text.Value : value.ToString();
 
-    /// <summary>The marker for a <see cref="decimal"/> in a pattern.</summary>
+    /// <summary>
+    /// The marker that stands for a <see cref="decimal"/> in a pattern.
+    /// A pattern is a copy of a JSON value that marks the parts to compare by value instead of as text.
+    /// </summary>
     public const string NumberMark = "number";
 
-    /// <summary>The marker for a <see cref="DateTimeOffset"/> in a pattern.</summary>
+    /// <summary>
+    /// The marker that stands for a <see cref="DateTimeOffset"/> in a pattern.
+    /// A pattern is a copy of a JSON value that marks the parts to compare by value instead of as text.
+    /// </summary>
     public const string MomentMark = "moment";
 }

@@ -5,7 +5,10 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Pairs of seals that contradict each other. In JSON, each is an object with <c>One</c> and <c>Other</c>.</summary>
+/// <summary>
+/// A list of pairs of seals that contradict each other. A seal is an entry that makes earlier transactions final.
+/// In JSON, each pair is an object with <c>One</c> and <c>Other</c>.
+/// </summary>
 [JsonConverter(typeof(Converter))]
 public sealed class EquivocationList : ReadOnlyCollection<(ContentHash One, ContentHash Other)>
 {

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>The name of a record's field. A number converts to its decimal text, so seat 12 is the field <c>12</c>.</summary>
+/// <summary>
+/// The name of a record's field. A number converts implicitly to its decimal text, so you can pass the seat number 12 for the field named <c>12</c>.
+/// </summary>
 public readonly record struct FieldName(string Text)
 {
     /// <summary>The name as text.</summary>

@@ -12,7 +12,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>A counter in a space.</summary>
+/// <summary>A counter that is a member of a space (a group of objects that transactions change together).</summary>
 public sealed record CounterMember(ContentHash Id, string Name) : SpaceMember(Id, Name, CounterType.Id)
 {
     /// <summary>Returns the condition that the total is at least the given value.</summary>
@@ -22,7 +22,7 @@ public sealed record CounterMember(ContentHash Id, string Name) : SpaceMember(Id
     public Requirement AtMost(BigInteger most) => Condition("atMost", most.ToString(CultureInfo.InvariantCulture));
 }
 
-/// <summary>A grow-only set in a space.</summary>
+/// <summary>A grow-only set that is a member of a space (a group of objects that transactions change together).</summary>
 public sealed record GrowSetMember(ContentHash Id, string Name) : SpaceMember(Id, Name, GrowSetType.Id)
 {
     /// <summary>Returns the condition that the set contains the element.</summary>
@@ -32,7 +32,7 @@ public sealed record GrowSetMember(ContentHash Id, string Name) : SpaceMember(Id
     public Requirement Lacks(Literal element) => Condition("lacks", element);
 }
 
-/// <summary>A list in a space.</summary>
+/// <summary>A list that is a member of a space (a group of objects that transactions change together).</summary>
 public sealed record ListMember(ContentHash Id, string Name) : SpaceMember(Id, Name, SequenceType.Id)
 {
     /// <summary>Returns the condition that the number of items is within the given bounds.</summary>
@@ -42,14 +42,17 @@ public sealed record ListMember(ContentHash Id, string Name) : SpaceMember(Id, N
     public Requirement ElementAt(int index, Literal value) => Condition("elementAt", Literal.Map.Of(("index", index), ("value", value)));
 }
 
-/// <summary>A log in a space.</summary>
+/// <summary>An append-only log that is a member of a space (a group of objects that transactions change together).</summary>
 public sealed record LogMember(ContentHash Id, string Name) : SpaceMember(Id, Name, LogType.Id)
 {
     /// <summary>Returns the condition that the number of records is within the given bounds.</summary>
     public Requirement Length(int min, int max) => Condition("length", Literal.Map.Of(("min", min), ("max", max)));
 }
 
-/// <summary>A record in a space. Its fields suit things that only one person can claim, such as seats, time slots or user names.</summary>
+/// <summary>
+/// A record that is a member of a space (a group of objects that transactions change together).
+/// Use its fields for things that only one person may get, such as seats, time slots or user names.
+/// </summary>
 public sealed record RecordMember(ContentHash Id, string Name) : SpaceMember(Id, Name, RecordType.Id)
 {
     /// <summary>Returns the condition that the field equals the value.</summary>
@@ -61,11 +64,14 @@ public sealed record RecordMember(ContentHash Id, string Name) : SpaceMember(Id,
     /// <summary>Returns the condition that the field has no value.</summary>
     public Requirement IsAbsent(FieldName field) => Condition("absent", field.Text);
 
-    /// <summary>Returns the condition that the field has no value. It is an alias of <see cref="IsAbsent"/> that reads better for seats.</summary>
+    /// <summary>
+    /// Returns the condition that the field has no value.
+    /// It is an alias of <see cref="IsAbsent"/> that reads better in booking code: <c>seats.IsFree(12)</c>.
+    /// </summary>
     public Requirement IsFree(FieldName field) => IsAbsent(field);
 }
 
-/// <summary>A register in a space.</summary>
+/// <summary>A register (a single value) that is a member of a space (a group of objects that transactions change together).</summary>
 public sealed record RegisterMember(ContentHash Id, string Name) : SpaceMember(Id, Name, RegisterType.Id)
 {
     /// <summary>Returns the condition that the register equals the value.</summary>
@@ -78,7 +84,7 @@ public sealed record RegisterMember(ContentHash Id, string Name) : SpaceMember(I
     public Requirement IsAbsent() => Condition("absent", true);
 }
 
-/// <summary>A set in a space.</summary>
+/// <summary>A set that is a member of a space (a group of objects that transactions change together).</summary>
 public sealed record SetMember(ContentHash Id, string Name) : SpaceMember(Id, Name, SetType.Id)
 {
     /// <summary>Returns the condition that the set contains the element.</summary>
@@ -88,7 +94,7 @@ public sealed record SetMember(ContentHash Id, string Name) : SpaceMember(Id, Na
     public Requirement Lacks(Literal element) => Condition("lacks", element);
 }
 
-/// <summary>A text in a space.</summary>
+/// <summary>A text that is a member of a space (a group of objects that transactions change together).</summary>
 public sealed record TextMember(ContentHash Id, string Name) : SpaceMember(Id, Name, TextType.Id)
 {
     /// <summary>Returns the condition that the length, in UTF-16 code units, is within the given bounds.</summary>

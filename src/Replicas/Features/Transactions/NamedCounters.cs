@@ -6,21 +6,26 @@ using Hhs.Model.Types.Members;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Resolves counters that a transaction uses by name before they exist. It adds them with a total of 0, and replaces their names with ids.</summary>
+/// <summary>
+/// Lets a transaction refer by name to counters that do not exist yet.
+/// This class adds the missing counters with a total of 0, and replaces the names in the transaction with the counters' ids.
+/// </summary>
 internal static class NamedCounters
 {
     public static Requirement Condition(string name, string kind, Literal argument) => new(Literal.Map.Of((Field, name), (kind, argument)));
 
     public static SpaceOperation Operation(string name, Literal.Map payload) => new(default, new OnCounter(name, payload));
 
-    /// <summary>
-    /// Returns the transaction with ids instead of names. It adds no counter if a condition fails, so requests with unknown keys cannot fill the space.
-    /// </summary>
-    /// <exception cref="HhsException">A condition fails, the space is full, or this node did not create it.</exception>
+    /// <summary>Adds the missing counters that the transaction refers to by name, and returns the transaction with ids instead of those names.</summary>
+    /// <remarks>
+    /// A space has room for only a limited number of counters. So the conditions are checked first, and a transaction that would fail adds no counter.
+    /// </remarks>
+    /// <exception cref="HhsException">A condition fails, the space is full, or this node did not create the space.</exception>
     public static async ValueTask<Transaction> ResolveAsync(SpaceHandle space, Transaction transaction, CancellationToken cancel)
     {
         var names = NamesIn(transaction);
-        if (names.Count == 0 || transaction.Operations.Count == 0) return transaction;   // The space itself refuses a transaction without operations.
+        // A transaction without operations will be refused later, so add no counters for it.
+        if (names.Count == 0 || transaction.Operations.Count == 0) return transaction;
         var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
         string[] missing = [.. names.Where(name => members.Find<CounterMember>(name) is null)];
         if (missing.Length == 0) return WithIds(transaction, members);
@@ -73,7 +78,10 @@ internal static class NamedCounters
         public override IEnumerable<Literal.Map> Make(MemberState state) => [Payload];
     }
 
-    /// <summary>The field that holds a counter's name in a condition without <c>member</c>. It is never written to an entry.</summary>
+    /// <summary>
+    /// The JSON field by which a condition names a counter that has no member id yet.
+    /// It is replaced by the field <c>member</c> before the condition is written to an entry.
+    /// </summary>
     public const string Field = "counter";
 
     private const string Advice = "use the key in a transaction there (incrementing by 0 is enough), and let the two nodes sync";

@@ -13,7 +13,10 @@ namespace Hhs.Actors.Spaces;
 /// <summary>Commands and queries for space members that an app identifies by name, and that are added on first use.</summary>
 internal static class NamedMemberMessages
 {
-    /// <summary>Adds a member, or fails with <see cref="AlreadyExists"/> or <see cref="NotCreator"/>. So two simultaneous calls add only one member.</summary>
+    /// <summary>
+    /// Adds a member to a space unless the name is taken, so two simultaneous calls add only one member.
+    /// It fails with <see cref="AlreadyExists"/> if the name is taken, and with <see cref="NotCreator"/> if the author did not create the space.
+    /// </summary>
     public sealed record AddOnce(string Name, Literal.Map Create) : IObjectCommand
     {
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
@@ -33,7 +36,8 @@ internal static class NamedMemberMessages
     }
 
     /// <summary>
-    /// A dry run of conditions that treats each missing counter as 0. It returns the <see cref="SpaceRefusal"/> of the first failed condition, or true.
+    /// A query that evaluates a transaction's conditions without writing anything. A counter that does not exist yet counts as 0.
+    /// It returns the <see cref="SpaceRefusal"/> of the first failed condition, or true if all hold.
     /// </summary>
     public sealed record Foresee(IReadOnlyList<Requirement> Require) : ObjectQuery<ReplicatedSpace>
     {
@@ -52,7 +56,8 @@ internal static class NamedMemberMessages
             return true;
         }
 
-        // Conditions on permissions and malformed conditions pass, because the real transaction is validated afterwards.
+        // Evaluates one condition for the dry run. A malformed condition or a condition on permissions is treated as true, because the real
+        // transaction is fully validated afterwards.
         private static (bool Holds, Literal Seen) Evaluate(Literal condition, Settlement now)
         {
             if (condition is not Literal.Map map) return (true, true);
@@ -69,7 +74,10 @@ internal static class NamedMemberMessages
         }
     }
 
-    /// <summary>A query for the number of transactions and plain operations, as an <see cref="int"/>. Entries that add a member are not counted.</summary>
+    /// <summary>
+    /// A query for the number of writes to a space, as an <see cref="int"/>.
+    /// It counts transactions and operations outside transactions, but not the entries that add a member.
+    /// </summary>
     public sealed record CountWrites : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
@@ -83,6 +91,9 @@ internal static class NamedMemberMessages
 
     public static readonly Reject NotCreator = new(RejectCode.Declined, "a member is not here yet, and only the node that created the space adds it");
 
-    /// <summary>The maximum number of counters in a space. The other 24 member slots stay free for later versions of an app.</summary>
+    /// <summary>
+    /// The maximum number of counters in a space. A space can have 1,024 members, so this leaves room for 24 others, such as those that a
+    /// later version of the app adds.
+    /// </summary>
     public const int CountersMax = 1000;
 }

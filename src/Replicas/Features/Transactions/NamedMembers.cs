@@ -5,7 +5,9 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Looks up the members of a space by name. If two members have the same name, the first in the settled order wins.</summary>
+/// <summary>
+/// Looks up the members of a space by name. If two members have the same name, it finds the member that comes first in the order on which all replicas agree.
+/// </summary>
 internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
 {
     private readonly Dictionary<string, SpaceMember> _byName =
@@ -16,12 +18,13 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
 
     public static async Task<NamedMembers> OfAsync(SpaceHandle space, CancellationToken cancel) => new(await space.MembersAsync(cancel).ConfigureAwait(false));
 
-    /// <summary>Adds the missing members, and returns all members.</summary>
+    /// <summary>Adds the missing members to a space, and returns all members.</summary>
     /// <remarks>
-    /// Only creators may add them. Otherwise disconnected nodes would add two members with one name, and writes to the second would be hidden.
+    /// Only a creator of the space may add members. Otherwise two disconnected nodes could each add a member with the same name.
+    /// A lookup by name finds only the first, so writes to the second would be hidden.
     /// </remarks>
     /// <param name="space">The space.</param>
-    /// <param name="missing">The names and create payloads.</param>
+    /// <param name="missing">The names and create payloads of the members to add.</param>
     /// <param name="advice">The text that ends the error message on a node that is not a creator.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">This node did not create the space: <see cref="NamedMemberMessages.NotCreator"/>.</exception>
@@ -36,7 +39,7 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
             var now = await OfAsync(space, cancel).ConfigureAwait(false);
             missing = [.. missing.Where(member => !now.Has(member.Name))];
             if (missing.Count == 0) return now;
-            // Another call added the member first. The member becomes visible once it is stored.
+            // A concurrent call has added a member that queries cannot see until it is stored. Wait, and look again.
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
         }
     }
@@ -58,11 +61,11 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
         .Where(counter => counter.Name.StartsWith(prefix, StringComparison.Ordinal))
         .ToDictionary(counter => counter.Name[prefix.Length..], StringComparer.Ordinal);
 
-    // Syncs first, because peers may already have the members, even if this node is a creator that lost its store.
-    // A stalled peer delays the call by at most ten seconds.
+    // Fetches the peers' entries before members are added, because the members may already exist there.
+    // This matters even on the node that created the space, which may have lost its store. A stalled peer delays the call by at most ten seconds.
     private Task<bool> CatchUpAsync(ObjectHandle space, CancellationToken cancel)
     {
-        // A newly joined space counts its peers only shortly after its first entry arrives.
+        // Right after a join, the space briefly reports no peers although one is connected. In that case, wait a little for a peer to appear.
         bool mayBeNewlyJoined = space.ExpectedTypeId is not null && members.Count == 0;
         var timeoutWithoutPeers = mayBeNewlyJoined ? PeerJoinTimeout : TimeSpan.Zero;
         return new SyncWait(SyncGoal.WeHaveTheirs) { Timeout = CatchUpTimeout, TimeoutWithoutPeers = timeoutWithoutPeers,

@@ -9,7 +9,10 @@ namespace Hhs.Actors.Spaces;
 /// <param name="Literal">The condition in the format of the space's entries (docs/protocol/types.md).</param>
 public sealed record Requirement(Literal Literal)
 {
-    /// <summary>Annotations from <see cref="EqualValues.Annotate"/> for the parts whose values have several representations; null if there are none.</summary>
+    /// <summary>
+    /// Annotations from <see cref="EqualValues.Annotate"/> that mark the decimals and times in this condition.
+    /// Those are compared by value, so that 0 equals 0.00. Null if there are none.
+    /// </summary>
     internal Literal.Array? ByValue { get; init; }
 
     /// <summary>Returns the condition that all given conditions hold.</summary>

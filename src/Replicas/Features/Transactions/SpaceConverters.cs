@@ -47,7 +47,7 @@ namespace Hhs.Actors.Spaces;
             writer.WriteString(names[nameof(SpaceMember.Name)], member.Name);
             writer.WriteString(names[nameof(SpaceMember.TypeId)], member.TypeId);
             writer.WritePropertyName(names["Value"]);
-            // Write a counter as a raw number, because its total can exceed the precision of a double.
+            // Write a counter's digits directly into the JSON. Converting the total to a double first could lose precision.
             if (member is CounterMember counter) writer.WriteRawValue(value.ValueOf(counter).ToString(CultureInfo.InvariantCulture));
             else if (value.ValueOf(member) is { } held) Literals.Write(writer, held, options);
             else writer.WriteNullValue();

@@ -33,7 +33,10 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
 
     internal SpaceHandle(ObjectHandle handle, SpaceCreate? create) : base(handle) => _create = create;
 
-    /// <summary>Returns a handle that reads the space and writes plain operations at the given version. See <see cref="ObjectHandle.At"/>.</summary>
+    /// <summary>
+    /// Returns a handle that reads the space at the given version, and writes single operations (not transactions) at that version.
+    /// See <see cref="ObjectHandle.At"/>.
+    /// </summary>
     public SpaceHandle At(Position version) => new(Object.At(version), _create);
 
     /// <summary>The options with which the space was created.</summary>
@@ -41,11 +44,14 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public SpaceCreate Create => _create ?? throw new ObjectNotHereException(Id);
 
     /// <summary>
-    /// Whether transactions can become final. It is false if no key may seal the space, and then any transaction can be rolled back at any time.
+    /// Whether transactions can become final, which means safe from rollback.
+    /// It is false if the space was created without a seal authority (the key that may declare transactions final).
     /// </summary>
     public bool HasFinality => Create.SealAuthority is not null;
 
-    /// <summary>The permissions of the space. If the space was created without permissions, calls on this handle throw <see cref="HhsException"/>.</summary>
+    /// <summary>
+    /// A handle to the permissions of the space. If the space was created without permissions, calls on the returned handle throw <see cref="HhsException"/>.
+    /// </summary>
     public CapabilitiesHandle Capabilities => new(Object);
 
     /// <summary>Returns the transaction condition that an identity holds a permission of the space.</summary>
@@ -71,7 +77,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel)
     {
         string typeId = ArgumentChecks.NotNull(create).Text("type") ?? "";
-        // Check the action names, because the log accepts any name. A misspelled action would leave the member unprotected.
+        // Check the action names in `requires` here, because validation of the entry accepts any name.
+        // With a misspelled name, the real action would need no permission.
         if (requires is not null && TypeRegistry.BuiltIn.TryGet(typeId == SetType.Id ? NativeSetType.Id : typeId, out var type) && type is NativeType native)
             requires = AuthorityRules.CheckNames("requires", requires.Keys.Except([AuthorityRules.All]), native.Operations) is { } why
                 ? throw new HhsException(why) : AuthorityRules.ExpandAll(requires, native.Operations);
@@ -79,7 +86,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         return SpaceMember.Of(await WriteAsync(SpacePayloads.Member(CheckName(name), create, requires), cancel).ConfigureAwait(false), name, typeId);
     }
 
-    /// <summary>Adds a counter. Its action in <paramref name="requires"/> is <c>add</c>.</summary>
+    /// <summary>Adds a counter to the space. <paramref name="requires"/> can name the permission that is needed for the action <c>add</c>.</summary>
     public Task<CounterMember> AddCounterAsync(
         string name,
         [Optional] long initial,
@@ -87,7 +94,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel) =>
         AddAsync<CounterMember>(name, CounterPayloads.Create(name, initial), requires, cancel);
 
-    /// <summary>Adds a grow-only set. Its action in <paramref name="requires"/> is <c>add</c>.</summary>
+    /// <summary>Adds a grow-only set to the space. <paramref name="requires"/> can name the permission that is needed for the action <c>add</c>.</summary>
     public Task<GrowSetMember> AddGrowSetAsync(
         string name,
         [Optional] IReadOnlyList<Literal>? initial,
@@ -95,15 +102,20 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel) =>
         AddAsync<GrowSetMember>(name, GrowSetPayloads.Create(name, [.. initial ?? []]), requires, cancel);
 
-    /// <summary>Adds a list. Its actions in <paramref name="requires"/> are <c>insert</c>, <c>delete</c> and <c>move</c>.</summary>
+    /// <summary>
+    /// Adds a list to the space. <paramref name="requires"/> can map the actions <c>insert</c>, <c>delete</c> and <c>move</c> to the
+    /// permissions that they need.
+    /// </summary>
     public Task<ListMember> AddListAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
         AddAsync<ListMember>(name, SequencePayloads.Create(name), requires, cancel);
 
-    /// <summary>Adds a log. Its action in <paramref name="requires"/> is <c>append</c>.</summary>
+    /// <summary>Adds a log to the space. <paramref name="requires"/> can name the permission that is needed for the action <c>append</c>.</summary>
     public Task<LogMember> AddLogAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
         AddAsync<LogMember>(name, LogPayloads.Create(name), requires, cancel);
 
-    /// <summary>Adds a record. Its actions in <paramref name="requires"/> are <c>set</c> and <c>remove</c>.</summary>
+    /// <summary>
+    /// Adds a record to the space. <paramref name="requires"/> can map the actions <c>set</c> and <c>remove</c> to the permissions that they need.
+    /// </summary>
     public Task<RecordMember> AddRecordAsync(
         string name,
         [Optional] Literal.Map? initial,
@@ -113,7 +125,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel) =>
         AddAsync<RecordMember>(name, RecordPayloads.Create(name, initial, schema, isOpen), requires, cancel);
 
-    /// <summary>Adds a register. Its actions in <paramref name="requires"/> are <c>set</c> and <c>clear</c>.</summary>
+    /// <summary>
+    /// Adds a register to the space. <paramref name="requires"/> can map the actions <c>set</c> and <c>clear</c> to the permissions that they need.
+    /// </summary>
     public Task<RegisterMember> AddRegisterAsync(
         string name,
         [Optional] Literal? initial,
@@ -122,8 +136,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         AddAsync<RegisterMember>(name, RegisterPayloads.Create(name, initial), requires, cancel);
 
     /// <summary>
-    /// Adds a set that allows adding a present element and removing an absent one.
-    /// Its actions in <paramref name="requires"/> are <c>add</c> and <c>delete</c>.
+    /// Adds a set to the space. Adding an element twice, or removing a missing element, is no error in this set.
+    /// <paramref name="requires"/> can map the actions <c>add</c> and <c>delete</c> to the permissions that they need.
     /// </summary>
     public Task<SetMember> AddSetAsync(
         string name,
@@ -135,7 +149,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         return AddAsync<SetMember>(name, SetPayloads.Create(options), requires, cancel);
     }
 
-    /// <summary>Adds a text. Its actions in <paramref name="requires"/> are <c>insert</c> and <c>delete</c>.</summary>
+    /// <summary>
+    /// Adds a text to the space. <paramref name="requires"/> can map the actions <c>insert</c> and <c>delete</c> to the permissions that they need.
+    /// </summary>
     public Task<TextMember> AddTextAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
         AddAsync<TextMember>(name, TextPayloads.Create(name), requires, cancel);
 
@@ -222,7 +238,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     // Outcomes, conflicts and finality
 
     /// <summary>
-    /// Returns the rolled-back transactions that have been neither retried nor dismissed, in the settled order. Each has its reason, winners and operations.
+    /// Returns the rolled-back transactions that have been neither retried nor dismissed, in the order on which all replicas agree.
+    /// Each result has the reason, the operations, and the transactions that won the conflict.
     /// </summary>
     /// <param name="skip">The number of results to skip.</param>
     /// <param name="most">The maximum number of results.</param>
@@ -230,49 +247,58 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public Task<IReadOnlyList<Explanation>> ReviewAsync([Optional] int skip, [Optional, DefaultParameterValue(100)] int most, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<Explanation>>(new SpaceMessages.Review(skip, most), null, cancel);
 
-    /// <summary>Retries a rolled-back (void or pending) transaction at the latest local version.</summary>
+    /// <summary>Retries a rolled-back transaction at the latest local version. This works with either <c>OnConflict</c> setting.</summary>
     /// <exception cref="TransactionRefusedException">A condition still fails, or the transaction is in effect or already resolved.</exception>
     public Task<ContentHash> RetryAsync(ContentHash transaction, CancellationToken cancel = default) =>
         WriteAsync(SpacePayloads.Resolve(transaction, isRetried: true), cancel);
 
-    /// <summary>Dismisses a rolled-back (void or pending) transaction.</summary>
+    /// <summary>Gives up a rolled-back transaction, so that it no longer waits for a retry. This works with either <c>OnConflict</c> setting.</summary>
     /// <exception cref="TransactionRefusedException">The transaction is in effect, is already resolved, or belongs to another author.</exception>
     public Task<ContentHash> DismissAsync(ContentHash transaction, CancellationToken cancel = default) =>
         WriteAsync(SpacePayloads.Resolve(transaction, isRetried: false), cancel);
 
-    /// <summary>Explains the verdict on an entry: its conditions, the values found, the winning transactions, and whether the verdict is final.</summary>
+    /// <summary>
+    /// Explains why an entry is in effect or rolled back.
+    /// The result has the entry's conditions, the values that they found, the transactions that won against the entry, and whether the
+    /// outcome is final.
+    /// </summary>
     /// <exception cref="HhsException">The local copy has no such entry.</exception>
     public Task<Explanation> ExplainAsync(ContentHash entry, CancellationToken cancel = default) =>
         Object.AskAsync<Explanation>(new SpaceMessages.Explain(entry), null, cancel);
 
-    /// <summary>Makes the verdicts on all locally known entries final. Only the space's seal authority may do this.</summary>
+    /// <summary>
+    /// Writes a seal: an entry that makes the outcome of all locally known transactions final.
+    /// Only the key that was named as seal authority at the space's creation may do this.
+    /// </summary>
     public Task<ContentHash> SealAsync(CancellationToken cancel = default) => WriteAsync(SpacePayloads.Seal, cancel);
 
-    /// <summary>Returns the conflicts between concurrent plain operations on the members.</summary>
+    /// <summary>Returns the conflicts between concurrent operations that were written to members outside transactions.</summary>
     public Task<IReadOnlyList<MemberConflict>> ConflictsAsync(CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts(), null, cancel);
 
     /// <summary>
     /// Returns up to 16 of the latest seals if they contradict each other, and normally an empty list.
-    /// Verdicts that only these seals made final are no longer final.
+    /// A seal is an entry that makes earlier transactions final. A transaction that only a contradicting seal made final is no longer final.
     /// </summary>
     /// <remarks>
-    /// This happens if two machines seal with copies of one identity, or if a machine seals from a restored store before it has synced.
-    /// It ends with a new seal on top of the contradicting seals. <see cref="SpaceText.Contradiction"/> returns instructions for the user.
-    /// <see cref="SpaceDelta.ContradictingSeals"/> reports the event, and <see cref="TransactionFate.Contradicted"/> reports its effect on a transaction.
+    /// Seals contradict each other if two machines write them with copies of one identity, or if a machine writes one from a restored store
+    /// before it has synced. A new seal that follows all of them ends the contradiction.
+    /// <see cref="SpaceText.Contradiction"/> returns instructions for the user.
+    /// <see cref="SpaceDelta.ContradictingSeals"/> reports the event, and <see cref="TransactionFate.Contradicted"/> reports its effect on
+    /// a transaction.
     /// </remarks>
     /// <param name="at">An earlier version to read; null for the latest local version.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public Task<IReadOnlyList<ContentHash>> ContradictingSealsAsync([Optional] Position? at, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at, cancel);
 
-    /// <summary>Returns the first 16 pairs of seals in the space's history that contradict each other.</summary>
-    /// <remarks>Both seals are signed, so each pair is proof against the seal authority.</remarks>
-    /// <param name="cancel">Cancels the wait. The token is nullable only to differ from the released signature.</param>
+    /// <summary>Returns the first 16 pairs of contradicting seals in the space's history. A seal is an entry that makes earlier transactions final.</summary>
+    /// <remarks>Both seals of a pair are signed, so the pair proves that the signing key has contradicted itself.</remarks>
+    /// <param name="cancel">Cancels the wait. The token is nullable only so that this signature differs from that of an earlier release.</param>
     public async Task<EquivocationList> EquivocationsAsync(CancellationToken? cancel = null) =>
         new(await Object.AskAsync<IReadOnlyList<(ContentHash, ContentHash)>>(new SpaceMessages.Equivocations(), null, cancel ?? default).ConfigureAwait(false));
 
-    /// <summary>Streams the changes to a transaction's verdict, until cancelled.</summary>
+    /// <summary>Streams the changes to a transaction's outcome, such as being rolled back or becoming final, until cancelled.</summary>
     /// <param name="since">The last explanation that you have seen. Changes since that explanation are reported first.</param>
     /// <param name="cancel">Ends the stream.</param>
     public async IAsyncEnumerable<TransactionFate> FatesAsync(Explanation since, [EnumeratorCancellation] CancellationToken cancel = default)

@@ -18,7 +18,10 @@ namespace Hhs.Actors.Spaces;
 [JsonConverter(typeof(SpaceMemberConverter))]
 public record SpaceMember(ContentHash Id, string Name, string TypeId)
 {
-    /// <summary>Returns a condition of any kind that the member's type supports.</summary>
+    /// <summary>
+    /// Returns a transaction condition on this member.
+    /// <paramref name="kind"/> can be any kind of condition that the member's type supports, such as <c>atLeast</c> for a counter.
+    /// </summary>
     public Requirement Condition(string kind, Literal argument) => Requirement.On(Id, kind, argument);
 
     /// <summary>Creates the subclass that matches the type id.</summary>

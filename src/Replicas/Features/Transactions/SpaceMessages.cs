@@ -33,7 +33,8 @@ public static class SpaceMessages
                 foreach (var payload in op.Make(state ?? throw new ArgumentException($"the space has no member {op.Member}")))
                 {
                     operations.Add((op.Member.ToString(), payload));
-                    // Track the record's state, because a put writes only differences and must see this transaction's earlier puts and removals.
+                    // Apply each operation to a working copy of the record's state.
+                    // A later Put in this transaction writes only what differs from that state, so the state must include the earlier operations.
                     if (state is not RecordState || state.Check(payload) is not null) continue;
                     written[op.Member] = state = state.Apply(new(default, payload, "", 0, null), out _);
                 }
@@ -67,14 +68,15 @@ public static class SpaceMessages
     }
 
     /// <summary>
-    /// A query for the transactions that are waiting to be retried or dismissed. It returns a list of <see cref="Explanation"/> in the settled order.
+    /// A query for the rolled-back transactions that are waiting to be retried or dismissed.
+    /// It returns a list of <see cref="Explanation"/>, in the order on which all replicas agree.
     /// </summary>
     public sealed record Review(int Skip, int Most) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => target.Settle(at).Review(Skip, Most);
     }
 
-    /// <summary>A query for the verdict on an entry. It returns an <see cref="Explanation"/>.</summary>
+    /// <summary>A query that tells whether an entry is in effect or rolled back, and why. It returns an <see cref="Explanation"/>.</summary>
     public sealed record Explain(ContentHash Entry) : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) =>
@@ -88,25 +90,34 @@ public static class SpaceMessages
             (IReadOnlyList<MemberConflict>)[.. target.Settle(at).Conflicts().Select(each => new MemberConflict(MemberOf(each.Member), each.Conflict))];
     }
 
-    /// <summary>A query for the latest seals if they contradict each other. It returns a list of entries, which is normally empty.</summary>
+    /// <summary>
+    /// A query for the latest seals (entries that make earlier transactions final) if they contradict each other.
+    /// It returns a list of entry hashes, which is normally empty.
+    /// </summary>
     public sealed record ContradictingSeals : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => target.ContradictingSeals(at);
     }
 
-    /// <summary>A query for the earliest seals that contradict each other. It returns a list of pairs of entries.</summary>
+    /// <summary>
+    /// A query for the earliest contradicting seals (entries that make earlier transactions final). It returns a list of pairs of entry hashes.
+    /// </summary>
     public sealed record Equivocations : ObjectQuery<ReplicatedSpace>
     {
         internal override object AnswerFor(ReplicatedSpace target, DagVersion at) => target.Settle(at).Equivocations;
     }
 
-    /// <summary>A subscription to one entry. It reports an <see cref="Explanation"/> whenever the entry's verdict or finality may have changed.</summary>
+    /// <summary>
+    /// A subscription to the outcome of one entry. It reports an <see cref="Explanation"/> whenever the entry may have been rolled back or
+    /// restored, or its finality may have changed.
+    /// </summary>
     public sealed record FateOf(ContentHash Entry) : IObjectDelta
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
-            // Compute the delta first, because its cost depends only on the changes. Explain the entry only if the delta can affect it.
+            // Computing the delta is cheap, because it looks only at the new changes.
+            // So use it to skip the costlier explanation when the changes cannot affect the entry.
             if (target is not ReplicatedSpace space || space.Delta(before, after) is not { IsEmpty: false } delta) return null;
             return delta.IsSealed || delta.Fates.Any(changed => changed.Entry == Entry) ? space.Settle(after).Explain(Entry) : null;
         }

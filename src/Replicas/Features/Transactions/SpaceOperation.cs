@@ -6,12 +6,15 @@ namespace Hhs.Actors.Spaces;
 /// <summary>An immutable operation on a member of a space. Its payloads are built when the transaction is written.</summary>
 public sealed class SpaceOperation
 {
-    // The edit is data rather than a delegate, because in a cluster the space can run on another node.
+    // The edit is data rather than a delegate, because it must be serializable: in a cluster it is sent to the node that runs the space.
     private readonly Edit _edit;
 
     internal SpaceOperation(ContentHash member, Edit edit) => (Member, _edit) = (member, edit);
 
-    /// <summary>The member's id. It is the default value for a counter of a <c>CountersMember</c> that the space does not have yet.</summary>
+    /// <summary>
+    /// The id of the member that the operation changes.
+    /// It is <c>default</c> if the operation changes a counter of a <c>CountersMember</c> that has not been created yet.
+    /// </summary>
     public ContentHash Member { get; }
 
     /// <summary>The edit to apply to the member.</summary>

@@ -18,7 +18,9 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Actors.Spaces;
 
 /// <summary>An immutable snapshot of members of a space at one version. It shows each transaction either completely or not at all.</summary>
-/// <remarks>Methods throw <see cref="HhsException"/> for a member that is not in the snapshot, or whose type has no plain value.</remarks>
+/// <remarks>
+/// Methods throw <see cref="HhsException"/> for a member that is not in the snapshot, or whose data type does not expose its contents as a value.
+/// </remarks>
 [JsonConverter(typeof(SpaceSnapshotConverter))]
 public sealed class SpaceSnapshot
 {
@@ -71,7 +73,9 @@ public sealed class SpaceSnapshot
     public string TextOf(TextMember text) => Get<string>(text);
 
     /// <summary>
-    /// Returns the value of any member: a counter's total as a string, or a record's fields as a map. Returns null if the member or its type has no value.
+    /// Returns the contents of a member of any type as a JSON value.
+    /// For example, a counter gives its total as a string, and a record gives a map of its fields.
+    /// Returns null if the member has no value, or its type provides none.
     /// </summary>
     public Literal? ValueOf(SpaceMember member) => PlainOf(member) switch
     {
@@ -107,7 +111,8 @@ public sealed class SpaceSnapshot
         throw new HhsException(new(RejectCode.InvalidOperation, why));
     }
 
-    // Most states are immutable and can be shared. A ReplayedState belongs to the space's actor, so only its value is copied out.
+    // Returns what the snapshot stores for a member. Most states are immutable, so the snapshot can share them.
+    // A ReplayedState may be used only by the space's actor, so its value is copied instead.
     private static object? ValueFrom(MemberState state) => state switch
     {
         ReplayedState { Object: ReplicatedLog log } replayed => (IReadOnlyList<LogRecord>)[.. log.View(replayed.Version).All()],

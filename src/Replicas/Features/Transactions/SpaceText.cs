@@ -36,7 +36,9 @@ public static class SpaceText
         return Truncate($"{name} {payload.Text("action")}{argumentText}");
     }
 
-    /// <summary>Formats the value that a condition found, such as <c>12: ann</c>.</summary>
+    /// <summary>
+    /// Formats the actual value that a condition found when it was evaluated. For example, a record whose field 12 holds "ann" gives <c>12: ann</c>.
+    /// </summary>
     public static string Seen(Literal seen) => Truncate(FormatFound(seen));
 
     /// <summary>Returns the reason why an entry was rolled back, or an empty string if the entry is in effect.</summary>
@@ -56,7 +58,9 @@ public static class SpaceText
         var other => other.ToString()!,
     };
 
-    /// <summary>Returns a message that explains contradicting seals and how to recover.</summary>
+    /// <summary>
+    /// Returns a message for the user that explains contradicting seals and how to recover. A seal is an entry that makes earlier transactions final.
+    /// </summary>
     /// <param name="sealAuthority">The key id that signed the seals.</param>
     /// <param name="seals">The contradicting seals.</param>
     public static string Contradiction(string sealAuthority, IReadOnlyList<ContentHash> seals) =>
@@ -76,7 +80,8 @@ public static class SpaceText
         _ => value.ToString(),
     };
 
-    // Each type reports the found value in its own shape. Conflict candidates are maps with an optional "value" field.
+    // Formats the value that a condition found. Its JSON shape depends on the member's data type.
+    // Each of several concurrently written values is a map with an optional "value" field.
     private static string FormatFound(Literal seen) => seen switch
     {
         Literal.Map { Count: 0 } => "(nothing)",

@@ -84,7 +84,7 @@ public sealed class Transaction
     /// <summary>Adds any operation on a member, given as a raw payload of the member's type.</summary>
     public Transaction Do(SpaceMember member, Literal.Map payload) => Do(SpaceOperation.Of(ArgumentChecks.NotNull(member).Id, ArgumentChecks.NotNull(payload)));
 
-    /// <summary>Adds an operation on a member, given as one of the named operations of the member's type.</summary>
+    /// <summary>Adds an operation on a member, given as one of the named operations of the member's type, such as <c>insert</c>.</summary>
     /// <param name="member">The member.</param>
     /// <param name="operation">The operation, from the type's description.</param>
     /// <param name="arguments">The operation's arguments.</param>

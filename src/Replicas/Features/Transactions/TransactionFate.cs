@@ -4,9 +4,10 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>A change to a transaction's verdict after the transaction was written.</summary>
+/// <summary>A change to a transaction's outcome after the transaction was written, such as being rolled back or becoming final.</summary>
 /// <param name="Account">
-/// The explanation of the new verdict: the reason, the values found, the winners, and the entries that the transaction relied on.
+/// The explanation of the new outcome: the reason, the values that the conditions found, the transactions that won the conflict, and the
+/// entries that this transaction relied on.
 /// </param>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(Contradicted), "contradicted")]
@@ -16,22 +17,28 @@ namespace Hhs.Actors.Spaces;
 [JsonDerivedType(typeof(Voided), "voided")]
 public abstract record TransactionFate(Explanation Account)
 {
-    /// <summary>The seal authority has written contradicting seals, so the verdict is no longer final.</summary>
+    /// <summary>
+    /// The transaction's outcome is no longer final, because the key that declares transactions final has signed declarations (seals) that
+    /// contradict each other.
+    /// </summary>
     public sealed record Contradicted(Explanation Account) : TransactionFate(Account);
 
-    /// <summary>The verdict is final. No later entry changes it, unless the seal authority writes contradicting seals.</summary>
+    /// <summary>
+    /// The transaction's outcome is final. No later entry changes it, unless the key that declares transactions final signs declarations
+    /// (seals) that contradict each other.
+    /// </summary>
     public sealed record Final(Explanation Account) : TransactionFate(Account);
 
     /// <summary>The transaction was rolled back, and stays in the review list until it is retried or dismissed.</summary>
     public sealed record Pending(Explanation Account) : TransactionFate(Account);
 
-    /// <summary>The transaction is in effect again.</summary>
+    /// <summary>The transaction had been rolled back, and is now in effect again.</summary>
     public sealed record Revived(Explanation Account) : TransactionFate(Account);
 
     /// <summary>The transaction was rolled back.</summary>
     public sealed record Voided(Explanation Account) : TransactionFate(Account);
 
-    /// <summary>Returns the changes between two explanations of one transaction, in order.</summary>
+    /// <summary>Compares an earlier and a later explanation of one transaction, and returns the events in between, such as a rollback, in order.</summary>
     internal static IEnumerable<TransactionFate> Between(Explanation before, Explanation after)
     {
         if (before.IsFinal && !after.IsFinal) yield return new Contradicted(after);

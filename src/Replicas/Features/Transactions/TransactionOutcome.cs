@@ -16,7 +16,9 @@ public sealed class TransactionOutcome
     /// <summary>The transaction's entry.</summary>
     public ContentHash Entry => Account.Entry;
 
-    /// <summary>The verdict on the transaction, based on the entries that were known locally when this outcome was created.</summary>
+    /// <summary>
+    /// Whether the transaction is in effect or rolled back, and why. It is based on the entries that were known locally when this outcome was created.
+    /// </summary>
     public SettledVerdict Verdict => Account.Verdict;
 
     /// <summary>Whether the transaction was in effect when this outcome was created.</summary>
@@ -25,7 +27,10 @@ public sealed class TransactionOutcome
     /// <summary>Whether the verdict is final, so that later entries cannot change it.</summary>
     public bool IsFinal => Account.IsFinal;
 
-    /// <summary>Whether the verdict can ever become final. It is false if no key may seal the space.</summary>
+    /// <summary>
+    /// Whether the transaction's outcome can ever become final.
+    /// It is false if the space was created without a seal authority (the key that may declare transactions final).
+    /// </summary>
     public bool CanBeFinal => _space.HasFinality;
 
     /// <summary>The full explanation of the verdict.</summary>

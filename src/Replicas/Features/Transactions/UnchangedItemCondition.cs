@@ -4,26 +4,29 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Spaces;
 
-/// <summary>Builds the condition that all properties of a map item still have the values that a form shows.</summary>
+/// <summary>Builds the transaction condition that a map item is unchanged: all its properties still have the values that an edit form loaded.</summary>
 /// <remarks>
-/// An earlier version of the app may have stored the item without a property, or with the property under another name. As in <see cref="EqualValues"/>,
-/// the writer puts the stored fields into the condition if they mean the expected value.
+/// An earlier version of the app may have stored the item without a property, or with the property under another name.
+/// Such an item must still count as unchanged. So if the stored fields mean the expected values, the writer puts the stored fields into the
+/// condition, as <see cref="EqualValues"/> does.
 /// </remarks>
 internal static class UnchangedItemCondition
 {
-    /// <summary>Describes one property of the form.</summary>
+    /// <summary>Describes the value that one property of a map item must have for the item to count as unchanged.</summary>
     /// <param name="names">The property's current name, followed by its former names.</param>
     /// <param name="value">The expected value.</param>
-    /// <param name="pattern">See <see cref="EqualValues"/>.</param>
-    /// <param name="isDefault">Whether an item that lacks the property is read with this value.</param>
+    /// <param name="pattern">Marks the decimals and times in the value, which are compared by value. See <see cref="EqualValues"/>.</param>
+    /// <param name="isDefault">True if the expected value is the property's default, so that an item without the property also matches.</param>
     public static Literal Property(IEnumerable<string> names, Literal value, Literal? pattern, bool isDefault) => Literal.Map.Of(
         ("names", new Literal.Array([.. names.Select(name => (Literal)name)])), ("value", value), ("pattern", pattern ?? value), ("isDefault", isDefault));
 
-    /// <summary>Returns the condition for an item.</summary>
-    /// <param name="map">The map.</param>
+    /// <summary>Returns the transaction condition that a map item still has the given property values.</summary>
+    /// <param name="map">The record that stores the map.</param>
     /// <param name="key">The item's key.</param>
-    /// <param name="itself">The value of the item's own field: true for an item with properties, otherwise the item's value.</param>
-    /// <param name="properties">See <see cref="Property"/>.</param>
+    /// <param name="itself">
+    /// The expected value of the record field that stands for the item as a whole: true for an item with properties, otherwise the item's value.
+    /// </param>
+    /// <param name="properties">The expected properties, each created by <see cref="Property"/>.</param>
     /// <param name="isDictionary">Whether the item must have no other properties, as for a dictionary.</param>
     public static Requirement Of(RecordMember map, string key, Literal itself, IReadOnlyList<Literal> properties, bool isDictionary)
     {
@@ -59,7 +62,8 @@ internal static class UnchangedItemCondition
             if (name is not null) others.Remove(name);
             if (!isSame) equal[field] = property["value"]!;
             else if (stored.Value(field) is { } written) equal[field] = written;
-            // Require a missing field to stay absent, so that the condition fails if another app writes that property.
+            // The property has no field of its own yet. Require that field to stay absent, so that the condition fails if someone writes
+            // the property concurrently.
             if (isSame && stored.Value(itemField + names[0]) is null) absent.Add(itemField + names[0]);
         }
         if (isDictionary) foreach (string other in others) equal[itemField + other] = ItemLayout.Absent;
@@ -69,7 +73,8 @@ internal static class UnchangedItemCondition
             values.ContainsKey(name) ? [name] : values.Keys.Where(other => !isDictionary && other.Equals(name, StringComparison.OrdinalIgnoreCase));
     }
 
-    // Returns the item's properties as first added, overridden by the properties that have fields of their own.
+    // Returns the current properties of a map item. The item's main field holds the properties as first added.
+    // A property that was written later has a separate field, which takes precedence.
     private static Dictionary<string, Literal> ValuesOf(RecordState stored, string key)
     {
         var added = stored.Value(ItemLayout.Field(key, "")) as Literal.Map ?? Literal.Map.Empty;

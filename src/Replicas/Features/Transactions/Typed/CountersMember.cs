@@ -9,11 +9,13 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Actors.Collections;
 
 /// <summary>
-/// A group of counters in a space, one for each key, such as the stock of each article. Concurrent transactions all apply while their conditions hold.
+/// A group of counters in a space, one for each key, such as the stock of each article.
+/// Concurrent transactions on one counter all take effect, as long as their conditions hold.
 /// </summary>
 /// <remarks>
-/// Each counter is a separate member, such as <c>Stock/pen</c>. A key without a counter has the total 0. The node that created the space adds the counter
-/// in its first transaction on that key. A space has at most 1,000 counters, and name and key have at most 63 characters together. Source: docs/shop.md.
+/// Each counter is a separate member of the space, named like <c>Stock/pen</c>. A key without a counter has the total 0.
+/// Only the node that created the space adds counters: it does so in its first transaction that uses the key.
+/// A space has at most 1,000 counters. The group's name and a key have at most 63 characters together. Source: docs/shop.md.
 /// </remarks>
 public sealed class CountersMember
 {
@@ -33,10 +35,11 @@ public sealed class CountersMember
     /// <exception cref="HhsException">The key is empty, too long, or not valid UTF-16.</exception>
     public Requirement AtMost(string key, long most) => Condition(key, "atMost", most);
 
-    /// <summary>Returns the key in a counter's member name, or null if the counter is not in this group.</summary>
+    /// <summary>Extracts the key from a counter's name, such as <c>pen</c> from <c>Stock/pen</c>. Returns null if the counter is not in this group.</summary>
     internal string? KeyOf(string member) => member.StartsWith(Name + Separator, StringComparison.Ordinal) ? member[(Name.Length + 1)..] : null;
 
-    // An amount of 0 is written as +1 and -1, because a counter refuses 0 and a transaction needs an operation.
+    // Adds an amount to a key's counter. An amount of 0 is written as +1 followed by -1.
+    // A counter refuses to add 0, and writing nothing could leave the transaction empty, which is refused too.
     internal Transaction Add(Transaction transaction, string key, long amount)
     {
         if (amount == 0) return Add(Add(transaction, key, 1), key, -1);
@@ -67,7 +70,9 @@ public sealed class CountersMember
 /// <summary>Extension methods that change and read the totals of a <see cref="CountersMember"/>.</summary>
 public static class SpaceCounters
 {
-    /// <summary>Adds to the total of a key. Adding 0 creates the key's counter, so that other nodes can use it.</summary>
+    /// <summary>
+    /// Adds to the total of a key. Only the node that created the space can create a key's counter, so add 0 there to make a new key usable on other nodes.
+    /// </summary>
     /// <exception cref="HhsException">The key is empty, too long, or not valid UTF-16.</exception>
     public static Transaction Increment(this Transaction transaction, CountersMember counters, string key, long amount = 1) =>
         ArgumentChecks.NotNull(counters).Add(ArgumentChecks.NotNull(transaction), key, amount);

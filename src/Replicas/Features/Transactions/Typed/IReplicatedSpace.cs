@@ -48,25 +48,38 @@ public interface IReplicatedSpace<T> where T : class
     Task<IReadOnlyList<TItem?>> ReadAsync<TItem>(Func<T, LogMember<TItem>> log, CancellationToken cancel = default) where TItem : notnull;
 
     /// <summary>
-    /// Returns the rolled-back <see cref="OnConflict.Review"/> transactions of all nodes that have been neither retried nor dismissed, in the settled order.
+    /// Returns the rolled-back transactions that have been neither retried nor dismissed, whichever node wrote them.
+    /// Only transactions that were written with <see cref="OnConflict.Review"/> are listed, in the order on which all replicas agree.
     /// </summary>
     /// <param name="skip">The number of results to skip.</param>
     /// <param name="most">The maximum number of results.</param>
     /// <param name="cancel">Cancels the wait.</param>
     Task<IReadOnlyList<LostTransaction<T>>> ReviewAsync(int skip = 0, int most = 100, CancellationToken cancel = default);
 
-    /// <summary>Streams the first 100 transactions of the review list: once now, and after each change until cancelled or the node stops.</summary>
-    /// <remarks>The stream waits for missing members. After <see cref="JoinAsync"/>, it continues with the joined space.</remarks>
+    /// <summary>
+    /// Streams the first 100 rolled-back transactions that wait to be retried or dismissed.
+    /// It yields the list now and after each change, until cancelled or the node stops.
+    /// </summary>
+    /// <remarks>
+    /// If members of the space have not arrived yet, the stream waits for them. After <see cref="JoinAsync"/>, it continues with the joined space.
+    /// </remarks>
     IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
 
     /// <summary>Creates an invitation for another node's <see cref="JoinAsync"/>. Anyone who has the invitation can read and write.</summary>
     /// <exception cref="HhsException">No guest could reach the space by the invitation.</exception>
     Task<string> InviteAsync(CancellationToken cancel = default);
 
-    /// <summary>Joins another node's space permanently. The data arrives when a peer that has the space is connected.</summary>
-    /// <exception cref="HhsException">The invitation is not for a space, or the local space has transactions that joining would hide.</exception>
+    /// <summary>
+    /// Joins another node's space, which permanently takes the place of the local space with this name.
+    /// The data arrives when a peer that has the space is connected.
+    /// </summary>
+    /// <exception cref="HhsException">
+    /// The invitation is not for a space, or the local space already has transactions, which would no longer be visible after the join.
+    /// </exception>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
 
-    /// <summary>Returns the untyped handle, for seals, changes, explanations, id and status.</summary>
+    /// <summary>
+    /// Returns the untyped handle of the space. Use it to get the id and status, to watch changes, to explain rollbacks, and to make transactions final.
+    /// </summary>
     Task<SpaceHandle> SpaceAsync(CancellationToken cancel = default);
 }

@@ -25,7 +25,10 @@ public sealed class LostTransaction<T> where T : class
     /// <summary>The reason for the rollback as text, such as <c>Stock/pen atLeast 1 does not hold; seen: 0</c>.</summary>
     public string Reason { get; }
 
-    /// <summary>Whether this node's identity wrote the transaction. Every node lists it, so check this property to notify a customer only once.</summary>
+    /// <summary>
+    /// Whether this node's identity wrote the transaction. Every node lists all rolled-back transactions.
+    /// To notify a customer only once, do so only on the node where this is true.
+    /// </summary>
     public bool IsOwn { get; }
 
     /// <summary>The full explanation: author, conditions, operations and winning transactions.</summary>

@@ -21,7 +21,10 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     private CollectionObject? _named;
     private SpaceHandle? _space;
 
-    /// <summary>Creates or finds the space, and adds its members. It also succeeds if a joined space or its members have not arrived yet.</summary>
+    /// <summary>
+    /// Creates or finds the space, and adds the declared members that it lacks.
+    /// It is no error if the space was joined from another node and its data has not arrived yet.
+    /// </summary>
     /// <exception cref="HhsException">The name of the space or of a member belongs to an object of another type.</exception>
     public async Task OpenAsync(CancellationToken cancel)
     {
@@ -31,7 +34,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         }
         catch (HhsException refused) when (IsNotSyncedYet(refused))
         {
-            // The space and its members will arrive by sync.
+            // This is no error: the space and its members will arrive later from a peer.
         }
     }
 
@@ -56,7 +59,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     public async Task<IReadOnlyDictionary<string, long>> ReadAsync(Func<T, CountersMember> counters, CancellationToken cancel = default)
     {
         var (space, member) = await SelectMemberAsync(counters, cancel).ConfigureAwait(false);
-        // Reading an empty list of members would read all members.
+        // Return early, because ReadAsync treats an empty list as a request for all members.
         if (member.Counters.Count == 0) return new Dictionary<string, long>(StringComparer.Ordinal);
         return (await space.ReadAsync([.. member.Counters.Values], cancel).ConfigureAwait(false)).ValuesOf(member);
     }
@@ -109,7 +112,8 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
 
     public async Task<string> InviteAsync(CancellationToken cancel = default)
     {
-        await OpenAsync(cancel).ConfigureAwait(false);   // In a cluster this can be the first call, and the guest needs the members.
+        // Make sure that the space has its members, because a guest cannot add them. In a cluster, no earlier call may have added them.
+        await OpenAsync(cancel).ConfigureAwait(false);
         return await (await GetNamedObjectAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
     }
 
@@ -130,7 +134,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         }
         catch (ObjectNotHereException)
         {
-            // The caller can wait for the space through the handle.
+            // The space has not arrived yet. Return the handle anyway, so that the caller can wait on it with WhenHereAsync.
         }
         return space;
     }
@@ -143,7 +147,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         }
         catch (HhsException refused) when (IsNotSyncedYet(refused))
         {
-            return null;   // The arrival of the space or its members triggers the query again.
+            return null;   // There is no result yet. The query runs again when the space or its members arrive.
         }
     }
 
@@ -164,7 +168,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
         return (space, await members.AddAsync(space, missing, Advice, cancel).ConfigureAwait(false));
     }
 
-    // Resolve the name on each call, because a join assigns the name to another space.
+    // Looks up the space by its name on each call, because joining another node's space moves the name to that space.
     private async Task<SpaceHandle> HandleAsync(CancellationToken cancel)
     {
         var target = await (await GetNamedObjectAsync(cancel).ConfigureAwait(false)).OpenAsync(cancel).ConfigureAwait(false);

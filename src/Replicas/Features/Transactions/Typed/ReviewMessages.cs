@@ -12,7 +12,8 @@ namespace Hhs.Actors.Collections;
 internal static class ReviewMessages
 {
     /// <summary>
-    /// A query for the transactions to retry or dismiss, except those with <see cref="OnConflict.Void"/>. It returns a list of <see cref="Lost"/>.
+    /// A query for the rolled-back transactions that wait to be retried or dismissed.
+    /// It omits transactions that were written with <see cref="OnConflict.Void"/>. It returns a list of <see cref="Lost"/>.
     /// </summary>
     public sealed record GetLost(int Skip, int Most) : ObjectQuery<ReplicatedSpace>
     {
@@ -23,7 +24,8 @@ internal static class ReviewMessages
             return pending.Skip(Skip).Take(Most).Select(entry => LostOf(target, now, entry)).ToArray();
         }
 
-        // A put writes only the changed properties. So the complete item is read at the transaction's own version, where the transaction is in effect.
+        // Describes a rolled-back transaction with the complete map items that it wrote. Its operations hold only the changed properties.
+        // So the items are read from the space as it was right after the transaction, before the rollback.
         private static Lost LostOf(ReplicatedSpace space, Settlement now, int entry)
         {
             var account = now.Explain(space.Scope.Log.HashOf(entry))!;
@@ -42,7 +44,8 @@ internal static class ReviewMessages
     }
 
     /// <summary>
-    /// A subscription that reports true when the review list or the members may have changed. It reports nothing for an ordinary transaction.
+    /// A subscription that reports true when the list of rolled-back transactions or the space's members may have changed.
+    /// A transaction that simply takes effect is not reported.
     /// </summary>
     public sealed record Touched : IObjectDelta
     {

@@ -24,22 +24,27 @@ public static class SpaceCollections
         JsonTypeInfo<T>? type = null,
         IReadOnlyDictionary<string, string>? requires = null) where T : notnull
     {
-        var format = MapMember<T>.Checked(new(type));   // Check the item type first, because a member cannot be removed.
+        // Check the item type before adding the member, because a member can never be removed from a space.
+        var format = MapMember<T>.Checked(new(type));
         return new(await space.AddRecordAsync(name, requires: requires).ConfigureAwait(false), format);
     }
 
-    /// <summary>Adds a typed list. Its actions in <paramref name="requires"/> are <c>insert</c>, <c>delete</c> and <c>move</c>.</summary>
+    /// <summary>
+    /// Adds a typed list to the space. <paramref name="requires"/> can map the actions <c>insert</c>, <c>delete</c> and <c>move</c> to the
+    /// permissions that they need.
+    /// </summary>
     public static async Task<ListMember<T>> AddListAsync<T>(
         this SpaceHandle space,
         string name,
         JsonTypeInfo<T>? type = null,
         IReadOnlyDictionary<string, string>? requires = null) where T : notnull
     {
-        var format = new ItemSerializer<T>(type).RequireNoVersion();   // Check the item type first, because a member cannot be removed.
+        // Check the item type before adding the member, because a member can never be removed from a space.
+        var format = new ItemSerializer<T>(type).RequireNoVersion();
         return new(await space.AddListAsync(name, requires).ConfigureAwait(false), format);
     }
 
-    /// <summary>Adds a typed log. Its action in <paramref name="requires"/> is <c>append</c>.</summary>
+    /// <summary>Adds a typed log to the space. <paramref name="requires"/> can name the permission that is needed for the action <c>append</c>.</summary>
     public static async Task<LogMember<T>> AddLogAsync<T>(
         this SpaceHandle space,
         string name,
@@ -133,7 +138,8 @@ public static class SpaceCollections
             if (state is not RecordState record) throw new ArgumentException("the member is of another type");
             ItemFields.RequireNoAttachment(Item);
             var now = new ItemFields(record.Candidates, Item.Key, [.. PropertiesOf(record, Item.Key)]);
-            // A class lists all its properties. A dictionary lists only the present properties, so the other properties are removed.
+            // If the item is a dictionary or is new, remove the stored properties that it lacks.
+            // An instance of a class always writes all its properties, so other stored properties are left alone.
             foreach (var part in ItemBatches.Of([IsWhole || now.Itself is null ? Item.WithoutOthers(now.Names) : Item]))
             {
                 var fields = new List<(string, Literal)>();
@@ -143,7 +149,10 @@ public static class SpaceCollections
         }
     }
 
-    /// <summary>Builds the operation that writes one property, using the spelling of the name that the map already stores.</summary>
+    /// <summary>
+    /// Builds the operation that writes one property of a map item.
+    /// If the item already stores the property's name in different upper and lower case, that stored name is used.
+    /// </summary>
     private sealed record SetProperty(string Key, string Name, Literal Value) : SpaceOperation.Edit
     {
         public override IEnumerable<Literal.Map> Make(MemberState state)

@@ -47,7 +47,10 @@ internal sealed class SpaceShape<T> where T : class
             .Select(member => (member.Names[0], member.Kind.Create!(member.Names[0]))),
     ];
 
-    /// <summary>Checks the types of the existing members, so that an incompatible version of the app fails before it adds any member.</summary>
+    /// <summary>
+    /// Checks that the space's existing members have the types that the class declares.
+    /// It runs before missing members are added, so that an incompatible version of the app adds none.
+    /// </summary>
     /// <exception cref="Node.HhsException">A member has a different type.</exception>
     public void Check(NamedMembers members)
     {
@@ -62,14 +65,16 @@ internal sealed class SpaceShape<T> where T : class
         return (T)_constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
 
-    // Prefer the oldest name that exists in the space, so that all versions of the app write to the same member.
+    // Chooses among the current and former names of a renamed member.
+    // It takes the oldest name that exists in the space, so that old and new versions of the app write to the same member.
     private static string NameIn(NamedMembers members, string[] names, Kind kind) => names.Length == 1 ? names[0]
         : names.LastOrDefault(name =>
             kind.Create is null ? members.CountersWithPrefix(name + CountersMember.Separator).Count > 0 : members.Has(name), names[0]);
 
     private static string[] NamesOf(ParameterInfo parameter)
     {
-        const int UnitsMax = SpaceFormats.NameUnitsMax - 2;   // A counter's name also needs a separator and a key of at least one character.
+        // Reserve two characters. A counter in a group is named "Group/key", so the slash and a key of at least one character must also fit.
+        const int UnitsMax = SpaceFormats.NameUnitsMax - 2;
         if (parameter.Name!.Length > UnitsMax) throw InvalidParameter(parameter, $"has a name of more than {UnitsMax} characters");
         var former = parameter.GetCustomAttribute<FormerNamesAttribute>() ?? typeof(T).GetProperty(parameter.Name)?.GetCustomAttribute<FormerNamesAttribute>();
         return [parameter.Name, .. former?.Names ?? []];
@@ -113,8 +118,10 @@ internal sealed class SpaceShape<T> where T : class
 
     private static ArgumentException InvalidParameter(ParameterInfo parameter, string why) => new($"{typeof(T).Name}.{parameter.Name} {why}");
 
-    /// <summary>Describes how to create and bind one kind of constructor parameter.</summary>
-    /// <param name="Create">Builds the create payload from a seed; null for a group of counters, whose members are added key by key.</param>
+    /// <summary>Describes one type of constructor parameter: how to create its member in the space, and how to build the argument.</summary>
+    /// <param name="Create">
+    /// Builds the member's create payload from a seed. Null for a group of counters, because each counter is added when its key is first used.
+    /// </param>
     /// <param name="Make">Builds the constructor argument from the member's name.</param>
     private sealed record Kind(Func<string, Literal.Map>? Create, Func<string, NamedMembers, object> Make);
 

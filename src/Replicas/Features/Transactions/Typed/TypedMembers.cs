@@ -5,8 +5,8 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A map in a space whose items have your own type.</summary>
-/// <remarks>Conditions use the spelling that a property has in your class. Source: docs/transactions.md.</remarks>
+/// <summary>A map that is a member of a space, and whose items have your own type.</summary>
+/// <remarks>A condition refers to a property by its name in your class, with the same upper and lower case. Source: docs/transactions.md.</remarks>
 public sealed class MapMember<T> where T : notnull
 {
     internal MapMember(RecordMember record, ItemSerializer<T> format) => (Record, Format) = (record, Checked(format));
@@ -23,7 +23,10 @@ public sealed class MapMember<T> where T : notnull
     public Requirement Lacks(string key) => Record.IsAbsent(StoredItem.Field(ArgumentChecks.NotNull(key), ""));
 
     /// <summary>Returns the condition that a property of an item equals a value: <c>Is("12", seat => seat.Row, 3)</c>.</summary>
-    /// <remarks>Decimals and times compare as in C#: 0 equals 0.00, and the time zone is ignored. Writing 0.0 over 0.00 is still a change.</remarks>
+    /// <remarks>
+    /// Decimals and times compare as in C#: 0 equals 0.00, and one instant is equal in all time zones.
+    /// But a concurrent write of 0.0 over 0.00 still counts as a change of the property.
+    /// </remarks>
     public Requirement Is<TValue>(string key, Expression<Func<T, TValue>> property, TValue value)
     {
         var (names, write) = Format.Property(property);
@@ -32,9 +35,10 @@ public sealed class MapMember<T> where T : notnull
     }
 
     /// <summary>
-    /// Returns the condition that the item exists and all its properties equal those of the given item, such as the item that a form loaded.
+    /// Returns the condition that the item exists and all its properties equal those of <paramref name="item"/>.
+    /// Use it to check that an item is unchanged since an edit form loaded it.
     /// </summary>
-    /// <remarks>Values compare as in the condition on one property. A <see cref="VersionAttribute"/> is ignored. Source: docs/forms.md.</remarks>
+    /// <remarks>Decimals and times compare as in C#. A property with a <see cref="VersionAttribute"/> is ignored. Source: docs/forms.md.</remarks>
     public Requirement Is(string key, T item)
     {
         var form = Format.Write(key, item);
@@ -50,8 +54,8 @@ public sealed class MapMember<T> where T : notnull
     }
 
     /// <summary>
-    /// Returns the serializer if its items are allowed in a map of a space.
-    /// Counter properties are not, because a transaction would overwrite concurrent increments.
+    /// Checks that the item type is allowed in a map of a space, and returns the serializer.
+    /// The type must have no counter properties, because a transaction that writes the item would overwrite concurrent increments.
     /// </summary>
     /// <exception cref="HhsException">The items have a <see cref="CounterAttribute"/>.</exception>
     internal static ItemSerializer<T> Checked(ItemSerializer<T> format)
