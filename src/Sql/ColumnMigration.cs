@@ -12,7 +12,7 @@ namespace Hhs.Sql;
 /// <param name="databaseArgument">The database as a command-line argument, for error messages that suggest a command.</param>
 internal sealed class ColumnMigration(TablesDatabase database, TableSources sources, string databaseArgument)
 {
-    /// <summary>Returns whether the table already has all columns of the choice, with the same types.</summary>
+    /// <summary>Returns whether the table already has all columns that <paramref name="choice"/> asks for, with the same types.</summary>
     public static bool HasColumns(TableDefinition table, TableChoice choice)
     {
         static string Describe(TableColumn column) => JsonSerializer.Serialize(new { column.Property, column.Type, column.Typed });
@@ -22,7 +22,9 @@ internal sealed class ColumnMigration(TablesDatabase database, TableSources sour
             column is { Role: ColumnRole.Property, Typed: null } && column.Property == wanted.Property && CellType.AreSame(column.Type, wanted.Type)));
     }
 
-    /// <summary>Adds the columns and types of an untyped choice to a table.</summary>
+    /// <summary>
+    /// Adds the columns that <paramref name="choice"/> declares to an existing table. This is for tables that were not created with <c>TableChoice.Typed</c>.
+    /// </summary>
     /// <returns>The table's new columns, with which it must be refilled; null if it already had them.</returns>
     /// <exception cref="HhsException">The table is typed, or a user has added a column with the same name.</exception>
     public IReadOnlyList<TableColumn>? AddColumns(TableDefinition table, TableChoice choice)
@@ -42,10 +44,12 @@ internal sealed class ColumnMigration(TablesDatabase database, TableSources sour
         }
     }
 
-    /// <summary>Gives a table the columns and types of a typed choice, and returns its new definition.</summary>
-    /// <remarks>The rows are rewritten in the same transaction, so no program reads an empty column or computes with it.</remarks>
+    /// <summary>Changes a table's columns to match the .NET type given to <c>TableChoice.Typed</c>, and returns the table's new definition.</summary>
+    /// <remarks>
+    /// Changing a column's type empties the column. The rows are refilled in the same transaction, so no program ever sees the empty column.
+    /// </remarks>
     /// <param name="before">The table's definition so far.</param>
-    /// <param name="choice">The typed choice.</param>
+    /// <param name="choice">The requested columns and types.</param>
     /// <param name="builtIn">The names of the object's built-in columns, such as <c>key</c>.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The database refuses the change, or a user has added a column with the same name.</exception>
@@ -72,8 +76,8 @@ internal sealed class ColumnMigration(TablesDatabase database, TableSources sour
         }
     }
 
-    // A new column must not have the name of a user's column, whose values would be overwritten.
-    // The check is skipped if the table has lost its definition, because the library's columns cannot be distinguished from the user's then.
+    // Throws if the user has added a column with the same name as a new column, because the user's values would be overwritten.
+    // The check is skipped if the table has lost its definition. Without a definition, the library cannot tell its own columns from the user's.
     private void RequireNoUserColumn(TableDefinition before, TableDefinition typed)
     {
         if (before.Version is null) return;

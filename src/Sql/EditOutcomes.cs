@@ -3,8 +3,10 @@ using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 
-/// <summary>Distributes the outcomes of edits to subscribers, and to the transactions that wait for them.</summary>
-/// <remarks>A transaction cannot rely on <c>hhs_refused</c> alone, because that table has only the last 1,000 refusals.</remarks>
+/// <summary>Reports whether each SQL edit was accepted or refused, to subscribers and to the transactions that wait for the result.</summary>
+/// <remarks>
+/// Each waiting transaction's first refusal is kept in memory. The table <c>hhs_refused</c> is not enough, because it keeps only the last 1,000 refusals.
+/// </remarks>
 internal sealed class EditOutcomes
 {
     private readonly EditListeners _listeners = new();
@@ -14,7 +16,10 @@ internal sealed class EditOutcomes
     /// <summary>Returns the outcomes that are published from this call on, until <paramref name="stopping"/> is cancelled.</summary>
     public IAsyncEnumerable<TableEdit> Subscribe(CancellationToken stopping, CancellationToken cancel) => _listeners.Subscribe(stopping, cancel);
 
-    /// <summary>Publishes the outcomes of a round that has committed.</summary>
+    /// <summary>
+    /// Tells subscribers and waiting transactions which edits were accepted or refused.
+    /// Call it after the database transaction that processed the edits has committed.
+    /// </summary>
     public void Publish(IReadOnlyList<EditOutcome> outcomes)
     {
         foreach (var (edit, transaction) in outcomes.Where(outcome => outcome.TransactionId is not null))

@@ -31,7 +31,7 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // The tables stop in this phase, because the node stops in the next phase.
+    // The tables need the node, which stops in the host's next phase (StoppedAsync). So the tables must stop in this phase.
     public Task StopAsync(CancellationToken cancellationToken) => StopTablesAsync();
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -44,7 +44,8 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
     private async Task<ObjectTables> FillAsync()
     {
         var node = services.GetRequiredService<HhsNode>();
-        // Open the collections first, because opening gives them their names. A service's constructor can request the tables before the host has opened them.
+        // The tables find the app's collections by name, and a collection's name is registered when the collection is opened.
+        // So open them first. The host may not have done that yet, because a service's constructor can request the tables early.
         foreach (var collection in services.GetServices<OpenedCollection>()) await collection.OpenAsync(_stopping.Token).ConfigureAwait(false);
         return await node.TablesAsync(target, objects, takeEdits, _stopping.Token).ConfigureAwait(false);
     }

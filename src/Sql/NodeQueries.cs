@@ -67,7 +67,7 @@ public static class NodeQueries
             while (await keys.ReadAsync(cancel).ConfigureAwait(false)) found.Add(keys.GetString(0), items[keys.GetString(0)]);
             return found;
         }
-        catch (SqliteException sqliteError)   // The condition can fail on a later item, after the first rows were read.
+        catch (SqliteException sqliteError)   // SQLite evaluates the condition while the rows are read, so an SQL error can occur at any item.
         {
             throw HhsException.Invalid(MemoryTables.DescribeError(sqliteError));
         }

@@ -7,10 +7,11 @@ using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 
-/// <summary>Live SQL tables that show a node's objects in one database. The tables are kept current until this instance is disposed of.</summary>
+/// <summary>SQL tables in one database that mirror a node's objects. The tables are kept current until this instance is disposed of.</summary>
 /// <remarks>
-/// After each commit in the database, every table shows its object at the version recorded in <c>hhs_tables</c>, plus the table's pending edits.
-/// Source: docs/tables.md.
+/// The table <c>hhs_tables</c> records which version of its object each table shows.
+/// A table differs from that version only by SQL edits that are not yet written to the object.
+/// This holds after every commit in the database. Source: docs/tables.md.
 /// </remarks>
 public sealed class ObjectTables : IAsyncDisposable
 {
@@ -71,7 +72,10 @@ public sealed class ObjectTables : IAsyncDisposable
         await RequireCurrentAsync(_ => true, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Updates the tables at startup, without waiting for peers. A table whose joined object has not arrived yet is updated later.</summary>
+    /// <summary>
+    /// Updates the tables at startup, without waiting for peers.
+    /// If a table must switch to an object that has not arrived from a peer yet, that is no error, and the table is updated later.
+    /// </summary>
     internal Task WhenFilledAsync(CancellationToken cancel) => RequireCurrentAsync(table => table.Trouble != FollowedNames.LostNameError, cancel);
 
     /// <summary>Synchronizes all tables with their objects, and retries the failed tables. Returns true if no table has an error.</summary>
@@ -80,8 +84,12 @@ public sealed class ObjectTables : IAsyncDisposable
 
     // Subscriptions
 
-    /// <summary>Reports the outcome of each edit that any program makes in the tables, from this call until this instance is disposed of.</summary>
-    /// <remarks>Refused and lost edits are also recorded in the table <c>hhs_refused</c>, even without a subscriber.</remarks>
+    /// <summary>
+    /// Reports whether each edit that any program makes in the tables is accepted or refused, from this call until this instance is disposed of.
+    /// </summary>
+    /// <remarks>
+    /// Edits that are refused, or later rolled back by a conflict, are also recorded in the table <c>hhs_refused</c>, even without a subscriber.
+    /// </remarks>
     /// <param name="cancel">Cancels the enumeration.</param>
     /// <exception cref="HhsException">The subscriber is too slow: more than 100,000 outcomes are unread.</exception>
     public IAsyncEnumerable<TableEdit> EditsAsync(CancellationToken cancel = default) => _outcomes.Subscribe(_signals.Stopping, cancel);
@@ -108,12 +116,16 @@ public sealed class ObjectTables : IAsyncDisposable
     // Transactions
 
     /// <summary>Writes to several tables in one SQL transaction, and waits until the objects have accepted or refused the edits.</summary>
-    /// <remarks>The edits to the objects of one space become one transaction in that space. Other objects accept or refuse each row separately.</remarks>
+    /// <remarks>
+    /// The edits are atomic only within one space (a group of objects that supports transactions).
+    /// Objects outside a space accept or refuse each row separately.
+    /// </remarks>
     /// <param name="write">Runs the statements on a connection that is already in a transaction.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">
-    /// With <see cref="RejectCode.Declined"/>, an object refused an edit, and the refused rows are restored. The message gives the reason, or the
-    /// author who wrote first. With <see cref="RejectCode.TimedOut"/>, the edits are pending in a table that cannot be updated now.
+    /// With <see cref="RejectCode.Declined"/>, an object refused an edit, and the refused rows are restored.
+    /// The message gives the reason, or the author of the conflicting write.
+    /// With <see cref="RejectCode.TimedOut"/>, the edits are pending in a table that cannot be updated now.
     /// They will be applied later, so do not write them again.
     /// </exception>
     public async Task TransactAsync(Func<DbConnection, Task> write, CancellationToken cancel = default)
@@ -164,7 +176,7 @@ public sealed class ObjectTables : IAsyncDisposable
     /// <inheritdoc cref="TableCatalog.TakeOverAsync"/>
     internal Task TakeOverAsync(bool force, CancellationToken cancel) => _catalog.TakeOverAsync(force, cancel);
 
-    /// <summary>Returns the message that names the other node that owns the tables; null if this node may update them.</summary>
+    /// <summary>Returns an error message if another node is responsible for updating these tables; null if this node may update them.</summary>
     internal async Task<string?> GetOwnershipErrorAsync(CancellationToken cancel)
     {
         using var held = await _catalog.LockAsync(cancel).ConfigureAwait(false);
@@ -181,7 +193,9 @@ public sealed class ObjectTables : IAsyncDisposable
         {
             foreach (var group in TableCatalog.Groups(_catalog.Tables))
             {
-                // If the store lacks the version that the tables show, discard that version. Keep it if pending edits are based on it.
+                // The store can lack the version that the tables show, for example after a restore from a backup.
+                // Forget that version, so that the tables are refilled from the object.
+                // Keep it if there are pending edits, because they are based on it.
                 bool discardsVersion = _sources.IsStored(group[0].Object) && !group.Any(table => EditStore.Any(_database.Connection, table.Name))
                     && await (await _sources.OpenGroupAsync(group, cancel).ConfigureAwait(false)).IsStoreOlderAsync(cancel).ConfigureAwait(false);
                 foreach (var table in group)
@@ -242,7 +256,7 @@ public sealed class ObjectTables : IAsyncDisposable
         }
         catch (Exception failure) when (failure is DbException or InvalidOperationException)
         {
-            // The database is unreachable, or a user's views or tables depend on the bookkeeping tables.
+            // Leave the bookkeeping tables in place. The database is unreachable, or a user's views or tables depend on them.
         }
         _database.Dispose();
     }

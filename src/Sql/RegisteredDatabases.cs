@@ -12,7 +12,8 @@ using Hhs.Sql.Postgres;
 namespace Hhs.Sql;
 
 /// <summary>
-/// Databases with live tables that are registered in the node's store. A running node keeps them current, and the <c>hhs tables</c> commands change them.
+/// The SQL databases in which this node maintains tables, as listed in the node's store.
+/// A running node keeps these tables current, and the <c>hhs tables</c> commands add and drop them.
 /// </summary>
 internal sealed class RegisteredDatabases : IAsyncDisposable
 {
@@ -27,8 +28,8 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
     private RegisteredDatabases(HhsNode node, bool isRunning) => (_node, _isRunning) = (node, isRunning);
 
     /// <summary>
-    /// Returns an instance for commands, which the caller must dispose of.
-    /// If the node is already updating the databases, the instance uses the same open tables.
+    /// Returns an instance for running one <c>hhs tables</c> command. The caller must dispose of it.
+    /// If the node is already updating the databases in the background, the instance shares their open connections.
     /// </summary>
     public static RegisteredDatabases Of(HhsNode node) => new(node, false);
 
@@ -55,7 +56,7 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
                     warn($"{PostgresAddress.Redact(path)}: {error}");
                 return;
             }
-            // The database is open, and its background loop handles the retries.
+            // Opening has succeeded, and only the ownership check has failed. The database's own background loop retries from here on.
             catch (Exception failure) when (failure is DbException or OperationCanceledException)
             {
                 return;
@@ -112,7 +113,8 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
     }
 
     /// <summary>
-    /// Adds tables to a database, and returns their names. A space gets one table for each of its objects. After a refusal, the new tables are dropped.
+    /// Adds tables to a database, and returns their names. A space (a group of objects) gets one table for each of its objects.
+    /// If the request is refused, the tables that it has created are dropped again.
     /// </summary>
     /// <param name="path">The path or address of the database.</param>
     /// <param name="chosen">The objects.</param>
@@ -132,7 +134,8 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
             before = await tables.StatusAsync(cancel).ConfigureAwait(false);
             if (references.Count > 0)
             {
-                // Fill the tables first, because only then are their columns known. Existing tables keep their settings until all references are validated.
+                // The references can be validated only against filled tables, because the columns are derived from the rows.
+                // So add and fill the tables first. Passing null keeps the settings of existing tables, in case the validation fails.
                 foreach (var (choice, id) in chosen) await tables.AddAsync(choice, id, null, cancel).ConfigureAwait(false);
                 await tables.SyncAsync(cancel).ConfigureAwait(false);
                 await tables.RequireReferencesAsync(references, cancel).ConfigureAwait(false);
@@ -162,10 +165,11 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs work on a database's live tables, and returns its result; null if the database has no live tables.</summary>
+    /// <summary>Runs <paramref name="work"/> for a database that has live tables, and returns its result; null if the database has no live tables.</summary>
     /// <remarks>
-    /// The database need not be registered: an app or an earlier store may have created the tables.
-    /// The path can be a symbolic link, or an address without its password. The work receives the registered spelling, if there is one.
+    /// The database need not be registered in this node's store, because an app or an earlier store may have created the tables.
+    /// <paramref name="path"/> can differ from the registered path: it can be a symbolic link, or an address without its password.
+    /// <paramref name="work"/> receives the registered path if there is one.
     /// </remarks>
     public async Task<string?> WithTablesAsync(string path, Func<string, Task<string>> work, CancellationToken cancel)
     {
@@ -194,7 +198,7 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
         return existed;
     }
 
-    // Closes a database that has no registered tables, so that the user can delete the file without it being recreated.
+    // Closes the database if no table is registered in it any more. While it is open, the node would recreate the file if the user deleted it.
     private async Task CloseIfUnusedAsync(string path)
     {
         if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) await running.CloseIfUnusedAsync(path).ConfigureAwait(false);
@@ -225,7 +229,7 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
         return _isRunning ? tables.Start() : tables;
     }
 
-    // Returns the registered spelling of a table's name, because SQL ignores case.
+    // Returns the table's name with the capitalization under which it is registered. Users may type it in any case, as in SQL.
     private string RegisteredName(string path, string table) =>
         RegisteredIn(path).Keys.OrderByDescending(name => name == table).FirstOrDefault(name => name.Equals(table, StringComparison.OrdinalIgnoreCase))
             ?? table;
@@ -244,7 +248,10 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
 
     private sealed record RegisteredTable(string Object, bool IsWritten, string? Part = null, IReadOnlyDictionary<string, string>? Refers = null)
     {
-        /// <summary>The columns of a typed table, which cannot be recovered from the object; null for other tables.</summary>
+        /// <summary>
+        /// The columns of a table that was declared from a .NET type; null for other tables.
+        /// They are saved here, because the object's contents do not reveal them.
+        /// </summary>
         public IReadOnlyList<TableColumn>? Columns { get; init; }
 
         public static RegisteredTable Of(TableDefinition table) =>

@@ -21,7 +21,7 @@ internal sealed class TableBuilder(
 {
     private readonly ColumnMigration _migration = new(database, sources, databaseArgument);
 
-    /// <summary>Adds the table of an object. For a space, adds one table for each object in the space.</summary>
+    /// <summary>Adds the table of an object. For a space (a group of objects with shared transactions), adds one table for each of its objects.</summary>
     /// <param name="choice">The object's name, and the options of its table.</param>
     /// <param name="objectId">The object; null if the name refers to an object inside a space.</param>
     /// <param name="isWritable">Whether the table accepts edits; null to keep the setting of an existing table.</param>
@@ -58,7 +58,7 @@ internal sealed class TableBuilder(
         return [await AddTableAsync(choice, id, null, rows?.BuiltInColumns ?? [], isWritable, cancel).ConfigureAwait(false)];
     }
 
-    /// <summary>Checks that the table, the column and the target table of each reference exist.</summary>
+    /// <summary>Validates references, which are like foreign keys. For each, the referring table, its column and the target table must exist.</summary>
     /// <exception cref="HhsException">A table or column does not exist.</exception>
     public async Task RequireReferencesAsync(IEnumerable<(string Table, string Column, string Target)> references, CancellationToken cancel)
     {
@@ -87,11 +87,11 @@ internal sealed class TableBuilder(
     {
         using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);
         string baseName = database.NameOf(choice.Name), name = baseName;
-        // Two objects in a space can have the same name, so later tables get a number.
+        // Two objects in one space (a group of objects) can have the same name. The later one's table gets a suffix such as _2.
         for (int i = 2; member is not null && catalog.Tables.Any(other => other.Name == name && other.Object == id && other.Member != member); i++)
             name = $"{baseName}_{i}";
         if (choice.TypedColumns is not null) await RetargetAsync(name, id, member, cancel).ConfigureAwait(false);
-        // An earlier release stored no column roles. A round fills them in.
+        // A definition from an earlier release does not say which part of an item each column shows. Sync once, which fills that in.
         if (Existing() is { Kind: null, Version: not null }) await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
         var references = choice.References.Where(each => each.Table is null || database.NameOf(each.Table) == name);
         var targets = references.ToDictionary(each => each.Column, each => database.NameOf(each.Target));
@@ -125,7 +125,8 @@ internal sealed class TableBuilder(
             return chosen.IsWritable == known.IsWritable && chosen.ReferenceTargets.ToHashSet().SetEquals(known.ReferenceTargets) ? known : chosen;
         }
 
-        // A table that exists with the library's triggers has lost its definition. The next round recovers the columns from that table.
+        // Returns a new definition for the table. If the SQL table already exists with the library's triggers, only its definition was
+        // lost. The columns are then left empty, and the next sync recovers them from the SQL table.
         TableDefinition Create()
         {
             bool exists = database.Exists(name);
@@ -138,7 +139,7 @@ internal sealed class TableBuilder(
         }
     }
 
-    // Switches a typed table to the object that has its name now.
+    // If the name of a typed table now belongs to another object, switches the table to that object.
     // The table is refilled in the same transaction, so no edit of an old row reaches the new object.
     private async Task RetargetAsync(string name, ContentHash id, ContentHash? member, CancellationToken cancel)
     {
@@ -148,13 +149,16 @@ internal sealed class TableBuilder(
         if (Outdated() is not { } before) return;
         if (!names.Contains(name) && !HasNoStoredRows(before))
         {
-            // The name moved while no node was updating the table. If the store lacks the table's rows, they may be the last copy, so do not switch.
+            // The name was given to another object while no node was updating the table. Sync with the old object first.
+            // If that fails, the store may lack the table's data, and the table may be the last copy. Do not switch then.
             await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
             if (Outdated() is not { Error: null }) return;
         }
         await synchronizer.RunRoundAsync(retryFailed: true, Switch, RequireFilled, cancel).ConfigureAwait(false);
 
-        // Pending inserts are applied to the new object, except in a space: a transaction can span several tables, which switch one by one.
+        // Points the table at the new object, and refuses its pending edits.
+        // Pending inserts are kept for the new object, unless the table belongs to a space (a group of objects with shared transactions).
+        // There, a transaction can span several tables, and these switch one by one, so it could not be applied as a whole.
         void Switch()
         {
             if (Outdated() is not { } outdated) return;

@@ -4,10 +4,14 @@ using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 
-/// <summary>Catalog of the live tables in one database. It also holds the lock on the connection, and checks which node owns the tables.</summary>
+/// <summary>
+/// The definitions of the live tables in one database. This class also holds the lock on the connection, and checks which node owns the tables.
+/// </summary>
 /// <remarks>
-/// Only one node may own a database that accepts edits, because another node's store could lack the entries that show which edits are already applied.
-/// Members that use the connection need the lock from <see cref="LockAsync"/>. The asynchronous members take the lock themselves.
+/// If any table accepts edits, only one node, the owner, may update the database.
+/// A node recognizes the edits that it has applied by the entries in its own store.
+/// Another node may lack these entries, and would apply the edits twice.
+/// The synchronous members that use the connection need the lock from <see cref="LockAsync"/>. The asynchronous members take the lock themselves.
 /// </remarks>
 /// <param name="node">The local node.</param>
 /// <param name="database">The database that contains the tables.</param>
@@ -23,7 +27,7 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
     /// <summary>Whether no table had an error when the definitions were last cached.</summary>
     public bool HasNoErrors => _cached.Values.All(table => table.Error is null);
 
-    /// <summary>The message that names the other node that owns the tables; null if this node may update them.</summary>
+    /// <summary>An error message if another node is responsible for updating these tables; null if this node may update them.</summary>
     public string? OwnershipError => OtherOwner is { } owner ? $"the node {owner} keeps these tables: 'hhs tables add' takes them over" : null;
 
     /// <summary>Takes the lock on the connection, reconnects if necessary, and restores the definitions that the database has lost.</summary>
@@ -110,11 +114,15 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
         return existed;
     }
 
-    /// <summary>Groups the tables that must be updated together. The tables of one space form a group, and every other table is its own group.</summary>
+    /// <summary>
+    /// Groups the tables that must be updated together. The tables of one space (a set of objects with shared transactions) form a group.
+    /// Every other table is its own group.
+    /// </summary>
     public static IEnumerable<TableDefinition[]> Groups(IEnumerable<TableDefinition> tables) =>
         tables.GroupBy(table => table.Member is null ? table.Name : table.Object.ToString()).Select(group => group.ToArray());
 
-    // Null if all tables are read-only and have no pending edits, because any number of nodes can update such tables.
+    // The key id of another node that owns the tables; null if there is none.
+    // It is also null if all tables are read-only and have no pending edits, because any number of nodes may update such tables.
     private string? OtherOwner => Tables is var tables && tables.FirstOrDefault(HasOtherOwner) is { } owned
         && tables.Any(table => table.IsWritable || EditStore.Any(database.Connection, table.Name)) ? owned.Owner : null;
 

@@ -4,8 +4,11 @@ using Hhs.Actors.Collections;
 
 namespace Hhs.Sql;
 
-/// <summary>Selects an object to show as a table, by its local name. A string converts to a choice implicitly.</summary>
-/// <remarks>You can also pass the id of a named object as a string, or the seed of a space that this node has created.</remarks>
+/// <summary>Selects an object to show as an SQL table, by the name that the object has on this node. A string converts to a choice implicitly.</summary>
+/// <remarks>
+/// The string can also be the id of an object that has a name.
+/// For a space (a group of objects) that this node has created, it can be the seed string from which the space was created.
+/// </remarks>
 public sealed class TableChoice
 {
     private TableChoice(string name) => Name = name;
@@ -16,18 +19,20 @@ public sealed class TableChoice
     /// <summary>The columns that the table has even without items, by property name.</summary>
     internal IReadOnlyList<(string Property, CellType? Type)> Columns { get; private init; } = [];
 
-    /// <summary>The columns of a typed table; null for other tables.</summary>
+    /// <summary>The columns that <c>Typed</c> has derived from a .NET type; null if this choice was created in another way.</summary>
     internal IReadOnlyList<TableColumn>? TypedColumns { get; private init; }
 
     /// <summary>
-    /// The references from columns to other tables. A null table means the chosen table. A name is needed for a space, which has several tables.
+    /// The columns that contain keys of other tables, like foreign keys. <c>Table</c> is null for a column of this choice's own table.
+    /// It is set if the choice produces several tables, as for a space (a group of objects).
     /// </summary>
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
 
-    /// <summary>Selects a map or list whose table has a column for each property of a type, even before there are items.</summary>
+    /// <summary>Selects a map or list, and gives its table a column for each property of <typeparamref name="T"/>, even before there are items.</summary>
     /// <remarks>
-    /// An edit is converted to the type of its property, or refused. An existing table gets columns for new properties.
-    /// Cells have the stored format, so EF Core and Dapper cannot search them for an enum, a Guid or a time. Use <see cref="Typed{T}"/> for those libraries.
+    /// An edited value is converted to the type of its property, or refused. An existing table gets columns for new properties.
+    /// Enums, Guids and times appear in the JSON format in which the object stores them.
+    /// EF Core and Dapper send such values in another format, so their queries would not match. Use <see cref="Typed{T}"/> for those libraries.
     /// </remarks>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="name">The object's name.</param>
@@ -56,9 +61,13 @@ public sealed class TableChoice
     public static TableChoice Of(string name) => new(name);
 
     /// <summary>
-    /// Returns a copy of this choice in which a property contains the key of a row in another table: <c>Refers((Order order) => order.Person, "people")</c>.
+    /// Returns a copy of this choice that declares a reference, like a foreign key: the property contains the key of a row in another
+    /// table. Example: <c>Refers((Order order) => order.Person, "people")</c>.
     /// </summary>
-    /// <remarks>The view <c>hhs_dangling</c> lists references to missing rows. Within a space, an SQL edit that refers to a missing row is refused.</remarks>
+    /// <remarks>
+    /// The view <c>hhs_dangling</c> lists references to missing rows.
+    /// If both tables belong to one space (a group of objects with shared transactions), an SQL edit that refers to a missing row is refused.
+    /// </remarks>
     /// <param name="property">The property.</param>
     /// <param name="table">The other object's name.</param>
     public TableChoice Refers<T, TValue>(Expression<Func<T, TValue>> property, string table) where T : notnull =>
@@ -73,7 +82,7 @@ public sealed class TableChoice
     /// <summary>Returns a copy of this choice with another name.</summary>
     internal TableChoice WithName(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };
 
-    /// <summary>Returns the choice for one object in the chosen space.</summary>
+    /// <summary>Given that this choice selects a space (a group of objects), returns a choice for one of these objects, with the same references.</summary>
     internal TableChoice ForMember(string member) => new(member) { References = References };
 
     /// <inheritdoc cref="Of(string)"/>

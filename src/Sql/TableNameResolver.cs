@@ -4,15 +4,18 @@ using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 
-/// <summary>Resolves the name in a <see cref="TableChoice"/> to an object, and resolves it again when the name moves to another object.</summary>
-/// <remarks>Typed tables follow names, as collections do. A join, a move or <c>hhs rename</c> can give a name to another object.</remarks>
+/// <summary>Resolves the name in a <see cref="TableChoice"/> to an object, and resolves it again when the name is given to another object.</summary>
+/// <remarks>
+/// A typed table always shows the object that currently has its name, as the app's collections do.
+/// A name changes hands when the user joins a peer's object under that name, when an encrypted object is replaced, or through <c>hhs rename</c>.
+/// </remarks>
 /// <param name="node">The node whose store has the names.</param>
 /// <param name="database">The database that contains the tables.</param>
 /// <param name="catalog">The definitions of the tables, and the lock on the connection.</param>
 /// <param name="sources">Reports which objects are stored locally.</param>
 /// <param name="builder">Creates a table, or switches it to another object.</param>
-/// <param name="names">The object names that typed tables follow.</param>
-/// <param name="signals">Receives the requests for rounds, and stops the polling.</param>
+/// <param name="names">The object name that each typed table is bound to.</param>
+/// <param name="signals">Receives the requests to sync the tables, and stops the polling.</param>
 internal sealed class TableNameResolver(
     HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, TableBuilder builder, FollowedNames names, TableSignals signals)
 {
@@ -41,7 +44,7 @@ internal sealed class TableNameResolver(
             names.Set(table.Name, new(choice, isWritable, followed, table.Object));
     }
 
-    /// <summary>Switches each typed table whose name has moved to the object that has the name now.</summary>
+    /// <summary>Finds the typed tables whose object name now belongs to another object, and switches each table to that other object.</summary>
     /// <param name="waitForPeers">Whether to wait for an object that is not stored locally yet. Otherwise its table is skipped.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public async Task FollowNamesAsync(bool waitForPeers, CancellationToken cancel)
@@ -55,8 +58,10 @@ internal sealed class TableNameResolver(
         }
     }
 
-    /// <summary>Follows moved names without waiting for peers. Returns false instead of throwing.</summary>
-    /// <remarks><see cref="ObjectTables.WhenCurrentAsync"/> reports why a table cannot follow its name.</remarks>
+    /// <summary>
+    /// Switches tables whose object name now belongs to another object, without waiting for peers. Returns false on failure instead of throwing.
+    /// </summary>
+    /// <remarks><see cref="ObjectTables.WhenCurrentAsync"/> reports why a table cannot switch.</remarks>
     public async Task<bool> TryFollowNamesAsync(CancellationToken cancel)
     {
         var following = FollowNamesAsync(waitForPeers: false, cancel);
@@ -64,7 +69,10 @@ internal sealed class TableNameResolver(
         return following.IsCompletedSuccessfully;
     }
 
-    /// <summary>Polls for moved names until the tables stop, because the store raises no event when a name changes.</summary>
+    /// <summary>
+    /// Checks periodically whether a table's object name was given to another object, and switches the table if so.
+    /// Polling is needed, because the store raises no event when a name changes.
+    /// </summary>
     public async Task PollNamesAsync()
     {
         for (var delay = PollInterval; !names.IsEmpty && !signals.Stopping.IsCancellationRequested;)
@@ -74,7 +82,9 @@ internal sealed class TableNameResolver(
         }
     }
 
-    // Returns the typed table from before a join. The app starts with that table, because the peer with the joined object can be offline for days.
+    // Returns the existing typed table with this name, if its object is stored locally.
+    // This is used when the name now refers to a peer's object that has not arrived.
+    // That peer can be offline for days, so the app starts with the existing table.
     private async Task<TableDefinition?> FindPreviousTableAsync(TableChoice choice, CancellationToken cancel)
     {
         using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);

@@ -1,29 +1,32 @@
 namespace Hhs.Sql;
 
-/// <summary>Signals that the parts of <see cref="ObjectTables"/> share: a round is needed, a round has committed, and the tables stop.</summary>
+/// <summary>
+/// Signals that the helper classes of <see cref="ObjectTables"/> use to notify each other: the tables need a sync, a sync has committed, or
+/// the tables are shutting down.
+/// </summary>
 internal sealed class TableSignals
 {
     private readonly SemaphoreSlim _roundRequested = new(1);
     private readonly CancellationTokenSource _stopping = new();
     private TaskCompletionSource _nextCommit = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The token that is cancelled when the tables stop.</summary>
+    /// <summary>The token that is cancelled when the background updates of the tables are shut down.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
-    /// <summary>A task that completes when the next round commits, or when the tables stop.</summary>
+    /// <summary>A task that completes when the next sync of the tables commits, or at shutdown.</summary>
     public Task NextCommit => _nextCommit.Task;
 
     /// <summary>The first delay of the back-off after an error.</summary>
     public TimeSpan MinBackoff { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Asks the background loop for a round. Several requests can be served by one round.</summary>
+    /// <summary>Asks the background loop to sync the tables with their objects. One sync can serve several requests.</summary>
     public void RequestRound()
     {
         if (_roundRequested.CurrentCount == 0) _roundRequested.Release();
     }
 
-    /// <summary>Waits until a round is requested. The first call returns at once.</summary>
-    /// <exception cref="OperationCanceledException">The tables stop.</exception>
+    /// <summary>Waits until a sync of the tables is requested. The first call returns at once.</summary>
+    /// <exception cref="OperationCanceledException">The tables are shutting down.</exception>
     public Task WaitForRequestAsync() => _roundRequested.WaitAsync(Stopping);
 
     /// <summary>Completes <see cref="NextCommit"/>, and replaces it with a new task.</summary>
@@ -36,7 +39,7 @@ internal sealed class TableSignals
         SignalCommit();
     }
 
-    /// <summary>Waits for the delay, or until the tables stop. Never throws.</summary>
+    /// <summary>Waits for the delay, or until shutdown. Never throws.</summary>
     public Task DelayAsync(TimeSpan delay) => Task.Delay(delay, Stopping).ContinueWith(static _ => { }, TaskScheduler.Default);
 
     /// <summary>Returns the next delay of a back-off. The delay doubles until it is at least one minute.</summary>

@@ -7,7 +7,7 @@ using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 
-/// <summary>Source objects of the live tables. Opens each object, and requests a round whenever the object changes.</summary>
+/// <summary>Opens the objects that the live tables show, and requests a sync of the tables whenever one of these objects changes.</summary>
 /// <remarks>The members that open an object need the lock from <see cref="TableCatalog.LockAsync"/>.</remarks>
 /// <param name="node">The local node.</param>
 /// <param name="database">The database that contains the tables.</param>
@@ -30,7 +30,7 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
     /// <summary>Returns whether the local store has a full or partial copy of the object.</summary>
     public bool IsStored(ContentHash id) => node.Journal.Contains(id, id) || StoredPart.All(node.Journal).Contains(id);
 
-    /// <summary>Opens the object of a group of tables, and returns the helper that updates these tables in one round.</summary>
+    /// <summary>Opens the object that a group of tables shows, and returns the helper that syncs these tables with it once.</summary>
     /// <exception cref="HhsException">The object is not stored locally.</exception>
     public async Task<TableGroupUpdate> OpenGroupAsync(TableDefinition[] group, CancellationToken cancel)
     {
@@ -51,7 +51,7 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
             var status = await source.StatusAsync(cancel).ConfigureAwait(false);
             return group.All(table => status.Frontier.Equals(table.Version));
         }
-        catch (HhsException)   // The next round records the error.
+        catch (HhsException)   // The error is not lost: the next sync of the tables meets it again and records it.
         {
             return false;
         }
@@ -59,7 +59,7 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
 
     private async Task<ObjectHandle> OpenAsync(ContentHash id, CancellationToken cancel)
     {
-        // Opening a missing object would wait for peers, and the database would stay locked for other writers meanwhile.
+        // Fail at once if the object is not stored locally. Opening it would wait for peers, while the database stays locked for other writers.
         if (!IsStored(id)) throw EditPlanner.Refusal(ObjectMissing);
         var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
         if (_isWatching && _watchers.GetValueOrDefault(id) is not { IsCompleted: false }) _watchers[id] = WatchAsync(source);
@@ -72,7 +72,7 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
         {
             try
             {
-                // The first change covers the whole history, so no change from before the subscription is missed.
+                // Subscribe from the empty version. The first notification then reports the whole history, so no earlier change is missed.
                 var changes = source.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty, signals.Stopping);
                 await foreach (object _ in changes.ConfigureAwait(false)) signals.RequestRound();
                 return;   // The node is shutting down.
@@ -85,7 +85,7 @@ internal sealed class TableSources(HhsNode node, TablesDatabase database, TableS
                 signals.RequestRound();
                 return;
             }
-            catch (HhsException)   // The object's actor has moved or stopped.
+            catch (HhsException)   // The object's actor has stopped, or has moved to another cluster node. Subscribe again after a delay.
             {
                 await signals.DelayAsync(signals.MinBackoff).ConfigureAwait(false);
                 signals.RequestRound();

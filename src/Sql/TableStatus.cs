@@ -11,7 +11,8 @@ namespace Hhs.Sql;
 public sealed record TableStatus(string Name, ContentHash Object, Position? Version, string? Trouble)
 {
     /// <summary>
-    /// The number of this table's edits in <c>hhs_refused</c>, which has the database's last 1,000 refused or lost edits with their reasons.
+    /// The number of this table's edits that are listed in <c>hhs_refused</c>.
+    /// That table keeps the database's last 1,000 edits that were refused or rolled back by a conflict.
     /// </summary>
     public int Refused { get; init; }
 

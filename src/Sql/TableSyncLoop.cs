@@ -3,7 +3,9 @@ using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 
-/// <summary>Background loop of the live tables. Runs rounds when the database or an object changes, and retries with back-off after errors.</summary>
+/// <summary>
+/// Background loop that syncs the live tables with their objects whenever the database or an object changes. It retries with back-off after errors.
+/// </summary>
 /// <param name="database">The database to watch.</param>
 /// <param name="synchronizer">Runs the rounds.</param>
 /// <param name="signals">Carries the requests for rounds, and stops the loop.</param>
@@ -19,13 +21,14 @@ internal sealed class TableSyncLoop(TablesDatabase database, TableSynchronizer s
             try
             {
                 await signals.WaitForRequestAsync().ConfigureAwait(false);
-                // Wait briefly, so that changes which arrive close together share one round.
+                // Wait briefly, so that changes which arrive close together are synced in one transaction.
                 await Task.Delay(TableSynchronizer.BatchDelay, signals.Stopping).ConfigureAwait(false);
                 bool retryFailed = nextRetry.IsCompleted;
                 if (await synchronizer.SyncAsync(retryFailed, signals.Stopping).ConfigureAwait(false)) backoff = signals.MinBackoff;
                 else if (retryFailed)
                 {
-                    nextRetry = RequestRoundAfterAsync(backoff);   // The other tables are still updated during this delay.
+                    // Retry the failed tables after a delay. The other tables are still updated meanwhile.
+                    nextRetry = RequestRoundAfterAsync(backoff);
                     backoff = TableSignals.NextBackoff(backoff);
                 }
                 continue;
@@ -36,14 +39,15 @@ internal sealed class TableSyncLoop(TablesDatabase database, TableSynchronizer s
             }
             catch (Exception)
             {
-                // For example, the disk is full, or another program holds the write lock. The objects keep syncing, and 'hhs tables' reports the error.
+                // Retry after the back-off. The cause can be a full disk, or another program that holds the write lock.
+                // Syncing with peers is not affected, and 'hhs tables' reports the error.
             }
             await RequestRoundAfterAsync(backoff).ConfigureAwait(false);
             backoff = TableSignals.NextBackoff(backoff);
         }
     }
 
-    /// <summary>Requests a round whenever the database may have new edits, until the tables stop.</summary>
+    /// <summary>Requests a sync of the tables whenever another program may have edited them. Runs until shutdown.</summary>
     public async Task WatchDatabaseAsync()
     {
         while (!signals.Stopping.IsCancellationRequested)

@@ -21,7 +21,7 @@ internal sealed class TableSynchronizer(
     // For each failed table, the id of its newest edit at the time of the failure.
     private readonly Dictionary<string, string> _lastTriedEdit = new(StringComparer.Ordinal);
 
-    /// <summary>Runs rounds until the tables are current. Returns true if no table has an error.</summary>
+    /// <summary>Runs sync rounds (one database transaction each) until the tables match their objects. Returns true if no table has an error.</summary>
     /// <remarks>The number of rounds is limited, so the call also returns if other programs keep writing, or if triggers fire each other endlessly.</remarks>
     /// <param name="retryFailed">Whether all failed tables are retried. Otherwise a failed table is retried only if it has a new edit.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -41,15 +41,22 @@ internal sealed class TableSynchronizer(
                 if (hasMore && extraRounds == 0) signals.RequestRound();
                 if (!hasMore || extraRounds == 0) return catalog.HasNoErrors;
             }
-            // Pause after a large round, so that other programs can get the database's write lock.
+            // Pause after a transaction with many edits, so that other programs can get the database's write lock.
             if (database.Outcomes.Count >= LargeRoundEdits) await Task.Delay(BatchDelay, cancel).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Runs one round. Returns true if another round could make progress. The caller must hold the catalog's lock.</summary>
+    /// <summary>
+    /// Syncs the tables with their objects in one database transaction, called a round. Returns true if another round could make progress.
+    /// The caller must hold the catalog's lock.
+    /// </summary>
     public Task<bool> RunRoundAsync(bool retryFailed, CancellationToken cancel) => RunRoundAsync(retryFailed, null, null, cancel);
 
-    /// <summary>Runs one round, with an extra first and last step inside its transaction. The caller must hold the catalog's lock.</summary>
+    /// <summary>
+    /// Syncs the tables with their objects in one database transaction, called a round.
+    /// <paramref name="first"/> runs at the start of the transaction, and <paramref name="last"/> at its end.
+    /// The caller must hold the catalog's lock.
+    /// </summary>
     /// <returns>True if another round could make progress.</returns>
     public async Task<bool> RunRoundAsync(bool retryFailed, Action? first, Action? last, CancellationToken cancel)
     {
@@ -64,7 +71,9 @@ internal sealed class TableSynchronizer(
             TableDefinition[] withoutTriggers = [.. before.Where(table => table.PendingWork == PendingWork.Nothing && !database.HasAllTriggers(table))];
             foreach (var table in withoutTriggers) (table with { PendingWork = PendingWork.Rows }).Write(database.Connection);
             if (EditStore.Count(database.Connection) > 0) database.Flush();
-            // Apply all edits before writing any row. A written row can cause an edit in another table, and that edit is not durable yet.
+            // Apply the edits of all tables to their objects before writing any row.
+            // Writing a row can fire a user's trigger or cascade, which records a new edit in another table.
+            // That edit must not be applied yet, because it is not committed.
             var applied = new List<(TableDefinition[] Group, TableGroupUpdate Update)>();
             foreach (var group in await DueGroupsAsync(retryFailed, cancel).ConfigureAwait(false))
             {
@@ -84,7 +93,7 @@ internal sealed class TableSynchronizer(
             database.UpdateDanglingView(DanglingReferences.QueryFor(before));
             last?.Invoke();
             var after = catalog.RefreshCache();
-            // A new error gets another round, because a foreign key can reject a row until a later table has been written.
+            // If a table has just failed, sync once more. A foreign key may have rejected its row only because the referenced table was written later.
             bool hasNewError = applied.Count > 1 && after.Zip(before).Any(pair => pair is ({ Error: not null }, { Error: null }));
             hasMore = hasNewError || TableCatalog.Groups(after).Any(group => group.Any(table => HasNewEdit(table, group[0].Error is not null)));
         }).ConfigureAwait(false);
@@ -127,10 +136,13 @@ internal sealed class TableSynchronizer(
         return due;
     }
 
-    /// <summary>The short delay before a round, during which more changes can arrive and other programs can write.</summary>
+    /// <summary>The short delay before the tables are synced. Meanwhile more changes can arrive, and other programs can write.</summary>
     public static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The most rounds that one call adds to those that its initially pending edits need.</summary>
+    /// <summary>
+    /// Limits how long <c>SyncAsync</c> runs while new edits keep arriving.
+    /// After the edits that were pending at its start, it runs at most this many more rounds (transactions).
+    /// </summary>
     public const int ExtraRoundsMax = 8;
 
     private const int LargeRoundEdits = 100;

@@ -34,7 +34,9 @@ internal sealed class TableTransactions(
         }
     }
 
-    // The edits are already committed. Database errors are retried and not thrown, because the caller would otherwise write the edits again.
+    // Waits until the objects have accepted or refused the edits of a committed SQL transaction.
+    // A database error is retried instead of thrown, because the caller would take an exception to mean that its edits were lost, and would
+    // write them again.
     private async Task WaitForOutcomeAsync(string transaction, CancellationToken cancel)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, signals.Stopping);

@@ -16,7 +16,9 @@ using Hhs.Peer.Store;
 
 namespace Hhs.Tab;
 
-/// <summary>The interface between the worker's JavaScript and the peer. Arguments and results of calls are passed as JSON.</summary>
+/// <summary>
+/// The methods through which the web worker's JavaScript calls the .NET peer that runs in the browser. Arguments and results of calls are passed as JSON.
+/// </summary>
 internal static partial class Page
 {
     private static readonly Dictionary<int, CancellationTokenSource> Listeners = [];
@@ -49,14 +51,16 @@ internal static partial class Page
     internal static Task<string> Call(string name, string arguments) => ToResponseAsync(() => CallTable.InvokeAsync(_peer!, name, Read(arguments)));
 
     /// <summary>
-    /// Starts a listener for the changes of an object, or an attachment transfer. Its messages carry the given number, until <see cref="Ignore"/>.
+    /// Starts watching an object for changes, or starts an attachment transfer, as <paramref name="arguments"/> specifies.
+    /// Each message to the page is labelled with <paramref name="number"/>. <see cref="Ignore"/> stops it.
     /// </summary>
     [JSExport]
     internal static void Listen(int number, string arguments)
     {
         var cancellation = new CancellationTokenSource();
         Listeners[number] = cancellation;
-        _peer!.Loop.Post(() => _ = ListenAsync(number, arguments, cancellation.Token));   // Post it, so that it starts after all earlier calls.
+        // Start the listener through the peer's event loop, so that it starts after all earlier calls from the page.
+        _peer!.Loop.Post(() => _ = ListenAsync(number, arguments, cancellation.Token));
     }
 
     /// <summary>Cancels the listener or transfer that <see cref="Listen"/> started.</summary>
@@ -90,9 +94,13 @@ internal static partial class Page
     [JSImport("tell", "worker")]
     private static partial void Tell(int number, string what);
 
-    // The script of the worker holds the Blob of each attachment transfer, under the number of its listener.
+    // The next imports access the data of an attachment upload or download.
+    // The worker's JavaScript holds that data as a Blob, and `number` identifies the transfer.
 
-    /// <summary>Appends bytes to the Blob of a download. The task completes after the worker has handled its waiting messages.</summary>
+    /// <summary>
+    /// Appends bytes to the Blob of an attachment download.
+    /// The task completes only after the web worker has handled its queued messages, so that a long download does not block them.
+    /// </summary>
     [JSImport("collect", "blobs")] private static partial Task Collect(int number, byte[] bytes);
 
     [JSImport("finish", "blobs")] private static partial void Finish(int number, string answer);
@@ -145,7 +153,7 @@ internal static partial class Page
         }
         catch (Exception failure)
         {
-            // Without an answer, the page would wait for the next change forever.
+            // Report unexpected errors too. Otherwise the page would not learn that the listener has ended, and would wait forever.
             Tell(number, $"-Failed {failure.Message}");
         }
     }
@@ -171,7 +179,8 @@ internal static partial class Page
     private static string Write(Literal literal) => Encoding.UTF8.GetString(CanonicalJson.WriteToScratch(literal, CanonicalJson.Form.Stored));
 
     private const int PeersChanged = 0;
-    private const long ReservedBytes = 2 << 20;   // Attachments leave this much of the browser's quota free for other objects.
+    // The number of bytes of the browser's storage quota that attachments must leave free, so that other objects can still be saved.
+    private const long ReservedBytes = 2 << 20;
 
     private sealed class BlobStream(int number) : Stream
     {

@@ -8,8 +8,9 @@ namespace Hhs.Tab;
 
 /// <summary>A connection that the browser provides: a WebSocket, or a message port to another peer in the same page.</summary>
 /// <remarks>
-/// A browser reads from a socket even if the peer cannot keep up. So the connection is closed when more than 64 MiB are unread.
-/// The frames that have arrived are still processed, and the next connection continues from there.
+/// A browser keeps reading from a socket even if this code cannot process the data fast enough.
+/// To limit memory use, the connection is closed when more than 64 MiB are unread.
+/// The frames that have arrived are still processed, so the sync continues from there after reconnecting.
 /// </remarks>
 internal sealed partial class PortFrames : IFrameTransport
 {
@@ -27,7 +28,7 @@ internal sealed partial class PortFrames : IFrameTransport
         int port = NewNumber();
         var connection = new PortFrames(port);
         string error;
-        // A timeout is needed, because browsers wait for minutes, and open no second connection to the same host meanwhile.
+        // Abort the attempt after a timeout. A browser would wait for minutes by itself, and would block other connections to the same host meanwhile.
         using (new Timer(_ => Hang(port, isTimedOut: true), null, DialTimeout, Timeout.InfiniteTimeSpan))
             error = await Dial(port, address.OriginalString).ConfigureAwait(false);
         if (error.Length == 0) return connection;

@@ -5,13 +5,14 @@ using Hhs.Model.Hashing;
 namespace Hhs.Tab;
 
 /// <summary>
-/// Hashes, and encrypts long inputs, with JavaScript (noble.js). WebCrypto is not used, because it lacks ChaCha20 and hashes only asynchronously.
+/// Computes SHA-256 hashes, and encrypts and decrypts long inputs, by calling the JavaScript library noble.
+/// WebCrypto is not used, because it lacks ChaCha20 and hashes only asynchronously.
 /// </summary>
 internal sealed partial class ScriptCrypto : HostCrypto
 {
     public override unsafe void Hash(ReadOnlySpan<byte> bytes, Span<byte> digest)
     {
-        // Pass addresses, because each entry needs three hashes, and memory views allocate.
+        // Pass raw memory addresses to JavaScript, because marshalling a span allocates an object. This call is frequent: each log entry needs three hashes.
         fixed (byte* from = bytes, to = digest) Sha256((nint)from, bytes.Length, (nint)to);
     }
 
@@ -21,7 +22,7 @@ internal sealed partial class ScriptCrypto : HostCrypto
     public override bool TryDecrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message) =>
         Decrypt(View(key), View(nonce), View(box), message);
 
-    // JavaScript interop accepts only a writable span. The script copies the span and does not write to it.
+    // Casts a read-only span to a writable one, because JavaScript interop accepts only writable spans. This is safe, because the script only reads it.
     private static Span<byte> View(ReadOnlySpan<byte> bytes) => MemoryMarshal.CreateSpan(ref MemoryMarshal.GetReference(bytes), bytes.Length);
 
     [JSImport("hashAt", "crypto")] private static partial void Sha256(nint bytes, int length, nint digest);

@@ -3,8 +3,11 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Tab;
 
-/// <summary>Verifies Ed25519 signatures in batches with the browser's WebCrypto, which is several times faster than the managed code.</summary>
-/// <remarks>It accepts no signature that the exact managed check refuses. Signatures that it does not accept are checked again by the managed code.</remarks>
+/// <summary>Verifies Ed25519 signatures in batches with the browser's WebCrypto, which is several times faster than the C# implementation.</summary>
+/// <remarks>
+/// The C# implementation defines which signatures are valid. This class accepts no signature that it would refuse.
+/// Any signature that this class does not accept is checked again in C#.
+/// </remarks>
 internal static partial class WebCrypto
 {
     public static async Task<IReadOnlyList<SignatureClaim>> VerifyAsync(IReadOnlyList<SignatureClaim> claims)

@@ -7,7 +7,7 @@ namespace Hhs.Tab;
 /// <param name="number">The number of the file in the worker's script.</param>
 internal sealed partial class WorkerFile(int number) : IStoreFile
 {
-    /// <summary>The file of records, NAME.hhs.</summary>
+    /// <summary>The store's main file, NAME.hhs, which holds everything except the pieces of attachments.</summary>
     public static WorkerFile Records => new(0);
 
     /// <summary>The file of attachment pieces, NAME.pieces.</summary>
@@ -23,7 +23,9 @@ internal sealed partial class WorkerFile(int number) : IStoreFile
 
     public void Dispose() => Close(number);
 
-    // The script returns an error message, or an empty string on success, because a JavaScript exception would lose its name on the way to C#.
+    // Throws if a file function of the script has returned an error message; an empty string means success.
+    // The script returns errors instead of throwing, because a JavaScript exception would lose its name, such as QuotaExceededError, on the
+    // way to C#.
     private static void ThrowIfError(string error)
     {
         if (error.Length > 0) throw new IOException(error);

@@ -3,10 +3,12 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Tab;
 
-/// <summary>The key file next to the store in the browser's file system (OPFS), which holds the second half of the recovery phrase.</summary>
+/// <summary>
+/// The key file next to the store in the browser's file system (OPFS). The user's recovery phrase is split between the store and this file.
+/// </summary>
 /// <remarks>
-/// A browser cannot open a file synchronously. So the worker's script creates and reads the file in advance.
-/// After an erase, the script holds the response back until the file is erased.
+/// A browser cannot open a file synchronously, so the worker's JavaScript creates and reads the file in advance.
+/// Erasing is asynchronous too. The JavaScript delays its response to the page's current call until the file is erased.
 /// </remarks>
 internal sealed partial class WorkerKey : IKeyFile
 {

@@ -10,7 +10,9 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>A local write, from which the object builds an operation for its current state. Implementations must be immutable.</summary>
+/// <summary>
+/// A request to change an object on this device. It builds the operation for the object's state at the time of the write. Implementations must be immutable.
+/// </summary>
 public interface IObjectCommand
 {
     /// <summary>
@@ -31,7 +33,9 @@ public interface IObjectQuery
     object Answer(ReplicatedObject target, DagVersion at);
 }
 
-/// <summary>Computes the form in which a subscriber receives changes. Implementations must be immutable.</summary>
+/// <summary>
+/// Describes the change between two versions of an object, in the form that a subscriber wants to receive. Implementations must be immutable.
+/// </summary>
 public interface IObjectDelta
 {
     /// <summary>Returns the change between two versions as an immutable value, or null if there is nothing to report.</summary>
@@ -44,14 +48,14 @@ public static class ObjectProtocol
     /// <summary>Writes a command. The response is <see cref="Applied"/> once the entry is durable, or <see cref="Refused"/>.</summary>
     public sealed record Apply(IObjectCommand Command)
     {
-        /// <summary>The writer's options for the entry's stamp, such as an author name. Null for the defaults.</summary>
+        /// <summary>Options for the metadata that is stored in the new entry, such as the author's name. Null for the defaults.</summary>
         internal Byline? By { get; init; }
     }
 
     /// <summary>The response to a successful write. It names the entry, which is durable.</summary>
     public sealed record Applied(ContentHash Entry)
     {
-        /// <summary>All entries that the write created, in order. Null unless the write had a <see cref="Byline"/>.</summary>
+        /// <summary>All entries that the write created, in order. Null unless the request specified author metadata (a <see cref="Byline"/>).</summary>
         internal IReadOnlyList<ContentHash>? Entries { get; init; }
     }
 
@@ -61,7 +65,10 @@ public static class ObjectProtocol
         /// <summary>Details from <see cref="IObjectCommand.Explain"/>, or null.</summary>
         public object? More { get; init; }
 
-        /// <summary>The entries that a write with a <see cref="Byline"/> created before it was refused. They may not be durable yet.</summary>
+        /// <summary>
+        /// The entries that the write created before it was refused. They may not be durable yet.
+        /// Null unless the request specified author metadata (a <see cref="Byline"/>).
+        /// </summary>
         internal IReadOnlyList<ContentHash>? Entries { get; init; }
     }
 
@@ -80,13 +87,17 @@ public static class ObjectProtocol
     {
         public static readonly Open Instance = new();
 
-        /// <summary>Also waits until a partial copy covers the current selection. An older partial copy may cover less.</summary>
+        /// <summary>
+        /// A request that also waits until a partial copy contains all the data that the app currently selects.
+        /// A copy that was fetched for an earlier selection may contain less.
+        /// </summary>
         public static readonly Open AsWanted = new() { IsAsWanted = true };
 
         public bool IsAsWanted { get; private init; }
 
         /// <summary>
-        /// If set, the object must be an attachment of at most this many pieces, and is treated as a quiet topic from the start. Null for any object.
+        /// If set, the object must be an attachment (a file) of at most this many pieces.
+        /// Like all attachments, it is then not announced to peers, even while it is being fetched. Null accepts any kind of object.
         /// </summary>
         public int? PiecesMax { get; init; }
     }
@@ -116,7 +127,8 @@ public static class ObjectProtocol
         public KeyId? EndedBy { get; init; }
 
         /// <summary>
-        /// The number of changes that this device wrote before it learned of its removal. This device shows them, and all others ignore them.
+        /// The number of changes that this device wrote after it was removed from the private object, but before it learned of that.
+        /// This device shows these changes, and all other devices ignore them.
         /// </summary>
         public int OnlyHere { get; init; }
 
@@ -128,7 +140,8 @@ public static class ObjectProtocol
         public int MissingEntries { get; init; }
 
         /// <summary>
-        /// The objects that replace this private object because its owner has a new recovery phrase. Usually empty. A replaced object is read-only.
+        /// The new objects that replace this encrypted object.
+        /// The owner creates a replacement after changing to a new recovery phrase, and this object then becomes read-only. Usually empty.
         /// </summary>
         public IReadOnlyList<ObjectMove> Moves { get; init; } = [];
 
@@ -140,7 +153,7 @@ public static class ObjectProtocol
     }
 
     /// <summary>
-    /// Makes the object compatible with a release of the TypeScript version.
+    /// Asks the object to follow the protocol rules of the TypeScript implementation's release that <c>Original</c> names.
     /// The response is <see cref="Applied"/> with the object's id, or <see cref="Refused"/>.
     /// </summary>
     internal sealed record ShareWith(string Original);
@@ -174,8 +187,8 @@ public static class ObjectProtocol
     public sealed record Subscribe(IObjectDelta Delta)
     {
         /// <summary>
-        /// The version from which a subscription resumes.
-        /// The sender then gets the changes since that version, and no <see cref="Subscribed"/>. Null for a new subscription.
+        /// For a resumed subscription, the version that the subscriber last received; null for a new subscription.
+        /// A resumed subscription gets the changes since that version, and no <see cref="Subscribed"/> response.
         /// </summary>
         internal Position? From { get; init; }
     }
@@ -207,29 +220,41 @@ public static class ObjectProtocol
         message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
             or ApplyAll or AwaitProgress;
 
-    /// <summary>Subscribes the sender, a dependent object, to all entries that become durable. They arrive as <see cref="Grew"/>.</summary>
+    /// <summary>
+    /// Subscribes the sender to this object's new entries.
+    /// The sender is another object that depends on this one, for example for permissions.
+    /// Entries arrive as <see cref="Grew"/> once they are durable.
+    /// </summary>
     internal sealed record Follow
     {
         public static readonly Follow Instance = new();
     }
 
-    /// <summary>The sender has restarted and lost its followers, so they must send <see cref="Follow"/> again.</summary>
+    /// <summary>
+    /// Tells a dependent object that the object it subscribed to has restarted and lost its subscribers.
+    /// The dependent object must send <see cref="Follow"/> again.
+    /// </summary>
     internal sealed record FollowLost
     {
         public static readonly FollowLost Instance = new();
     }
 
-    /// <summary>Notifies a follower that the object now has <c>Count</c> durable entries, of which <c>Last</c> are the newest.</summary>
+    /// <summary>
+    /// Tells a subscribed object that the object <c>Id</c> now has <c>Count</c> durable entries. <c>Last</c> holds the newest of these entries.
+    /// </summary>
     internal sealed record Grew(ContentHash Id, int Count, IReadOnlyList<JournalEntry> Last);
 
     /// <summary>Creates the object from its first entry, which was made locally or fetched from a peer. The response is <see cref="Applied"/>.</summary>
     internal sealed record CreateWith(Entry Create)
     {
-        /// <summary>The rule set that was chosen for the object, or null to assume the default.</summary>
+        /// <summary>The protocol rules for hashing and validating the object's entries, or null to assume the default rules.</summary>
         public RuleSet? Rules { get; init; }
     }
 
-    /// <summary>Entries from peers, in topological order. The results are sent to the gossip channel as sync inputs.</summary>
+    /// <summary>
+    /// Asks the object to validate and store entries that peers have sent, in topological order.
+    /// The validation results go to the component that syncs the object with peers.
+    /// </summary>
     internal sealed record Offered(IReadOnlyList<Entry> Entries)
     {
         /// <summary>True if tracing spans should be recorded for each entry.</summary>
@@ -255,22 +280,26 @@ public static class ObjectProtocol
     /// <param name="Rules">The rule set of a new object, in the format of <see cref="Replica.StoredRuleSetName"/>. Null if it is unknown.</param>
     internal sealed record Take(IReadOnlyList<Entry> Entries, string? Rules = null)
     {
-        /// <summary>The refusal for an import whose entries all wait for missing entries of the same object.</summary>
+        /// <summary>The reason for refusing an import in which no entry can be stored yet, because each builds on an entry that this device lacks.</summary>
         public static readonly Reject Early = new(RejectCode.InvalidOperation, "it builds on an entry that is not here");
     }
 
-    /// <summary>The validation results of offered entries. <c>Admitted</c> lists durable entries, and can include locally written ones.</summary>
+    /// <summary>
+    /// The results of validating entries from peers.
+    /// <c>Admitted</c> lists the entries that are valid and now durable, and can include locally written ones.
+    /// <c>Deferred</c> lists the entries that wait for another object.
+    /// </summary>
     internal sealed record Judged(
         IReadOnlyList<ContentHash> Admitted,
         IReadOnlyList<(ContentHash Entry, Reject Why)> Refused,
         IReadOnlyList<ContentHash> Deferred)
     {
-        /// <summary>The admitted entries that have tracing spans.</summary>
+        /// <summary>The accepted entries for which tracing spans are recorded.</summary>
         public IReadOnlyList<ContentHash> Traced { get; init; } = [];
 
         public bool IsEmpty => Admitted.Count + Refused.Count + Deferred.Count == 0;
 
-        /// <summary>Converts the results to inputs for the sync machine.</summary>
+        /// <summary>Converts the validation results to inputs for the state machine that syncs the object with peers.</summary>
         public IEnumerable<SyncInput> Inputs(TimeSpan now)
         {
             if (Admitted.Count > 0) yield return new SyncInput.EntriesAdmitted(Admitted, now);

@@ -9,22 +9,28 @@ public sealed record ObjectSettings
     /// <summary>How long to ask peers for an object that is known only by its id, before giving up.</summary>
     public TimeSpan FetchTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The maximum number of objects that are followed but have not arrived yet. Following a further object is refused.</summary>
+    /// <summary>
+    /// The maximum number of objects that the app has requested with <c>FollowAsync</c> and that no peer has supplied yet. Further requests are refused.
+    /// </summary>
     public int AwaitedMax { get; init; } = 256;
 
     /// <summary>The idle time after which an object is passivated, that is, unloaded from memory.</summary>
     public TimeSpan PassivateAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The maximum number of objects in memory. Above it, the least recently used idle objects are passivated, and peers wait for others to load.
+    /// The maximum number of objects in memory. Above it, the least recently used idle objects are passivated.
+    /// A peer that needs an unloaded object waits until there is room to load it.
     /// </summary>
     public int ActiveMax { get; init; } = 1000;
 
-    /// <summary>The maximum number of objects that one peer may have activated at a time without delivering new entries for them.</summary>
+    /// <summary>
+    /// Limits how many objects one peer can cause to be loaded into memory at a time. An object that gets new entries no longer counts.
+    /// </summary>
     public int WakesPerPeerMax { get; init; } = 128;
 
     /// <summary>
-    /// The maximum size in bytes of the messages that wait for passivated objects to load, over all peers. One peer may use a quarter of it.
+    /// The maximum total size in bytes of the peers' messages that are buffered while their objects are being loaded.
+    /// One peer may use a quarter of this size.
     /// </summary>
     public int SleepingBytesMax { get; init; } = 32 << 20;
 }

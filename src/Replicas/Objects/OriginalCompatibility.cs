@@ -4,10 +4,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Checks which releases of the TypeScript version an object is compatible with.</summary>
+/// <summary>Checks whether an object can be synced with a given release of the TypeScript implementation.</summary>
 internal static class OriginalCompatibility
 {
-    /// <summary>Returns the reason why the object cannot be shared with the named release of the TypeScript version, or null if it can.</summary>
+    /// <summary>Returns the reason why the object cannot be synced with the named release of the TypeScript implementation, or null if it can.</summary>
     public static Reject? WhyNotShared(Replica replica, PayloadStore payloads, string original)
     {
         if (!OriginalVersion.TryFind(original, out var rules, out string unknown)) return new(RejectCode.InvalidOperation, unknown);
@@ -25,7 +25,8 @@ internal static class OriginalCompatibility
             $"{current}, and has texts or lists that {rules.Name} reads differently: delete it here, and join it again for that version");
     }
 
-    // Replays the log under the other rule set. Each entry must be valid there and get the same tags, because the tags are already stored.
+    // Returns whether every entry of the log is also valid under the given protocol rules.
+    // Each entry must also get the same tags (index keys) as before, because the stored tags are not rewritten.
     private static bool IsValidUnder(Replica replica, PayloadStore payloads, RuleSet rules)
     {
         var other = Replica.Empty(replica.Id, payloads, replica.Object!.Scope.Types, replica.Object.Scope.Foreign);

@@ -7,7 +7,9 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The payloads of one object. It reads them from the pending writes, from a bounded LRU cache, or from the journal.</summary>
+/// <summary>
+/// Provides the payloads of one object's entries. A payload is read from the writes that are not stored yet, from a bounded LRU cache, or from the journal.
+/// </summary>
 /// <remarks>Thread-safe, because the object and its gossip channel use it concurrently.</remarks>
 internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int cachedBytesMax) : IPayloadSource
 {
@@ -23,7 +25,10 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     /// <summary>The object's log, or null until it is loaded. An entry's index in the log helps the journal to find its payload.</summary>
     public DagLog? Log { get; set; }
 
-    /// <summary>Returns the journal record for an admitted entry, and makes its payload readable from now on.</summary>
+    /// <summary>
+    /// Returns the record to store in the journal for a validated entry.
+    /// Also keeps the entry's payload in memory, so that it can be read before it is stored.
+    /// </summary>
     public JournalEntry Record(Entry entry, IReadOnlyList<Tag> tags)
     {
         var json = AttachmentPayloads.TextOf(entry.Payload);
@@ -48,7 +53,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
         }
     }
 
-    /// <summary>Reads the JSON payload of an admitted entry, and caches it. Returns false if the entry is unknown.</summary>
+    /// <summary>Reads the JSON payload of an entry in the object's log, and caches it. Returns false if the entry is unknown.</summary>
     public bool TryRead(ContentHash entry, out ReadOnlyMemory<byte> json)
     {
         if (TryReadFromMemory(entry, out json)) return true;
@@ -96,7 +101,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
 
     private void Cache(ContentHash entry, ReadOnlyMemory<byte> json)
     {
-        // Attachment pieces are read once, in order. Caching them would only fill one cache per open attachment.
+        // Do not cache the pieces of an attachment, because each is read only once. Every open attachment has its own cache, and would fill it for nothing.
         if (AttachmentPayloads.IsAttachmentJson(json)) return;
         lock (_lock)
         {

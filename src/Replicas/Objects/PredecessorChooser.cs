@@ -6,17 +6,21 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Chooses the predecessors of a new entry when its base version has more heads (tips) than an entry may name.</summary>
+/// <summary>Chooses the predecessors of a new entry when the version that it builds on has more heads (tips) than an entry may list.</summary>
 /// <remarks>
-/// An omitted head counts as concurrent with the entry, and later writes merge it. So the chosen heads must cover the entries that the operation
-/// overrides or needs for its validation. The remaining heads are drawn at random, so that different writers merge different heads.
-/// An operation that affects the writes of others must be based on all heads, so empty entries merge the heads first.
+/// A head that is left out counts as concurrent with the new entry, until a later write merges the two.
+/// So every entry that the operation overrides, or needs for its validation, must be a chosen head or an ancestor of one.
+/// The remaining predecessors are drawn at random, so that different writers merge different heads.
+/// An operation that affects concurrent writes must leave out no head. For such an operation, empty entries are written first to merge the heads.
 /// </remarks>
 /// <param name="replica">The object.</param>
 /// <param name="tipsMax">The maximum number of predecessors of an entry; at least two.</param>
 internal sealed class PredecessorChooser(Replica replica, int tipsMax)
 {
-    /// <summary>Returns the version to write an operation on, or null if the operation cannot be written.</summary>
+    /// <summary>
+    /// Returns the version whose heads become the predecessors of a new operation, or null if the operation cannot be written.
+    /// May first append empty entries that merge heads, to reduce their number.
+    /// </summary>
     /// <param name="operation">The operation, built for the version <paramref name="on"/>.</param>
     /// <param name="on">The base version with all its heads.</param>
     /// <param name="ownEntry">The log index of the author's previous entry, or -1 if it is unknown.</param>
@@ -59,7 +63,7 @@ internal sealed class PredecessorChooser(Replica replica, int tipsMax)
         return new(RejectCode.OverLimit, $"{problem}. {cause}");
     }
 
-    // Returns heads of the version that together cover the given entries. Entries outside the version are skipped.
+    // Returns some heads of the version, such that each given entry is one of these heads or an ancestor of one. Entries outside the version are skipped.
     private List<int> HeadsCovering(DagVersion on, IEnumerable<int> entries)
     {
         var log = replica.Log;

@@ -35,6 +35,8 @@ internal sealed class ProgressWaiters(Func<ContentHash[]?, SyncProgress> progres
         return isDue;
     }
 
-    // The wait is short, because progress also changes without an event, and callers must check deadlines and update their displays.
+    // The longest wait before a poll is answered anyway.
+    // It is short, because progress can change without an event that would trigger an answer.
+    // Callers also need to check their deadlines and update their displays regularly.
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(250);
 }

@@ -37,15 +37,17 @@ internal static class ReplicaStorage
         return replica;
     }
 
-    // Takes a piece's payload hash from the attachment's list. Otherwise a peer's request for headers would read and hash the whole file.
+    // Returns the payload hash of an attachment's piece from the attachment's list of hashes; null for other entries.
+    // Computing the hashes instead would read the whole file whenever a peer requests the entry headers.
     private static ContentHash? PieceHashOf(Replica? replica, ContentHash entry) =>
         replica?.Object is AttachmentObject file && replica.Log.TryIndex(entry, out int number) && number > 0 ? file.HashOf(number - 1) : null;
 
     /// <summary>
-    /// Saves the release of the TypeScript version that an object is shared with. The setting applies until the log determines the release.
+    /// Saves which release of the TypeScript implementation an object must be compatible with.
+    /// The setting is ignored once the object's own entries show which release they follow.
     /// </summary>
     public static void SaveOriginalVersion(IJournal journal, ContentHash id, string version) =>
-        // Store the resolved name, because the newest release changes over time.
+        // The caller can ask for the newest release. Store that release's actual name, because the newest release changes over time.
         journal.PutSetting(StoreKeys.Original + id, Encoding.UTF8.GetBytes(OriginalVersion.Find(version).Name));
 
     /// <summary>
@@ -57,7 +59,10 @@ internal static class ReplicaStorage
         journal.PutSetting(StoreKeys.Index + replica.Id, PackIndex(index));
     }
 
-    /// <summary>Compresses an index and adds a checksum, because a damaged index could show data that differs from the log.</summary>
+    /// <summary>
+    /// Compresses an index (an object's computed state) for storage, and adds a checksum.
+    /// Without the checksum, a damaged index would be loaded and show wrong data.
+    /// </summary>
     internal static byte[] PackIndex(ReadOnlySpan<byte> index)
     {
         var packed = new JsonBuffer();
@@ -67,7 +72,10 @@ internal static class ReplicaStorage
         return packed.Written.ToArray();
     }
 
-    /// <summary>Loads a saved index into the replica. An index that is damaged or has no checksum is ignored, and the object rebuilds it.</summary>
+    /// <summary>
+    /// Loads a saved index (an object's computed state) into the replica.
+    /// An index that is damaged or has no checksum is ignored, and the object recomputes its state from the log.
+    /// </summary>
     internal static void LoadIndex(Replica replica, ReadOnlyMemory<byte> packed)
     {
         if (packed.Length < ChecksumBytes) return;
@@ -77,7 +85,8 @@ internal static class ReplicaStorage
     }
 
     private const int ChecksumBytes = 8;
-    private const int IndexedEntriesMin = 10_000;   // The smallest log that gets a saved index. Applying this many entries takes about 50 ms.
+    // The fewest entries for which an object's computed state is saved. Replaying this many entries takes about 50 ms.
+    private const int IndexedEntriesMin = 10_000;
 
     /// <summary>Returns the ids of the objects that a stored object depends on, such as its permissions object.</summary>
     public static IReadOnlySet<ContentHash> References(ContentHash id, IJournal journal)
@@ -88,7 +97,8 @@ internal static class ReplicaStorage
     }
 
     /// <summary>
-    /// Returns a stored object's rule set in the format of <see cref="Replica.StoredRuleSetName"/>. Null if it is unknown, as in stores of earlier releases.
+    /// Returns the name of the protocol rules that a stored object follows, in the format of <see cref="Replica.StoredRuleSetName"/>.
+    /// Null if the store has not recorded it, as in stores of earlier releases.
     /// </summary>
     public static string? RulesOf(ContentHash id, IJournal journal)
     {

@@ -3,14 +3,17 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The release of the TypeScript version that an object is compatible with.</summary>
-/// <param name="Version">The release's name, as in <see cref="OriginalVersion"/>. Null if the TypeScript version cannot read the object.</param>
+/// <summary>The release of the TypeScript implementation that an object is compatible with.</summary>
+/// <param name="Version">The release's name, as in <see cref="OriginalVersion"/>. Null if the TypeScript implementation cannot read the object.</param>
 /// <param name="IsAssumed">
-/// True if the log does not determine the release yet. <see cref="Node.ObjectHandle.ShareWithOriginalAsync"/> can then choose another.
+/// True if the object's entries do not show the release yet. <see cref="Node.ObjectHandle.ShareWithOriginalAsync"/> can then choose another release.
 /// </param>
 public sealed record SharedOriginal(string? Version, bool IsAssumed)
 {
-    /// <summary>Queries the <see cref="SharedOriginal"/> of an object. Older nodes of a cluster refuse this query.</summary>
+    /// <summary>
+    /// Queries which release of the TypeScript implementation an object is compatible with. Returns a <see cref="SharedOriginal"/>.
+    /// Cluster nodes that run an older release of this library refuse the query.
+    /// </summary>
     internal sealed record Get : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at) =>

@@ -17,7 +17,8 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
     {
         public IObjectDelta Delta => delta;
 
-        public ReplicatedObject? Target { get; set; } = target;   // A partial copy gets a new instance when it moves to another snapshot.
+        // The object instance as of the last notification. A partial copy gets a new instance when it switches to another snapshot.
+        public ReplicatedObject? Target { get; set; } = target;
 
         public DagVersion LastSent { get; set; } = lastSent;
     }
@@ -58,7 +59,7 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
                 if (ChangeFor(subscription) is { } change) send(subscriber, change);
                 (subscription.Target, subscription.LastSent) = (now, version);
             }
-            catch (NotHeldException missing)   // The subscription needs data outside the partial copy.
+            catch (NotHeldException missing)   // The subscriber's change cannot be computed, because it needs data that this partial copy lacks.
             {
                 _subscriptions.Remove(subscriber);
                 send(subscriber, new ObjectProtocol.Refused(new(RejectCode.Declined, missing.Message)));
@@ -72,8 +73,8 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
 
         object? ChangeFor(Subscription subscription)
         {
-            // Compare the logs, not the objects: an object is reopened on the same log once its rule set is known.
-            // Only a partial copy gets a new log.
+            // If the log is still the same instance, the two versions can be compared directly. Only a partial copy ever gets a new log.
+            // Comparing the object instances would be wrong, because an object is recreated on the same log once its protocol rules are known.
             if (subscription.Target is null || subscription.Target.Scope.Log == now.Scope.Log)
                 return subscription.Delta.Between(now, subscription.LastSent, version);
             if (rebased?.From != subscription.LastSent)

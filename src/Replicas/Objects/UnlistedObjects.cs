@@ -3,7 +3,10 @@ using Hhs.Actors.Private;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The objects that listings and counts omit, because users did not create them as objects: home objects and attachments.</summary>
+/// <summary>
+/// Finds the internal objects that are left out of listings and counts.
+/// These are attachments, and home objects (a user's private list of devices and objects).
+/// </summary>
 internal static class UnlistedObjects
 {
     public static IReadOnlySet<ContentHash> In(IJournal journal) => PrivateObjects.HomesIn(journal).Concat(AttachmentIndex.All(journal).Keys).ToHashSet();

@@ -6,7 +6,10 @@ internal static class DanglingReferences
     /// <summary>The name of the view.</summary>
     public const string ViewName = "hhs_dangling";
 
-    /// <summary>Returns the view's query over the tables that are already filled; null if these tables have no references.</summary>
+    /// <summary>
+    /// Returns the query for the view <c>hhs_dangling</c>, which lists references to missing rows.
+    /// Tables that are not filled yet are left out. Returns null if there are no references to check.
+    /// </summary>
     public static string? QueryFor(IReadOnlyList<TableDefinition> definitions)
     {
         var filled = definitions.Where(definition => definition is { Version: not null, Columns.Count: > 0 }).ToDictionary(definition =>
@@ -21,7 +24,7 @@ internal static class DanglingReferences
         return all.Length == 0 ? null : string.Join(" union all ", all);
     }
 
-    /// <summary>The view's query when no references are left. It returns no rows.</summary>
+    /// <summary>The query for the view <c>hhs_dangling</c> when no table refers to another. It has the view's columns, but returns no rows.</summary>
     public const string EmptyQuery = "select cast(null as text) as source, cast(null as text) as key, cast(null as text) as field, "
         + "cast(null as text) as value, cast(null as text) as target where 1 = 0";
 

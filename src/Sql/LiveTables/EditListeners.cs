@@ -21,10 +21,14 @@ internal sealed class EditListeners
         }
     }
 
-    /// <summary>Subscribes at once, and not only when the enumeration starts. The enumeration ends when the tables stop.</summary>
+    /// <summary>
+    /// Returns the outcomes of all edits from this call on, even if the caller starts enumerating later.
+    /// The enumeration ends when <paramref name="stopping"/> is cancelled.
+    /// </summary>
     public IAsyncEnumerable<TableEdit> Subscribe(CancellationToken stopping, CancellationToken cancel)
     {
-        var channel = Channel.CreateUnbounded<TableEdit>();   // The channel is unbounded, but the sender enforces a limit.
+        // The channel is unbounded, but Publish fails a subscriber that has too many unread items.
+        var channel = Channel.CreateUnbounded<TableEdit>();
         _channels.TryAdd(channel, true);
         return ReadAsync(channel, stopping, cancel);
     }

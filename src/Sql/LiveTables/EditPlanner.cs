@@ -13,17 +13,23 @@ namespace Hhs.Sql.Kept;
 /// <param name="Commands">The operations; empty if the edits change nothing.</param>
 internal sealed record EditBatch(IReadOnlyList<Edit> Edits, params IReadOnlyList<IObjectCommand> Commands)
 {
-    /// <summary>The nonce of the batch's entries. It contains the ids of the first and the last edit.</summary>
+    /// <summary>
+    /// The identifier that is stored in each entry written for this batch.
+    /// It contains the ids of the batch's first and last edit, so that a retry can tell that these edits are already applied.
+    /// </summary>
     public string Nonce => $"{NoncePrefix}{Edits[0].Id[..IdDigits]}.{Edits[^1].Id[..IdDigits]}";
 
-    /// <summary>The operations, marked with the batch's nonce. The first operation is refused if any later one would be refused.</summary>
+    /// <summary>
+    /// The batch's operations, each labelled with the batch's identifier.
+    /// The first operation also validates the later ones, and is refused if any of them would be. So a refusal never leaves the batch half written.
+    /// </summary>
     public IEnumerable<IObjectCommand> MarkedCommands => Commands.Select((command, i) =>
         new ObjectMessages.Marked(Nonce, i == 0 && Commands.Count > 1 ? new TableMessages.Leading(command, [.. Commands.Skip(1)]) : command));
 
-    /// <summary>The prefix of the nonces of entries that result from SQL edits.</summary>
+    /// <summary>The prefix of the nonce (a unique identifier) in each entry that was written for an SQL edit.</summary>
     public const string NoncePrefix = "sql.";
 
-    /// <summary>The number of digits of an edit's id that appear in a nonce.</summary>
+    /// <summary>The number of leading hex digits of an edit's id that are copied into the batch's identifier, <c>Nonce</c>.</summary>
     public const int IdDigits = 16;
 }
 
@@ -31,32 +37,43 @@ internal sealed record EditBatch(IReadOnlyList<Edit> Edits, params IReadOnlyList
 /// <param name="table">The table.</param>
 internal abstract class EditPlanner(TableUpdate table)
 {
-    /// <summary>Whether all pending edits must be applied in one round. The rows of a list or set are consistent only after all their edits.</summary>
+    /// <summary>
+    /// Whether all pending edits of the table must be applied in the same database transaction.
+    /// This is true for lists and sets, whose rows are consistent with the object only after the last edit.
+    /// </summary>
     public bool NeedsAllEdits => table.Definition.Kind is RowKind.List or RowKind.Set;
 
-    /// <summary>Whether a number is applied as a difference. Such an edit remains correct even if an earlier edit was refused.</summary>
+    /// <summary>
+    /// Whether a written number is applied as an increment (the new value minus the old one), as for a counter.
+    /// Such an edit remains correct even if an earlier edit of the number was refused.
+    /// </summary>
     public virtual bool AppliesDifferences => false;
 
     /// <summary>Whether new items are plain values without properties.</summary>
     protected bool ArePlain { get; } = table.Definition.ArePlain;
 
-    /// <summary>Maps the key of a row in the table to the final key that the object has assigned.</summary>
+    /// <summary>Maps the key under which a row was edited in SQL to the permanent key that the object has assigned to the item.</summary>
     protected Dictionary<string, string> FinalKeys => table.FinalKeys;
 
-    /// <summary>Inspects each edit once and in order, whether it is later applied or refused.</summary>
+    /// <summary>
+    /// Lets a subclass collect state from newly read edits before they are translated. Each edit is passed once and in order, even if it is refused later.
+    /// </summary>
     /// <param name="edits">The next edits.</param>
     /// <param name="shown">The object at the version that the table shows.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public virtual Task InspectAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel) => Task.CompletedTask;
 
-    /// <summary>Returns batches for a prefix of the edits. The batches cover at least one edit.</summary>
+    /// <summary>Translates the first one or more of the edits into batches of operations. The caller passes the remaining edits again later.</summary>
     /// <param name="edits">The edits.</param>
     /// <param name="current">The object with all earlier edits applied.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">An edit cannot be translated into an operation.</exception>
     public abstract Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel);
 
-    /// <summary>Is called with the first entry of each written batch, including a batch that was written before a crash.</summary>
+    /// <summary>
+    /// Notifies a subclass that a batch of edits is written to the object. <paramref name="entry"/> is the batch's first entry.
+    /// This is also called for a batch that was written before a crash.
+    /// </summary>
     public virtual void OnWritten(IReadOnlyList<Edit> batch, ContentHash entry)
     {
     }
@@ -90,10 +107,12 @@ internal sealed class LogEdits(TableUpdate table) : EditPlanner(table)
         : new([edit], new LogMessages.Append(new EditedItem(edit).ToElement(null, ArePlain) ?? throw Refusal(EditedItem.NoValueError)));
 }
 
-/// <summary>Translates the edits of a set's table. An element is removed when the last row that contains it is deleted.</summary>
+/// <summary>Translates the edits of a set's table into operations. An element is removed when the last row that contains it is deleted.</summary>
 /// <remarks>
-/// The set operations of the TypeScript version have no field for a nonce.
-/// So an edit's operations depend only on the edits before it, and a retry after a crash produces the same entries.
+/// Other types store an identifier in each entry, to recognize applied edits after a crash.
+/// Set operations have no field for it, because their format comes from the TypeScript implementation.
+/// Instead, the translation is deterministic: it depends only on the edit and the edits before it.
+/// A retry thus produces identical entries, which are not stored twice.
 /// </remarks>
 internal sealed class SetEdits(TableUpdate table) : EditPlanner(table)
 {
@@ -130,7 +149,9 @@ internal sealed class SetEdits(TableUpdate table) : EditPlanner(table)
     public override Task<IReadOnlyList<EditBatch>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle current, CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<EditBatch>>([.. edits.Select(edit => _batches[edit.Number])]);
 
-    /// <summary>Returns the keys that are hashes. All other keys are provisional.</summary>
+    /// <summary>
+    /// Returns the row keys that parse as hashes. The other keys are temporary keys of newly inserted rows, which the object does not know.
+    /// </summary>
     public static IEnumerable<ContentHash> HashesIn(IEnumerable<string> keys) =>
         keys.Where(key => ContentHash.TryParse(key, out _)).Select(key => ContentHash.Parse(key));
 

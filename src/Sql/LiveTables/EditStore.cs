@@ -25,10 +25,16 @@ internal sealed record Edit(long Number, string Id, string Table, string Stateme
     /// <summary>The reason why the edit cannot be translated into an operation; null if it can.</summary>
     public string? Error { get; set; }
 
-    /// <summary>The id of the edit's transaction; null if there is none. The id starts with '?' if the transaction lacks its end marker.</summary>
+    /// <summary>
+    /// The id of the edit's SQL transaction; null if there is none.
+    /// In SQLite, programs mark the begin and the end of a transaction in <c>hhs_together</c>. The id starts with '?' if the end was never marked.
+    /// </summary>
     public string? TransactionId { get; init; }
 
-    /// <summary>Whether an insert of the same row follows. If a user's trigger updates a new row, that update can be recorded before the insert.</summary>
+    /// <summary>
+    /// Whether a later edit inserts the same row, and so supersedes this edit.
+    /// That happens if a user's trigger updates a new row, because the update can be recorded before the insert itself.
+    /// </summary>
     public bool IsOverwritten { get; set; }
 
     /// <summary>Whether the edit is an update that changes no synced column.</summary>
@@ -59,7 +65,10 @@ internal static class EditStore
     public static string LastId(DbConnection database, string table) =>
         string.Concat(database.QueryStrings("select id from hhs_edits where source = @p0 order by number desc limit 1", table));
 
-    /// <summary>Returns the number and id of each pending edit of a table, and whether an earlier release has marked the edit as being applied.</summary>
+    /// <summary>
+    /// Returns the number and id of each pending edit of a table.
+    /// <c>IsChosen</c> is true if an earlier release of this library had started to apply the edit.
+    /// </summary>
     public static IEnumerable<(long Number, string Id, bool IsChosen)> Ids(DbConnection database, string table)
     {
         using var command = database.CreateSqlCommand("select number, id, is_taken from hhs_edits where source = @p0 order by number", table);
@@ -91,14 +100,15 @@ internal static class EditStore
             if (!read.IsDBNull(4) && columns.TryGetValue(read.GetString(4), out var column)) AddCell(edits[^1], column, read.GetValue(5), database);
         }
         read.Close();
-        // Triggers do not record the NULL cells of a new row. Add an explicit null, because the row would otherwise show the property's default.
+        // Triggers do not record the NULL cells of a new row, so the item would lack these properties.
+        // The table shows a missing property as its default value. Add an explicit null, so that the cell stays NULL.
         foreach (var column in table.Columns.Where(column => column is { IsStrict: true, Typed: { IsNullable: true, Default: not null } }))
         {
             foreach (var edit in edits.Where(edit => edit.Statement == "insert" && edit.Cells.All(cell => cell.Key != column.Property)))
                 edit.Cells.Add(new(column.Property, ItemJson.Null));
         }
         var inserted = new HashSet<string>(StringComparer.Ordinal);
-        // The insert that belongs to the last row can be in the next page of edits.
+        // An update can be recorded before the insert of its row. If this page of edits ends with an update, look for that insert in the later edits.
         const string Inserted = $"select key from hhs_edits {Next} and key = @p2 and what = 'insert' limit 1";
         if (edits is [.., { Statement: "update" } last]) inserted.UnionWith(database.Connection.QueryStrings(Inserted, table.Name, last.Number, last.Key));
         foreach (var edit in Enumerable.Reverse(edits))
@@ -137,7 +147,10 @@ internal static class EditStore
         }
     }
 
-    /// <summary>Records the outcomes of edits. The last 1,000 refused or lost edits are stored in <c>hhs_refused</c>.</summary>
+    /// <summary>
+    /// Records whether edits were accepted or refused.
+    /// Edits that were refused or rolled back are also stored in <c>hhs_refused</c>, which keeps the last 1,000.
+    /// </summary>
     public static void RecordOutcomes(TablesDatabase database, IReadOnlyList<EditOutcome> outcomes)
     {
         database.Outcomes.AddRange(outcomes);
@@ -152,7 +165,8 @@ internal static class EditStore
     }
 
     /// <summary>
-    /// Reports the edits of a lost transaction as accepted, and removes them from <c>hhs_refused</c>, because the transaction has won after all.
+    /// Handles a transaction that a conflict had rolled back, but that is in effect again after more changes arrived.
+    /// Reports its edits as accepted, and removes them from <c>hhs_refused</c>.
     /// </summary>
     public static void RecordWon(TablesDatabase database, string transactionId)
     {
@@ -161,7 +175,9 @@ internal static class EditStore
         while (won.Read()) database.Outcomes.Add(new(new(won.GetString(0), won.GetString(1), won.GetString(2), EditFate.Taken, null), null));
     }
 
-    /// <summary>Returns how many of the last 1,000 refused or lost edits belong to the table.</summary>
+    /// <summary>
+    /// Returns how many of the table's edits are listed in <c>hhs_refused</c>, which keeps the last 1,000 edits that were refused or rolled back.
+    /// </summary>
     public static int CountRefused(DbConnection database, string table) =>
         database.QueryStrings("select reason from hhs_refused where source = @p0", table).Count;
 

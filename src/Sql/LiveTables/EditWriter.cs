@@ -8,12 +8,12 @@ using Hhs.Model.Json;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Writes a table's edits to its object in order. The first edit is based on the version that the table shows, and each later edit on the previous one.
+/// Writes a table's SQL edits to its object in order. The first edit is based on the version that the table shows, and each later edit on the previous one.
 /// </summary>
 /// <remarks>
-/// The nonce of each entry identifies its first and last edit.
-/// So the object itself shows which edits are applied, even after a refusal, a crash or a power cut. Edits are sent in batches.
-/// After a refusal the batch size drops to one, and then doubles with each success.
+/// Each written entry carries an identifier (its nonce) that names the range of edits that it came from.
+/// So the object's log shows which edits are already applied, even after a refusal, a crash or a power cut. Edits are sent in batches.
+/// After a refusal the batch size drops to one, to find the refused edit, and then doubles with each success.
 /// </remarks>
 /// <param name="database">The database that contains the table.</param>
 /// <param name="table">The table, which receives the outcome of each edit.</param>
@@ -23,9 +23,10 @@ namespace Hhs.Sql.Kept;
 internal sealed class EditWriter(TablesDatabase database, TableUpdate table, EditPlanner planner, ObjectHandle source, Position shown)
 {
     private readonly Queue<Edit> _pending = [];
-    // The ranges of edits that were written to the object before this round.
+    // The ranges of edits that are still listed as pending, although an earlier attempt has written them to the object, for example before a crash.
     private readonly Queue<(long First, long Last, IReadOnlyList<ContentHash> Entries)> _alreadyWritten = [];
-    // The cells that contain a refused number, by row key.
+    // For each row key, the properties to which a refused edit wrote a number.
+    // A later update of such a number is refused too, because it may have been computed from the refused value.
     private readonly Dictionary<string, HashSet<string>> _refusedNumbers = new(StringComparer.Ordinal);
     private readonly Position _shown = shown;
     private Position _version = shown, _noncesReadUpTo = table.Definition.Version ?? Position.Empty;
@@ -38,7 +39,8 @@ internal sealed class EditWriter(TablesDatabase database, TableUpdate table, Edi
     public async Task<Position> WriteAsync(CancellationToken cancel)
     {
         FindAlreadyWritten(await ReadNoncesAsync(cancel).ConfigureAwait(false));
-        // A row keeps the values of a refused edit while later edits of that row are pending. So after a refusal, all edits are processed in this round.
+        // Normally only one page of edits is processed. After a refusal, all pages are.
+        // The refused row cannot be restored while later edits of it are pending, so it would keep showing the refused values.
         bool ShouldReadMore() => _lastRead == 0 || _hasRefused || _alreadyWritten.Count > 0 || planner.NeedsAllEdits;
         while (_pending.TryPeek(out var next) || (ShouldReadMore() && await ReadAsync(cancel).ConfigureAwait(false) && _pending.TryPeek(out next)))
         {
@@ -53,7 +55,10 @@ internal sealed class EditWriter(TablesDatabase database, TableUpdate table, Edi
         return _version;
     }
 
-    /// <summary>Returns the entries since a version that have a nonce, grouped by nonce. Waits until all these entries are durable.</summary>
+    /// <summary>
+    /// Returns the entries written since a version, grouped by their nonce (the identifier that the writer stored in them).
+    /// Entries without a nonce are left out. Waits until all these entries are durable.
+    /// </summary>
     /// <exception cref="HhsException">The store lacks the version, or has not stored the entries in time.</exception>
     public static async Task<(ILookup<string, ContentHash> Entries, Position At)> ReadNoncesAsync(ObjectHandle source, Position since, CancellationToken cancel)
     {
@@ -80,7 +85,8 @@ internal sealed class EditWriter(TablesDatabase database, TableUpdate table, Edi
         if (byNonce.Count == 0) return;
         var edits = EditStore.Ids(database.Connection, table.Definition.Name).ToList();
         var numbers = edits.ToDictionary(edit => edit.Id[..EditBatch.IdDigits], edit => edit.Number, StringComparer.Ordinal);
-        // Earlier releases marked some edits in the column is_taken, and wrote them together with the nonces ID.0, ID.1 and so on.
+        // Handle edits that an earlier release was applying when it stopped. That release flagged a batch of edits in the column is_taken.
+        // It labelled the batch's entries with an edit's id and a counter: ID.0, ID.1 and so on.
         var marked = edits.Where(edit => edit.IsChosen).ToDictionary(edit => edit.Id, edit => edit.Number, StringComparer.Ordinal);
         ContentHash[] legacyEntries = [.. byNonce.Where(name => marked.ContainsKey(name.Key.Split('.')[0])).SelectMany(entries => entries)];
         if (legacyEntries.Length > 0) _alreadyWritten.Enqueue((LegacyBatch, marked.Values.Max(), legacyEntries));
@@ -120,12 +126,13 @@ internal sealed class EditWriter(TablesDatabase database, TableUpdate table, Edi
         try
         {
             batches = [.. await planner.PlanAsync(edits, current, cancel).ConfigureAwait(false)];
-            // Edits that cancel each other produce no entry, so after a crash each of them would appear to be refused.
-            // This error makes the writer send them one by one.
+            // Edits in one batch can cancel out, such as an insert and a delete of the same row, and then no entry records them.
+            // After a crash they would be retried separately, and wrongly reported as refused. Throwing here makes this class resend them one by one.
             if (batches.Any(batch => batch.Commands is [] && batch.Edits.CountBy(edit => edit.Key).Any(row => row.Value > 1)))
                 throw EditPlanner.Refusal("the edits undo each other");
             var commands = batches.SelectMany(batch => batch.MarkedCommands).ToArray();
-            // The object already contains later edits, so these edits were refused or changed nothing.
+            // An earlier attempt wrote edits that come after these, but wrote no entry for these.
+            // So it refused them, or they changed nothing. They must not be applied now, out of order.
             if (commands.Length > 0 && _alreadyWritten.Count > 0) throw EditPlanner.Refusal("it was refused, and the reason was lost when hhs ended");
             if (commands.Length > 0) await current.ApplyAllAsync(commands, cancel).ConfigureAwait(false);
         }
@@ -168,7 +175,8 @@ internal sealed class EditWriter(TablesDatabase database, TableUpdate table, Edi
 
     private static bool IsNumber(Literal value) => value is Literal.Number || (value is Literal.String { Value: var text } && NumberCells.IsStoredNumber(text));
 
-    private const long LegacyBatch = 0;   // This value is lower than the number of any edit.
+    // Used as the first edit number of a batch that an earlier release wrote. It is lower than the number of any real edit.
+    private const long LegacyBatch = 0;
     private const int SentEditsMax = 4_096;
     private const int SentBytesMax = 1 << 20;
     private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(10);

@@ -42,7 +42,7 @@ internal sealed class EditedItem
     /// <summary>Whether the item is new, or any of its cells was written.</summary>
     public bool IsWritten => IsNew || _cells.Count > 0;
 
-    /// <summary>Whether the edits update an item that must already exist.</summary>
+    /// <summary>Whether the edits only update the item, so that they must be refused if the item does not exist.</summary>
     public bool RequiresExisting => !IsNew && !IsDeleted && !Edits.All(edit => edit.IsEmpty || edit.IsOverwritten);
 
     /// <summary>Returns whether an edit has written the property.</summary>
@@ -52,7 +52,10 @@ internal sealed class EditedItem
     public static IEnumerable<EditedItem> Of(IEnumerable<Edit> edits) =>
         edits.GroupBy(edit => edit.Key, StringComparer.Ordinal).Select(group => new EditedItem([.. group]));
 
-    /// <summary>Returns the change to an item of a map. A plain value stays a plain value, and an item with properties keeps them.</summary>
+    /// <summary>
+    /// Returns the change to write to an item of a map.
+    /// The item keeps its form where possible: a plain value such as a string stays plain, and an item with properties keeps its properties.
+    /// </summary>
     /// <param name="old">The previous item; null if there was none.</param>
     /// <param name="arePlain">Whether new items are plain values without properties.</param>
     public StoredItem ToStored(StoredItem? old, bool arePlain)

@@ -6,7 +6,10 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Translates the edits of a map's table, or of the table of a list with keys. Consecutive rows share one operation.</summary>
+/// <summary>
+/// Translates the SQL edits of a table into operations on a map, or on a list whose items have keys.
+/// The edits of consecutive rows are combined into one operation.
+/// </summary>
 /// <param name="table">The table.</param>
 /// <param name="isList">Whether the items are ordered.</param>
 internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(table)
@@ -22,7 +25,8 @@ internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(ta
         var items = EditedItem.Of(batches.SelectMany(batch => batch)).ToDictionary(item => item.Key, StringComparer.Ordinal);
         EditedItem[] added = [.. items.Values.Where(item => item.IsNew)];
         if (added.Select(item => StoredItem.ValidateKey(item.Key)).FirstOrDefault(reason => reason is not null) is { } noKey) throw Refusal(noKey);
-        // Fetch complete items only for a table of plain values, because only there does it matter whether an item has properties.
+        // In a table without property columns, an edit is translated differently if the existing item has properties, so fetch the complete
+        // items. For other tables, the items without their properties are enough.
         IObjectQuery find = ArePlain ? new MapMessages.Get([.. items.Keys]) : new TableMessages.FindBare([.. items.Keys]);
         var used = ByKeys(await AskAsync<StoredItem>(find).ConfigureAwait(false));
         var old = ByKeys(used.Values.Where(item => item.Itself is not null));
@@ -49,8 +53,9 @@ internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(ta
         }
     }
 
-    // Splits a prefix of the edits into batches. A row appears in only one batch, because an edit in a later batch would need the item's
-    // state at that point. In a list, deletes get their own batches, because positions do not count the rows that were deleted earlier.
+    // Splits the edits into batches. Stops at the first edit whose row is already in an earlier batch, because translating it would need
+    // the item's state after that batch. In a list, deletes are never in one batch with other edits, because the position in a later edit
+    // assumes that the deleted rows are gone.
     private List<List<Edit>> SplitIntoBatches(IReadOnlyList<Edit> edits)
     {
         var (batches, batchOf, rows) = (new List<List<Edit>>(), new Dictionary<string, int>(StringComparer.Ordinal), 0);
@@ -85,11 +90,13 @@ internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(ta
         return commands;
     }
 
-    // A small item is stored in one field. The caller checks that no earlier item with the same key has left properties behind.
+    // Returns whether the whole item can be stored in one field of the record, instead of one field for each property.
+    // The item must be small. The caller must also check that no earlier item with the same key has left property fields behind.
     private static bool IsOneField(EditedItem item, StoredItem written) =>
         item.Edits.Sum(edit => edit.Bytes) < OneFieldBytes && written.Properties.Entries.ToArray().All(StoredItem.IsPresent);
 
-    // Splits items so that no operation has too many fields. An item needs one field itself, up to one for each property, and two for each counter increment.
+    // Splits the items into chunks, so that the operation for each chunk stays within the limit on fields.
+    // An item needs one field for itself, up to one for each property, and two for each counter increment.
     private static IEnumerable<IReadOnlyList<StoredItem>> ChunkByFields(IEnumerable<StoredItem> items)
     {
         var (chunk, fields) = (new List<StoredItem>(), 0);
@@ -109,7 +116,8 @@ internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(ta
 
     private static Dictionary<string, StoredItem> ByKeys(IEnumerable<StoredItem> items) => items.ToDictionary(item => item.Key, StringComparer.Ordinal);
 
-    private const int RowsMax = RecordPayloads.FieldsMax / 2;   // One operation can change one cell in each of this many rows.
+    // The maximum number of rows in a batch. Changing one cell takes two fields of an operation: one for the item, and one for the property.
+    private const int RowsMax = RecordPayloads.FieldsMax / 2;
     private const int OneFieldBytes = 1_000;
     private const int End = int.MaxValue;
 }

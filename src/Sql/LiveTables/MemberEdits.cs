@@ -8,17 +8,19 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Translates the edits of one table of a space into operations and preconditions.
-/// The preconditions require that the changed data is still as the table showed it.
+/// Translates the SQL edits of one table into operations of a transaction.
+/// The table shows one object of a space (a group of objects with shared transactions).
+/// The transaction also gets preconditions, so that it is refused if someone else has changed the edited data since the table showed it.
 /// </summary>
 internal sealed class MemberEdits
 {
     private readonly RowKind _kind;
     private readonly bool _arePlain;   // Whether the items are plain values without properties.
 
-    // The next fields hold a record's fields, a set's elements or a list's items. They start as the table showed them, and each transaction updates them.
+    // The expected contents of the object: _fields for a record, _elements for a set, and _items for a list.
+    // They start as the table showed them, and are updated as each transaction is translated.
     private readonly Dictionary<string, IReadOnlyList<ConflictCandidate>> _fields = new(StringComparer.Ordinal);
-    // For each item's key, the properties that are stored in their own fields.
+    // For each item of a map, by its key: the names of the properties that are stored as separate fields of the underlying record.
     private readonly Dictionary<string, HashSet<string>> _properties = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Literal> _elements = new(StringComparer.Ordinal);
     private readonly List<(string Key, Literal Value)> _items = [];
@@ -37,7 +39,8 @@ internal sealed class MemberEdits
         object? contents = shown.PlainOf(member);
         _kind = MemberRows.KindOf(member, contents);
         _arePlain = table.ArePlain;
-        if (_kind == RowKind.Record && !_arePlain) _kind = RowKind.Map;   // A map without items looks like a record.
+        // A map is stored as a record, so an empty map is detected as a record. If the table has property columns, it must be a map.
+        if (_kind == RowKind.Record && !_arePlain) _kind = RowKind.Map;
         foreach (var field in contents as IReadOnlyList<RecordField> ?? []) Put(field.Name, field.Candidates);
         if (_kind == RowKind.List) _items.AddRange(keys.Zip((IReadOnlyList<Literal>)contents!));
         if (_kind == RowKind.Set) foreach (var element in (IReadOnlyList<Literal>)contents!) _elements[KeyOf(element)] = element;
@@ -46,7 +49,7 @@ internal sealed class MemberEdits
     /// <summary>The table's definition.</summary>
     public TableDefinition Table { get; }
 
-    /// <summary>The object in the space that the table shows.</summary>
+    /// <summary>The object that the table shows. It is a member of a space (a group of objects with shared transactions).</summary>
     public SpaceMember Member { get; }
 
     /// <summary>The values that were written to a log, set or list, by the keys of their rows in the table.</summary>
@@ -64,13 +67,19 @@ internal sealed class MemberEdits
         _ => null,
     };
 
-    /// <summary>Tracks a valid edit whose transaction was refused, because later edits of the same row were based on its values.</summary>
+    /// <summary>
+    /// Applies an edit of a refused transaction to the expected contents only, without writing it to the object.
+    /// The row still shows the refused values, so later edits of that row were made from them, and their preconditions must expect them.
+    /// </summary>
     public void TrackRefused(Edit edit)
     {
         if (Member is RecordMember or CounterMember or RegisterMember && RefusalReason(edit) is null) Write([edit], new());
     }
 
-    /// <summary>Returns the precondition that a referenced row exists; null if this type of object has no such precondition.</summary>
+    /// <summary>
+    /// Returns the precondition that the row with this key exists, for checking a reference from another table.
+    /// Returns null unless the object is a map or record.
+    /// </summary>
     public Requirement? RowExistsCondition(string key) =>
         Member is RecordMember record ? record.IsPresent(_kind == RowKind.Map ? StoredItem.Field(key, "") : key) : null;
 
@@ -83,7 +92,7 @@ internal sealed class MemberEdits
         var conditions = new List<Requirement>();
         foreach (var item in Member is LogMember ? edits.Select(edit => new EditedItem(edit)) : EditedItem.Of(edits))
         {
-            // An element is removed only when the last row that contains it is deleted.
+            // Several rows of a set's table can contain the same element. The element is removed only when the last of these rows is deleted.
             Added.Remove(item.Key);
             if (_elements.Remove(item.Key, out var old) && Member is SetMember set && !Added.ContainsValue(old) && !_elements.ContainsKey(KeyOf(old)))
             {
@@ -129,7 +138,8 @@ internal sealed class MemberEdits
             if (item.IsNew) stored = stored.WithoutOthers(now.Names);
             int before = written.Count;
             bool isNew = now.Write(stored, written, inlineCapacity: 0);
-            if (!isNew && written.Count == before + 1) written.RemoveAt(before);   // The item exists and no property changes, so nothing is written.
+            // Only the field that marks the item as present would be written. The item already exists, so drop that write.
+            if (!isNew && written.Count == before + 1) written.RemoveAt(before);
             else if (exists) checkedFields.UnionWith(written.Skip(before).Select(field => field.Name));
             else if (!IsGeneratedKey(item.Key)) checkedFields.Add(itemField);
         }
@@ -141,7 +151,8 @@ internal sealed class MemberEdits
         return conditions;
     }
 
-    // A field with a conflict gets no precondition, because any write resolves the conflict.
+    // Returns the preconditions that the given fields still have the values that the table showed, or are still absent.
+    // A field with conflicting concurrent values gets no precondition, because any write to it resolves the conflict.
     private List<Requirement> Conditions(RecordMember record, IEnumerable<string> checkedFields)
     {
         var contents = checkedFields.Where(field => !Conflict.IsAmong(_fields.GetValueOrDefault(field, []))).ToLookup(_fields.ContainsKey);
@@ -153,7 +164,9 @@ internal sealed class MemberEdits
         ];
     }
 
-    // The items of a list in a space are immutable, so an update deletes the item and inserts a new one. Positions refer to the list before the transaction.
+    // Adds the operations for a list's edits to the transaction, and returns their preconditions.
+    // The list's items are immutable, so an update deletes the item and inserts a new one.
+    // All positions refer to the list as it was before the transaction.
     private List<Requirement> WriteItems(ListMember list, IEnumerable<Edit> edits, Transaction transaction)
     {
         var (before, conditions, added) = (_items.ToList(), new List<Requirement>(), new SortedDictionary<int, List<Literal>>());
@@ -169,7 +182,8 @@ internal sealed class MemberEdits
             {
                 var old = at < 0 ? null : before[at].Value;
                 var value = Added[item.Key] = item.ToElement(old, _arePlain) ?? old ?? Literal.Map.Empty;
-                // A move towards the end adds one, because the old item still counts in these positions.
+                // Positions refer to the list before the transaction, which still contains the item at its old index.
+                // So add one if the item moves towards the end.
                 int position = item.Index is not { } wanted ? at : at >= 0 && at < wanted ? wanted + 1 : wanted;
                 if (position < 0 || position > before.Count) position = before.Count;
                 if (!added.TryGetValue(position, out var atPosition)) added.Add(position, atPosition = []);
@@ -196,6 +210,7 @@ internal sealed class MemberEdits
 
     private static string KeyOf(Literal element) => CanonicalJson.Hash(element).ToString();
 
-    // Returns whether the key looks like one that a trigger generated for a row without a key. No other writer can have such a key.
+    // Returns whether the key looks like the random key that a trigger assigns to a row inserted without one.
+    // No other writer can have chosen the same key, so the insert needs no check that the key is unused.
     private static bool IsGeneratedKey(string key) => key.Length == 16 && key.All(char.IsAsciiHexDigitLower);
 }

@@ -9,12 +9,16 @@ using Hhs.Model.Types.Register;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Translates the edits of a counter, register or text in a space into operations and preconditions.</summary>
+/// <summary>
+/// Translates the SQL edits of a counter, register or text into the operations and preconditions of a transaction.
+/// The object is a member of a space (a group of objects with shared transactions).
+/// </summary>
 /// <param name="member">The object in the space.</param>
 /// <param name="shown">The contents of the space at the version that the row shows.</param>
 internal sealed class MemberValueEdits(SpaceMember member, SpaceSnapshot shown)
 {
-    private Literal? _value = shown.ValueOf(member);   // The current value, which each transaction updates.
+    // The object's expected value. It starts as the row showed it, and is updated as each edit is translated.
+    private Literal? _value = shown.ValueOf(member);
     private bool _hasConflict = shown.PlainOf(member) is RegisterView { Candidates: var candidates } && Conflict.IsAmong(candidates);
 
     /// <summary>Returns the reason why the value cannot be written; null if it can.</summary>
@@ -42,7 +46,8 @@ internal sealed class MemberValueEdits(SpaceMember member, SpaceSnapshot shown)
                 if (increment == 0) return [];
                 _value = (Total + increment).ToString(System.Globalization.CultureInfo.InvariantCulture);
                 transaction.Increment(counter, increment);
-                // Concurrent increments and decrements are allowed. But if this decrement left the row at zero or above, the real total must cover it.
+                // Concurrent changes to a counter do not conflict.
+                // But if the user saw this decrement end at zero or above, require that the real total does not go below zero either.
                 return increment < 0 && Total.Sign >= 0 ? [counter.AtLeast(-(BigInteger)increment)] : [];
             case TextMember text:
                 string old = ValueEdits.TextOf(before!), now = ValueEdits.TextOf(written);

@@ -6,7 +6,10 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Updates the table of an object that is not a space, during one round.</summary>
+/// <summary>
+/// Syncs one table with its object, within one database transaction.
+/// Objects in a space (a group with shared transactions) use <c>SpaceTableUpdate</c> instead.
+/// </summary>
 /// <param name="database">The database that contains the table.</param>
 /// <param name="definition">The table's definition.</param>
 /// <param name="source">The object.</param>
@@ -20,7 +23,8 @@ internal sealed class ObjectTableUpdate(TablesDatabase database, TableDefinition
     {
         var table = Tables[0];
         if (!table.HasPendingEdits) return shown;
-        // Determine the kind again, because an empty record counts as a map until it gets its first field.
+        // Ask the object for its kind instead of using the saved kind, which can be outdated.
+        // An empty record is detected as a map until it gets its first field.
         EditPlanner planner = (await RowsAsync(cancel).ConfigureAwait(false))?.Kind switch
         {
             null => new ValueEdits(table, Source.TypeId),
@@ -56,10 +60,12 @@ internal sealed class ObjectTableUpdate(TablesDatabase database, TableDefinition
         };
     }
 
-    // A partial copy refuses queries for keys that it does not contain.
+    // Returns whether this device has only a part of the object.
+    // Rows cannot be looked up by key then, because a partial copy refuses queries for keys outside its part.
     private async Task<bool> IsPartialCopyAsync(CancellationToken cancel) => (await Source.StatusAsync(cancel).ConfigureAwait(false)).Part is not null;
 
-    // Earlier releases showed a sequence as a single value. A table that such a release has added keeps this form.
+    // Returns the object's rows, or null if the object is shown as a single value in hhs_values.
+    // Earlier releases showed a sequence as a single value too. A sequence that such a release has added is still shown that way.
     private async Task<IObjectRows?> RowsAsync(CancellationToken cancel) =>
         Tables[0].Definition.Columns is [{ Property: "name" }, ..] ? null : _rows ??= await ObjectRows.OfAsync(Source, cancel).ConfigureAwait(false);
 }

@@ -3,12 +3,12 @@ using Hhs.Model.Dag;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Recovers the columns of a table from its object's items.
-/// This is needed if the table's definition is lost, or if an earlier release stored it without column roles.
+/// Reconstructs the descriptions of a table's columns from the items of its object.
+/// This is needed if the table's definition is lost, or comes from an earlier release that did not record which part of an item each column shows.
 /// </summary>
 internal static class RecoveredColumns
 {
-    /// <summary>Returns the table's columns with their roles.</summary>
+    /// <summary>Returns the table's columns, each with its role: whether it shows the key, the position, a property, or another part of an item.</summary>
     /// <param name="database">The database that contains the table.</param>
     /// <param name="definition">The table's definition.</param>
     /// <param name="rows">The rows of the table's object.</param>
@@ -35,7 +35,8 @@ internal static class RecoveredColumns
             .OfType<TableColumn>()];
     }
 
-    // Earlier releases appended a space to a property that had the name of a built-in column.
+    // Determines the role of a column that an earlier release stored without one.
+    // If a property had the name of a built-in column, those releases stored the property's name with a trailing blank, such as "key ".
     private static TableColumn WithRole(TableColumn column, IReadOnlyList<TableColumn> builtIn, HashSet<string> properties, TablesDatabase database)
     {
         if (builtIn.FirstOrDefault(each => each.Property == column.Property) is { } same) return column with { Role = same.Role };
@@ -44,7 +45,8 @@ internal static class RecoveredColumns
         {
             (TableColumns.Value, false) when column.Type is null => column with { Role = ColumnRole.Item },
             (TableColumns.More, false) when column.Type is null => column with { Role = ColumnRole.Rest },
-            // Earlier releases created a column with this name as JSON, whatever its values were.
+            // A real property is named "more", like the JSON column for extra properties.
+            // Earlier releases created its column as JSON too, whatever its values were.
             (TableColumns.More, true) when database.HasTypes => column with { Holds = ColumnValues.Json, Type = new(CellKind.Any) },
             _ => column,
         };

@@ -19,7 +19,7 @@ internal sealed class SequenceEdits(TableUpdate table) : EditPlanner(table)
         var found = await current.AskAsync<IReadOnlyList<(string Name, int Index, Literal Item)>>(find, null, cancel).ConfigureAwait(false);
         var old = found.ToDictionary(each => each.Name, each => (each.Index, each.Item), StringComparer.Ordinal);
         var splices = new List<Splice>();
-        bool isShifted = false;   // Whether an earlier edit may have placed an item between two former neighbours.
+        bool isShifted = false;   // Whether an earlier edit has set a position. Items that were adjacent may then have another item between them.
         long bytes = 0;
         foreach (var item in items)
         {
@@ -53,7 +53,8 @@ internal sealed class SequenceEdits(TableUpdate table) : EditPlanner(table)
 
     private string ItemIdOf(EditedItem item) => FinalKeys.GetValueOrDefault(item.Key, item.Key);
 
-    // Stops at the first row that is edited again after another row, because its item has a new id by then.
+    // Groups the leading edits by row. Stops when an edit returns to an earlier row, as the third edit in A, B, A does.
+    // Updating an item gives it a new id, and that id is not known until the first update is written.
     private static IEnumerable<EditedItem> ItemsOf(IReadOnlyList<Edit> edits)
     {
         var keys = new HashSet<string>(StringComparer.Ordinal);
@@ -62,7 +63,7 @@ internal sealed class SequenceEdits(TableUpdate table) : EditPlanner(table)
 
     private enum SpliceKind { Insert, Replace, Delete, Alone }
 
-    // Adjacent items that one operation inserts, together with the items that are removed.
+    // A batch of edits that replaces one range of the sequence: the adjacent items to insert in one operation, and the items to remove.
     private sealed class Splice(SpliceKind kind, int first, string? old, int? index)
     {
         public List<Edit> Edits { get; } = [];
@@ -83,6 +84,7 @@ internal sealed class SequenceEdits(TableUpdate table) : EditPlanner(table)
         }
     }
 
-    private const int BytesMax = 512 << 10;   // At this size, one more item still fits into an operation.
+    // No more items are added to a batch once it exceeds this size. The limit leaves room in the operation for the item that crosses it.
+    private const int BytesMax = 512 << 10;
     private const int End = int.MaxValue;
 }

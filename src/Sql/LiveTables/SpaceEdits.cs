@@ -7,11 +7,11 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Writes the edits of a space's tables to the space. Each SQL transaction becomes one transaction in the space.</summary>
+/// <summary>Writes SQL edits to a space (a group of objects with shared transactions). Each SQL transaction becomes one transaction in the space.</summary>
 /// <remarks>
-/// A transaction is based on the latest version of the space, because it is checked against the changes of other writers.
-/// Its author may have seen an older version, so preconditions require that the changed data is still as the table showed it.
-/// The nonce is derived from the edits, and a transaction whose nonce already exists is not written again.
+/// Each transaction is written on the latest version of the space, so that it is checked against the changes of other writers.
+/// The table may have shown an older version. So the transaction gets preconditions that the edited data is still as the table showed it.
+/// Each transaction also carries an identifier (nonce) that is derived from its edits, so that a retry does not write it again.
 /// </remarks>
 /// <param name="space">The space.</param>
 /// <param name="tables">The edited tables and the tables that they refer to, by name.</param>
@@ -30,7 +30,8 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
     /// <exception cref="HhsException">The transactions cannot be stored now.</exception>
     public async Task WriteAsync(IEnumerable<Edit> edits, ILookup<string, ContentHash> writtenNonces, CancellationToken cancel)
     {
-        // Order transactions by their last edit. A transaction that has read the rows of another transaction has made its last edit later.
+        // The edits of concurrent SQL transactions can be interleaved, so order the transactions by their last edit.
+        // If B has used rows that A committed, B's last edit comes after A's, so A is written first.
         foreach (var all in edits.OrderBy(edit => edit.Number).GroupBy(edit => edit.TransactionId ?? edit.Id).OrderBy(all => all.Last().Number))
         {
             var (name, group) = (EditBatch.NoncePrefix + all.First().Id, all.Where(edit => !edit.IsEmpty).ToList());
@@ -46,7 +47,8 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
                 var transaction = new Transaction();
                 var conditions = group.GroupBy(edit => edit.Table).SelectMany(of => tables[of.Key].Write(of, transaction)).Concat(References(group)).ToArray();
                 if (transaction.Operations.Count == 0 || writtenNonces.Contains(name)) continue;
-                // By default, a transaction may have as many conditions as one condition may have parts. So combine conditions if there are more.
+                // A transaction may have only a limited number of conditions, by default ConditionPartsMax.
+                // If there are more, combine them into a few "all of" conditions.
                 if (conditions.Length > Limits.ConditionPartsMax)
                     conditions = [.. conditions.Chunk(Limits.ConditionPartsMax - 1).Select(some => Requirement.AllOf(some))];
                 var command = new SpaceMessages.Transact(conditions, transaction.Operations, OnConflict.Review);
@@ -57,7 +59,8 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
         await AwaitResultsAsync(cancel).ConfigureAwait(false);
     }
 
-    // Returns the preconditions that each referenced row exists, except for rows that the same transaction inserts.
+    // Returns one precondition for each row that the edits refer to, like a foreign key check: the row must exist.
+    // Rows that the same transaction inserts need no precondition.
     private IEnumerable<Requirement> References(List<Edit> edits) => (from row in edits.GroupBy(edit => (edit.Table, edit.Key))
         where row.Last().Statement != "delete"
         from reference in tables[row.Key.Table].Table.References
@@ -88,11 +91,12 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
 
     private void Refuse(List<Edit> group, string reason) => group.ForEach(edit => Refused[edit.Number] = reason);
 
-    // Returns the reason for a refusal. If the failed condition is about one field, the reason includes the current value and the author who wrote first.
+    // Returns the message for a refused transaction.
+    // If the failed precondition is about one field, the message includes the field's current value and who wrote that value.
     private async Task<string> DescribeRefusalAsync(TransactionRefusedException lost, CancellationToken cancel)
     {
         if (lost is not { FailedCondition.Literal: Literal.Map condition, Seen: { } seen }) return lost.Message;
-        // In a combined condition, the last evaluated part is the part that failed.
+        // An "all of" condition is evaluated until one part fails. So the last part with a result is the one that failed.
         if (condition["allOf"] is Literal.Array all && seen is Literal.Array evaluated)
             (condition, seen) = ((Literal.Map)all.Items[evaluated.Items.Length - 1], evaluated.Items[^1]);
         var (table, edits) = tables.FirstOrDefault(each => each.Value.Member.Id.ToString() == condition.Text("member"));

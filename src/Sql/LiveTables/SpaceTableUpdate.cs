@@ -14,7 +14,10 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Updates the tables of a space during one round. All tables show the same version, so no transaction is ever partly visible.</summary>
+/// <summary>
+/// Syncs all tables of a space (a group of objects with shared transactions), within one database transaction.
+/// All these tables show the same version, so no transaction of the space is ever partly visible.
+/// </summary>
 /// <param name="database">The database that contains the tables.</param>
 /// <param name="definitions">The definitions of the tables.</param>
 /// <param name="source">The space.</param>
@@ -27,7 +30,9 @@ internal sealed class SpaceTableUpdate(TablesDatabase database, IReadOnlyList<Ta
     private readonly Dictionary<TableUpdate, MemberRows> _wereEmpty = [];
 
     /// <inheritdoc/>
-    /// <remarks>Always returns null. A transaction is based on the latest version of the space, so no version contains only the table's own edits.</remarks>
+    /// <remarks>
+    /// Always returns null. The edits are written on top of the latest version, so the resulting version can also contain changes of other writers.
+    /// </remarks>
     protected override async Task<Position?> WriteEditsAsync(Position shown, CancellationToken cancel)
     {
         var edits = new List<Edit>();
@@ -86,14 +91,15 @@ internal sealed class SpaceTableUpdate(TablesDatabase database, IReadOnlyList<Ta
     {
         if (_wereEmpty.TryGetValue(table, out var first))
         {
-            // The table of an empty object gets its columns from the first row that arrives.
-            // Until then it has a value column, so that users can insert that row.
+            // Columns are derived from rows, and this object has had no rows so far. So derive the columns again.
+            // While the object is still empty, give the table a column named value, so that users can insert the first row.
             var columns = new TableColumns(Database.NameOf, table.Definition.Columns);
             if (first.IsEmpty && columns.All.Count == 0) columns.AddBuiltIn([.. rows.BuiltInColumns, TableColumns.Value], ColumnValues.Texts);
             table.Definition = table.Definition with { PendingWork = PendingWork.Columns, Columns = columns.All };
         }
         if (!_edited.TryGetValue(table.Definition.Name, out var edited) || edited.Added.Count == 0) return;
-        // The space does not report the keys that it assigns. So each inserted row takes the key of a new row with the same values.
+        // Inserted rows have temporary keys, and writing the transaction does not return their permanent keys.
+        // So match each inserted row to a new item of the object with the same values, and use that item's key.
         var existingKeys = table.Keys().ToHashSet(StringComparer.Ordinal);
         var added = edited.Added.Where(each => existingKeys.Contains(each.Key)).GroupBy(each => ValuesOf(RowOf.Element(each.Value)), each => each.Key)
             .ToDictionary(keys => keys.Key, keys => new Queue<string>(keys), StringComparer.Ordinal);
@@ -104,10 +110,10 @@ internal sealed class SpaceTableUpdate(TablesDatabase database, IReadOnlyList<Ta
     private static string ValuesOf(Row row) =>
         string.Join(',', row.Cells!.Where(cell => cell.Role is ColumnRole.Item or ColumnRole.Property).Select(cell => $"{cell.Name}:{cell.Value}"));
 
-    // Reports the edits that were accepted, but have since lost to a concurrent transaction.
+    // Reports the SQL edits that were accepted at first, but were rolled back later because a concurrent transaction won a conflict.
     private async Task ReportLostAsync(SpaceDelta? change, CancellationToken cancel)
     {
-        // A transaction that has lost can win again when more entries arrive.
+        // A transaction that a conflict rolled back can take effect again when more entries arrive from peers.
         foreach (var wonAgain in (change?.Fates ?? []).Where(fate => fate is { Before.IsLive: false, After.IsLive: true }))
             EditStore.RecordWon(Database, wonAgain.Entry.ToString());
         var lost = (change?.Fates ?? []).Where(fate => fate is { After.IsLive: false } && fate.Before?.IsLive != false).Select(fate => fate.Entry);

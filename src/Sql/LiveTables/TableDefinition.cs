@@ -11,7 +11,7 @@ namespace Hhs.Sql.Kept;
 /// <param name="Object">The id of the object that the table shows, or of its space.</param>
 internal sealed record TableDefinition(string Name, ContentHash Object)
 {
-    /// <summary>The id of the object inside the space; null if <see cref="Object"/> is not a space.</summary>
+    /// <summary>If <see cref="Object"/> is a space (a group of objects), the id of the one object in it that the table shows. Otherwise null.</summary>
     public ContentHash? Member { get; init; }
 
     /// <summary>The version that the table shows, and on which its edits are based; null until the table is filled.</summary>
@@ -20,7 +20,9 @@ internal sealed record TableDefinition(string Name, ContentHash Object)
     /// <summary>The kind of the object; null in a new definition, and in a definition from an earlier release.</summary>
     public RowKind? Kind { get; init; }
 
-    /// <summary>The work that the table needs in addition to applying the changes since its version.</summary>
+    /// <summary>
+    /// The extra work that the next sync must do for this table, such as comparing all rows. Normally a sync applies only the object's new changes.
+    /// </summary>
     public PendingWork PendingWork { get; init; } = PendingWork.Columns;
 
     /// <summary>The key id of the node that owns the table; null if no node has updated it yet.</summary>
@@ -32,7 +34,9 @@ internal sealed record TableDefinition(string Name, ContentHash Object)
     /// <summary>Maps the name of each referencing column to the table whose keys it contains.</summary>
     public IReadOnlyDictionary<string, string> ReferenceTargets { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The references whose columns already exist.</summary>
+    /// <summary>
+    /// The columns that contain keys of another table, each with that table's name. A declared reference is left out if its column does not exist yet.
+    /// </summary>
     public IEnumerable<(TableColumn Column, string Target)> References => from reference in ReferenceTargets
         let column = ColumnOf(reference.Key)
         where column is not null
@@ -44,16 +48,16 @@ internal sealed record TableDefinition(string Name, ContentHash Object)
     /// <summary>The reason why the table cannot be updated; null if there is no error.</summary>
     public string? Error { get; init; }
 
-    /// <summary>The SQL table that contains the rows. All objects with a single value share <c>hhs_values</c>.</summary>
+    /// <summary>The name of the SQL table that contains the rows. Each text, counter and register is one row of the shared table <c>hhs_values</c>.</summary>
     public string Table => Kind == RowKind.Value ? ObjectRows.ValuesTable : Name;
 
-    /// <summary>Whether a new row is a plain value without properties.</summary>
+    /// <summary>Whether the table has no property columns. A row that is inserted then becomes a plain value, such as a string or a number.</summary>
     public bool ArePlain => Columns.All(column => column.Role != ColumnRole.Property);
 
     /// <summary>Whether the table was created with <see cref="TableChoice.Typed"/>.</summary>
     public bool IsTyped => Columns.Any(column => column.Typed is not null);
 
-    /// <summary>The columns that a typed table declares: its typed properties and the overflow column.</summary>
+    /// <summary>The columns that a table gets from its .NET type: one for each property, and the JSON column for data that fits no other column.</summary>
     public IEnumerable<TableColumn> DeclaredColumns => Columns.Where(column => column.Typed is not null || column.Role == ColumnRole.Rest);
 
     /// <summary>Returns the column with this SQL name or property name, ignoring case; null if there is none.</summary>
@@ -101,7 +105,10 @@ internal sealed record TableDefinition(string Name, ContentHash Object)
     private static readonly string[] Fields = ["object", "version", "at", "columns", "trouble", "is_written", "part", "refers", "keeper", "kind", "owed"];
 }
 
-/// <summary>Work that a table needs in addition to applying the changes since its version. The member names are stored in <c>hhs_tables</c>.</summary>
+/// <summary>
+/// Extra work that the next sync must do for a table, beyond applying the object's new changes.
+/// The names of this enum's members are stored in <c>hhs_tables</c>.
+/// </summary>
 internal enum PendingWork
 {
     /// <summary>No additional work is needed.</summary>

@@ -6,13 +6,17 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Updates the tables of one object during one round. First the edits are applied to the object, and then the rows are written.</summary>
+/// <summary>
+/// Syncs the tables that show one object, within one database transaction.
+/// First the pending SQL edits are applied to the object, and then the object's rows are written to the tables.
+/// </summary>
 /// <param name="database">The database that contains the tables.</param>
 /// <param name="definitions">The definitions of the tables, which all show the same version.</param>
 /// <param name="source">The object.</param>
 internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<TableDefinition> definitions, ObjectHandle source)
 {
-    private Position? _versionWithOwnEdits;   // The version that the tables show plus their applied edits; null if there is no such version.
+    // The version that the tables showed, plus only their own edits. Null if the edits were written on top of other writers' changes.
+    private Position? _versionWithOwnEdits;
 
     /// <summary>The update of each table.</summary>
     public IReadOnlyList<TableUpdate> Tables { get; } = [.. definitions.Select(definition => new TableUpdate(database, definition))];
@@ -23,10 +27,12 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
     /// <summary>The object that the tables show.</summary>
     protected ObjectHandle Source => source;
 
-    /// <summary>The version that the tables show at the start of the round; null if they are not filled yet.</summary>
+    /// <summary>The version of the object that the tables showed before this update; null if they are not filled yet.</summary>
     protected Position? ShownVersion { get; } = definitions.FirstOrDefault(definition => definition.Version is not null)?.Version;
 
-    /// <summary>Applies pending edits to the object. The edited rows and the recorded edits are not changed yet.</summary>
+    /// <summary>
+    /// Applies the pending SQL edits to the object. The edits stay in <c>hhs_edits</c>, and the rows stay as they are, until <c>UpdateRowsAsync</c> runs.
+    /// </summary>
     /// <param name="withoutTriggers">The names of the tables that were missing a trigger.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">The edits cannot be stored now, or the store lacks the version that the tables show.</exception>
@@ -35,7 +41,8 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
         if (await IsStoreOlderAsync(cancel).ConfigureAwait(false)) throw new HhsException(TableMessages.StoreIsOlder);
         foreach (var same in Tables.Where(table => table.Definition.PendingWork != PendingWork.Nothing).GroupBy(table => table.Definition.Version).ToList())
         {
-            // A new table uses the latest version, because its object may have been added to the space after the version that the other tables show.
+            // A table that is not filled yet has no version, so use the latest.
+            // The version of the other tables in its group will not do, because the new table's object may not have existed at that version.
             var at = same.Key ?? await LatestVersionAsync(cancel).ConfigureAwait(false);
             foreach (var (table, rows) in await RowsAsync(same.Contains, at, cancel).ConfigureAwait(false))
             {
@@ -46,11 +53,13 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
         _versionWithOwnEdits = await WriteEditsAsync(ShownVersion ?? await LatestVersionAsync(cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the finished edits, and updates the tables to the object's latest version.</summary>
-    /// <remarks>While more edits are pending, the tables receive only the results of their own edits, if such a version exists.</remarks>
-    /// <param name="owner">The key id of this node, which is recorded as the owner.</param>
+    /// <summary>Deletes the edits that were accepted or refused, and updates the tables to the object's latest version.</summary>
+    /// <remarks>
+    /// If more edits are pending, the changes of other writers are held back where possible, because the pending edits were made without seeing them.
+    /// </remarks>
+    /// <param name="owner">The key id of this node, which is recorded as the owner of the tables.</param>
     /// <param name="cancel">Cancels the wait.</param>
-    /// <exception cref="Exception">Not even the edited rows can be written. All edits then stay pending.</exception>
+    /// <exception cref="Exception">The database rejects the new rows, even without the changes of other writers. All edits then stay pending.</exception>
     public async Task UpdateRowsAsync(string owner, CancellationToken cancel)
     {
         foreach (var table in Tables) table.SaveOutcomes();
@@ -63,7 +72,8 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
         string? error = await database.TryAsync(() => AdvanceToAsync(to, doesPendingWork: true, cancel)).ConfigureAwait(false);
         if (error is not null)
         {
-            // The database has rejected a row. Write only the results of the table's own edits, so that editing continues.
+            // The database has rejected a row, for example through a user's constraint.
+            // Retry without the changes of other writers, so that local edits keep working.
             if (_versionWithOwnEdits is null || ShownVersion is null || !Tables.Any(table => table.EditedKeys.Any())) throw EditPlanner.Refusal(error);
             foreach (var (table, definition) in Tables.Zip(before)) table.Definition = definition;
             await AdvanceToAsync(_versionWithOwnEdits, doesPendingWork: false, cancel).ConfigureAwait(false);
@@ -100,8 +110,8 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
         }
     }
 
-    /// <summary>Writes pending edits to the object, and passes each outcome to its table.</summary>
-    /// <returns>The version that has these edits and no new changes from other writers; null if there is no such version.</returns>
+    /// <summary>Writes pending SQL edits to the object, and records for each edit whether it was accepted.</summary>
+    /// <returns>The version <paramref name="shown"/> plus these edits; null if the result can also contain changes of other writers.</returns>
     protected abstract Task<Position?> WriteEditsAsync(Position shown, CancellationToken cancel);
 
     /// <summary>Returns the rows of each given table at a version.</summary>
@@ -118,7 +128,8 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
         await rows.AllAsync(at, cancel).Where(row => keys.Contains(row.Key)).ToListAsync(cancel).ConfigureAwait(false);
 
     /// <summary>
-    /// Returns whether a sequence's table uses stable item ids as keys, instead of positions. A table that is now read-only can still have pending edits.
+    /// Returns whether a sequence's table uses stable item ids as keys, instead of positions. Edits need stable ids.
+    /// So this is true for a writable table, and for a table that was made read-only but still has pending edits.
     /// </summary>
     protected static bool UsesStableKeys(TableUpdate table) => table.Definition.IsWritable || table.HasPendingEdits;
 

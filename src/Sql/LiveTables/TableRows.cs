@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>The one row of a text, counter or register. All these objects share the table <c>hhs_values</c>.</summary>
+/// <summary>Presents a text, counter or register as a single row. All objects of these types share the table <c>hhs_values</c>.</summary>
 /// <param name="name">The name of the row.</param>
 /// <param name="value">The object's value at the requested version.</param>
 internal sealed class ValueRows(string name, Literal? value) : IObjectRows

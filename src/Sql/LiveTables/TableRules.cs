@@ -1,6 +1,6 @@
 namespace Hhs.Sql.Kept;
 
-/// <summary>Rules for the statements that a table's triggers reject, shared by SQLite and PostgreSQL.</summary>
+/// <summary>Defines which SQL statements the triggers of a live table reject. SQLite and PostgreSQL share these rules.</summary>
 /// <param name="definition">The table's definition.</param>
 /// <param name="differsFrom">The database's operator for inequality that treats NULL as a value.</param>
 internal sealed class TableRules(TableDefinition definition, string differsFrom)
@@ -9,7 +9,10 @@ internal sealed class TableRules(TableDefinition definition, string differsFrom)
     public IReadOnlyList<TableColumn> EditableColumns { get; } =
         [.. definition.Columns.Where(column => column.Role is ColumnRole.Property or ColumnRole.Item or ColumnRole.Place)];
 
-    /// <summary>Returns the rejected statements, each with its error message and its SQL condition on the row.</summary>
+    /// <summary>
+    /// Returns the rules for rejecting writes to the table.
+    /// Each has the statement (insert, update or delete), the error message, and the SQL condition under which the trigger rejects a row.
+    /// </summary>
     /// <remarks>An update that changes only columns added by the user is never rejected.</remarks>
     public IEnumerable<(string What, string Why, string When)> Refusals()
     {
@@ -48,7 +51,7 @@ internal sealed class TableRules(TableDefinition definition, string differsFrom)
     /// <summary>The error message for an edit of a table that was added without <c>--write</c>.</summary>
     public const string ReadOnlyError = "it is only read here: change the object, or add the table with --write";
 
-    /// <summary>The error message that an earlier release gets from a database with typed tables.</summary>
+    /// <summary>The error message with which triggers stop an older release of this library from writing to a database that has typed tables.</summary>
     public const string NeedsNewerRelease = "this database has typed tables, which need a newer release of hhs: upgrade it";
 
     /// <summary>The error message for a delete from a log.</summary>

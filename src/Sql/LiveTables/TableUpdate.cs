@@ -6,7 +6,9 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Update of one table during one round. Collects the outcomes of the table's edits, and writes its rows.</summary>
+/// <summary>
+/// The state of one table while it is synced with its object in one database transaction. Collects the outcomes of the table's edits, and writes its rows.
+/// </summary>
 /// <param name="database">The database that contains the table.</param>
 /// <param name="definition">The table's definition at the start of the round.</param>
 internal sealed class TableUpdate(TablesDatabase database, TableDefinition definition)
@@ -14,13 +16,13 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
     private readonly List<EditOutcome> _outcomes = [];
     private long _lastCompleted;
 
-    /// <summary>The table's current definition, which is saved at the end of the round.</summary>
+    /// <summary>The table's current definition, which is saved at the end of the update.</summary>
     public TableDefinition Definition { get; set; } = definition;
 
-    /// <summary>Maps the key of an edited row in the table to the final key that the object has assigned.</summary>
+    /// <summary>Maps the key under which a row was edited in SQL to the permanent key that the object has assigned to the item.</summary>
     public Dictionary<string, string> FinalKeys { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The keys of the rows whose edits were applied or refused, including the final keys of renamed rows.</summary>
+    /// <summary>The keys of the rows whose edits were applied or refused. If the object has assigned a row a new key, both keys are included.</summary>
     public IEnumerable<string> EditedKeys => _outcomes.Select(outcome => outcome.Edit.Key).Concat(FinalKeys.Values).Distinct();
 
     /// <summary>Whether the table has pending edits.</summary>
@@ -31,7 +33,10 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
         && (Definition.Columns.All(column => column.Role != ColumnRole.Item)
             || database.Connection.QueryStrings($"select 'yes' from {Table} limit 1").Count == 0);
 
-    /// <summary>Returns whether this is the typed table of a list without a position column. That happens because an empty list looks like a map.</summary>
+    /// <summary>
+    /// Returns whether the object is a list, but its typed table lacks the position column.
+    /// That happens if the table was created while the list was empty, because an empty list looks like a map.
+    /// </summary>
     public bool LacksPositionColumn(IObjectRows rows) =>
         rows.Kind == RowKind.List && Definition.IsTyped && Definition.Columns.All(column => column.Role != ColumnRole.Place);
 
@@ -62,7 +67,7 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
         if (lackedTriggers)
             EditStore.RecordOutcomes(database, [.. (await FindDifferingKeysAsync(rows, at, cancel).ConfigureAwait(false)).Select(UnrecordedEdit)]);
         if (!database.HasAllTriggers(Definition)) database.CreateTriggers(Definition);
-        // Earlier releases used the positions of a sequence's items as their keys.
+        // Earlier releases used the position of a sequence's item as its row key. Replace these keys with the stable item ids.
         if (isLegacy && rows is StableKeyRows named)
         {
             var names = await named.ItemIdsAsync(at, cancel).ConfigureAwait(false);
@@ -86,15 +91,18 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
     }
 
     /// <summary>
-    /// The maximum number of rows that the edits can have deleted unnoticed.
-    /// SQLite's <c>or replace</c> runs no trigger for the conflicting row that it deletes.
+    /// An upper bound on the number of rows that the edits may have deleted without a trigger recording it.
+    /// SQLite's <c>insert or replace</c> deletes a row that conflicts in a unique index, and runs no delete trigger for it.
     /// </summary>
     public long ReplacedMax =>
         _outcomes.Count == 0 || Definition.PendingWork != PendingWork.Nothing || database.CountUniqueIndexes(Definition.Table) is not (> 0 and var indexes) ? 0
         : (long)indexes * (_outcomes.Count(outcome => outcome.Edit is { What: not "delete", Reason: null })
             + EditStore.Count(database.Connection, Definition.Name));
 
-    /// <summary>Records a delete for each missing row. If more rows are missing than the edits can have replaced, the rows are restored instead.</summary>
+    /// <summary>
+    /// Finds the rows that SQLite's <c>or replace</c> has deleted without running a trigger, and records a delete edit for each.
+    /// If more rows are missing than the edits can explain, the rows are scheduled to be restored from the object instead.
+    /// </summary>
     /// <param name="shown">The rows at the version that the table showed before the edits.</param>
     /// <param name="cancel">Cancels the wait.</param>
     public async Task RecordReplacedRowsAsync(IAsyncEnumerable<Row> shown, CancellationToken cancel)
@@ -112,7 +120,9 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
     }
 
     /// <summary>
-    /// Changes the keys of rows in place. So the user's own columns keep their values, and a statement that waits for the lock still finds its row.
+    /// Changes the keys of rows with an SQL update, instead of deleting and reinserting the rows.
+    /// This preserves the values in columns that the user has added.
+    /// Another program's statement that is waiting for the lock also still finds its row.
     /// </summary>
     public void Rename(IReadOnlyDictionary<string, string> keys)
     {
@@ -164,7 +174,8 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
     public IReadOnlyList<string> Keys() => Definition.Kind == RowKind.Value || !database.Exists(Definition.Table) ? []
         : database.Connection.QueryStrings($"select {Key} from {Table} where {Key} is not null");
 
-    // Unchanged rows are not written. Deletes run first, because a new row may have the same value in a unique index as a deleted row.
+    // Writes the rows or only compares them, depending on the mode, and returns the keys of the rows that differed.
+    // Deletes run first, because a new row may have the same value in a unique index as a deleted row.
     private async Task<List<string>> WriteAsync(IObjectRows rows, Position at, IReadOnlyList<Row>? changedRows, WriteMode mode, CancellationToken cancel)
     {
         var changed = new List<string>();
@@ -182,7 +193,8 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
         var pendingKeys = PendingKeys(changedRows);
         foreach (string key in deleted.Except(pendingKeys)) writer.Write(new(key, null));
         await foreach (var row in existingRows.ConfigureAwait(false)) if (!pendingKeys.Contains(row.Key)) writer.Write(row);
-        // Without a value column, no program could insert the first row, and a query of an empty set would fail.
+        // An empty object yields only built-in columns such as key. Add a column named value then.
+        // Without it, no program could insert the first row, and a query that selects the values of an empty set would fail.
         bool needsValue = (Definition.IsWritable || rows.Kind == RowKind.Set) && writer.Columns.Count == rows.BuiltInColumns.Count;
         if (mode == WriteMode.Open && needsValue) writer.OpenColumns([TableColumns.Value]);
         writer.Finish();

@@ -3,20 +3,23 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Database that contains live tables, alongside any tables of the user.</summary>
-/// <remarks>After each commit, a live table equals its object at the version in <c>hhs_tables</c>, plus its pending edits in <c>hhs_edits</c>.</remarks>
+/// <summary>A database that contains live tables (tables that mirror replicated objects), alongside any tables of the user.</summary>
+/// <remarks>
+/// <c>hhs_tables</c> records which version of its object each live table shows.
+/// After each commit, a live table differs from that version only by its pending edits, which are listed in <c>hhs_edits</c>.
+/// </remarks>
 internal abstract class TablesDatabase : IDisposable
 {
     /// <summary>The library's own connection to the database.</summary>
     public abstract DbConnection Connection { get; }
 
-    /// <summary>The outcomes of the edits in the current round.</summary>
+    /// <summary>The outcomes (accepted or refused) of the edits that the current sync transaction has processed.</summary>
     public List<EditOutcome> Outcomes { get; } = [];
 
     /// <summary>The maximum number of a table's edits that are read at once.</summary>
     public int EditPageSize { get; set; } = 5_000;
 
-    /// <summary>A callback that runs after each step of a round. Tests use it to interrupt the round.</summary>
+    /// <summary>A callback that runs after each step of a sync transaction. Tests use it to interrupt the sync.</summary>
     public Action<RoundStep>? OnStep { get; set; }
 
     /// <summary>Whether the database enforces column types, as PostgreSQL does.</summary>
@@ -56,7 +59,8 @@ internal abstract class TablesDatabase : IDisposable
     public abstract IRowWriter CreateWriter(string table, IReadOnlyList<TableColumn> known);
 
     /// <summary>
-    /// Gives an existing typed table the columns of its definition. A column whose type changes is emptied. Call <see cref="CreateTriggers"/> afterwards.
+    /// Alters an existing typed table so that its columns match <paramref name="definition"/>. A column whose type changes is emptied.
+    /// Call <see cref="CreateTriggers"/> afterwards.
     /// </summary>
     public abstract void DeclareColumns(TableDefinition definition);
 
@@ -75,23 +79,33 @@ internal abstract class TablesDatabase : IDisposable
     /// <summary>Returns a counter that increases with each row that this connection writes to the table, directly or through a trigger.</summary>
     public abstract long WrittenRowCount(string table);
 
-    /// <summary>Returns the number of unique indexes through which a statement can delete a row of the table without firing a trigger.</summary>
+    /// <summary>
+    /// Returns the number of the table's unique indexes in SQLite, apart from the primary key; 0 for other databases.
+    /// With each such index, <c>insert or replace</c> can delete a conflicting row without firing a trigger.
+    /// </summary>
     public virtual int CountUniqueIndexes(string table) => 0;
 
     /// <summary>
-    /// Makes the library's triggers ignore one table until the commit, or until the next call. A cascade into another table still counts as an edit.
+    /// Stops the library's triggers from recording or rejecting this connection's writes to one table, so that the library can write its
+    /// rows. This lasts until the commit or the next call. A cascade into another table is still recorded as an edit.
     /// </summary>
     public abstract void SuspendTriggers(string table);
 
-    /// <summary>Makes all visible edits durable. Otherwise a power cut could lose an edit that the object already contains.</summary>
+    /// <summary>
+    /// Flushes the edits that other programs have committed to disk, before they are applied to objects.
+    /// Otherwise a power cut could remove an edit from the database although the object already contains it.
+    /// </summary>
     public virtual void Flush()
     {
     }
 
-    /// <summary>Returns an SQL table expression with the columns key and value, for a parameter that is a JSON object of strings.</summary>
+    /// <summary>
+    /// Returns an SQL expression for a <c>from</c> clause that expands a JSON object into rows with the columns key and value.
+    /// <paramref name="parameter"/> names the SQL parameter that holds the JSON, such as <c>@p0</c>.
+    /// </summary>
     public abstract string JsonPairs(string parameter);
 
-    /// <summary>Converts a recorded cell to the value for the object, or returns the reason why the cell is invalid.</summary>
+    /// <summary>Converts a cell that a trigger has recorded to the value to store in the object, or returns the reason why the cell is invalid.</summary>
     public abstract CellValue Read(TableColumn column, object value);
 
     /// <summary>Runs the work in one transaction that locks out all other writers.</summary>
@@ -110,7 +124,10 @@ internal abstract class TablesDatabase : IDisposable
     /// <summary>Invokes the callback whenever another program may have made edits, until the token is cancelled.</summary>
     public abstract Task WatchAsync(Action onChange, CancellationToken stopping);
 
-    /// <summary>Returns a readable message for a database error; null if the error is not specific to a table, such as a full disk.</summary>
+    /// <summary>
+    /// Returns a readable message for a database error that concerns only one table.
+    /// Returns null for an error that affects the whole database, such as a full disk.
+    /// </summary>
     public abstract string? DescribeError(DbException failure);
 
     /// <summary>Runs the work inside a savepoint. Returns null on success. On failure, rolls the work back and returns the reason.</summary>
@@ -141,15 +158,24 @@ internal abstract class TablesDatabase : IDisposable
         if (table.IsTyped) RejectOldRelease();
     }
 
-    /// <summary>Makes the database reject release 3dc5460f, which would store cells without converting them, and would drop the column types.</summary>
-    /// <remarks>The triggers detect that release because it marks edits before it applies them, and deletes a definition in order to rewrite it.</remarks>
+    /// <summary>
+    /// Creates triggers that stop an old release of this library (commit 3dc5460f) from using the database.
+    /// That release does not know typed tables, so it would store cells without converting them, and would drop the column types.
+    /// </summary>
+    /// <remarks>
+    /// The triggers reject two statements that only the old release runs: setting <c>is_taken</c> on an edit, and deleting a typed table's
+    /// definition in order to rewrite it.
+    /// </remarks>
     protected virtual void RejectOldRelease()
     {
         CreateRejectTrigger("hhs_typed_edits", "before update of is_taken on hhs_edits", "new.is_taken = 1");
         CreateRejectTrigger("hhs_typed_notes", "before delete on hhs_tables", $"old.columns like '%\"{nameof(TableColumn.Typed)}\":{{%'");
     }
 
-    /// <summary>Creates a trigger on a bookkeeping table that rejects a statement of an earlier release. Does nothing if the trigger exists.</summary>
+    /// <summary>
+    /// Creates a trigger that rejects a statement which only an older release of this library runs, with a message to upgrade.
+    /// Does nothing if the trigger exists.
+    /// </summary>
     protected abstract void CreateRejectTrigger(string name, string at, string when);
 
     /// <summary>Whether a table definition has been saved since this instance was created.</summary>
@@ -170,7 +196,7 @@ internal abstract class TablesDatabase : IDisposable
     public void Drop(string table)
     {
         string? dangling = DanglingReferences.QueryFor(TableDefinition.ReadAll(Connection));
-        // Clear the columns first, because a trigger rejects deleting the definition of a typed table.
+        // A trigger that guards against older releases rejects deleting a definition with typed columns. So clear the columns first.
         Connection.Execute("update hhs_tables set columns = '[]' where name = @p0", table);
         Connection.Execute("delete from hhs_tables where name = @p0", table);
         UpdateDanglingView(dangling);
@@ -211,13 +237,15 @@ internal abstract class TablesDatabase : IDisposable
     ];
 
     /// <summary>
-    /// The statement that schedules a comparison of all rows. It runs if a bookkeeping table was missing, because edits may have been lost with it.
+    /// The statement that makes the next sync compare every row with its object.
+    /// It runs if one of the library's bookkeeping tables was missing, because the record of some edits may have been lost with that table.
     /// </summary>
     protected const string CompareAll = "update hhs_tables set owed = 'Rows' where owed = 'Nothing'";
 
     public virtual void Dispose() => Connection.Dispose();
 
-    // An unexpected exception also becomes the table's error, so that a bug with one row does not block all other tables.
+    // Returns the message to record as the error of one table; null if the failure must abort the whole sync.
+    // An unexpected exception counts as one table's error, so that a bug with one row does not block all other tables.
     private string? TableErrorOf(Exception failure) => failure switch
     {
         DbException sql => DescribeError(sql),
@@ -227,7 +255,7 @@ internal abstract class TablesDatabase : IDisposable
     };
 }
 
-/// <summary>Step that a round has just completed.</summary>
+/// <summary>The step that a sync of the tables has just completed. Tests use it to interrupt the sync at that point.</summary>
 internal enum RoundStep
 {
     /// <summary>The write lock is held.</summary>

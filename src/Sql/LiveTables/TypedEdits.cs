@@ -4,14 +4,20 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Adjusts the edits that depend on the item's previous value. A time keeps its time zone, and a counter is changed by the difference.</summary>
+/// <summary>
+/// Adjusts edited values whose meaning depends on the item's previous value.
+/// An edited time keeps its previous time zone, and an edited counter becomes an increment.
+/// </summary>
 /// <param name="columns">The table's columns.</param>
 internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
 {
     private readonly TableColumn[] _dependentColumns = [.. columns.Where(column =>
         column is { Typed.IsCounter: true } or { Type.Kind: CellKind.Time } or { IsStrict: true, Type: { Kind: CellKind.ZonedTime } or { Parts: not null } })];
 
-    /// <summary>Returns whether the edits of an item depend on its previous properties.</summary>
+    /// <summary>
+    /// Returns whether the item's previous properties must be fetched to translate its edits.
+    /// That is so if an edit writes a counter or a time to an existing item.
+    /// </summary>
     public bool NeedsProperties(EditedItem item) => !item.IsNew && _dependentColumns.Any(column => item.Writes(column.Property));
 
     /// <summary>Returns the change to an item, with each time converted to the time zone that it had before.</summary>
@@ -22,17 +28,19 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
             if (column.Type?.Parts is not null && written.Properties[column.Property] is { } json && Find(column, shown).Value is { } old)
                 written = written.With(written.Properties.With(column.Property, KeepTimeZones(column.Type, json, old)));
             if (written.Properties[column.Property] is not Literal.String time || Find(column, shown) is not (_, Literal.String before)) continue;
-            // A column that is not strictly typed shows the time zone. If the writer specifies a zone there, keep that zone.
+            // A strictly typed column shows all times in UTC, so always restore the previous zone.
+            // Other columns show the zone, so restore it only if the written time has none.
             if (column.IsStrict || TimeCells.KindOf(time.Value) == ColumnValues.Times)
                 written = written.With(written.Properties.With(column.Property, TimeCells.InZoneOf(before.Value, time.Value)));
         }
         return written;
     }
 
-    /// <summary>Returns the change to an item, with each new counter value replaced by an increment.</summary>
+    /// <summary>Returns the change to an item, with each new counter value replaced by an increment: the new value minus the old one.</summary>
     /// <remarks>
-    /// As in the app, an increment applies to the name under which the item stores the property, or starts from the default.
-    /// An edit from or to null sets the value instead.
+    /// An item can store the counter under a former property name, and the increment then uses that name.
+    /// If the item lacks the counter, the old value is the property's default. The app's own increments work the same way.
+    /// If the old or the new value is null, the value is set instead.
     /// </remarks>
     public StoredItem WithIncrements(StoredItem written, StoredItem shown)
     {
@@ -46,7 +54,8 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
         return written;
     }
 
-    // EF Core rewrites a whole list. An unchanged time keeps its stored text, and a new time gets the zone of the first previous time.
+    // Restores the time zones of the times inside a JSON cell. EF Core writes the whole cell back, even if only one element has changed.
+    // An unchanged time gets its previous text back. A new time gets the zone of the first previous time in the same property.
     private static Literal KeepTimeZones(CellType type, Literal written, Literal before)
     {
         var previousTimes = new Dictionary<(CellPart, long? Microseconds), string>();

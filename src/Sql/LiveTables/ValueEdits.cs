@@ -12,13 +12,15 @@ using Hhs.Model.Types.Text;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Translates the edits of a counter, text or register. Counters and texts are changed by differences, so they merge with concurrent changes.
+/// Translates the SQL edits of a counter, text or register into operations.
+/// For a counter or text, only the difference from the old value is written, so that it merges with concurrent changes.
 /// </summary>
 /// <param name="table">The table.</param>
 /// <param name="type">The id of the object's type.</param>
 internal sealed class ValueEdits(TableUpdate table, string type) : EditPlanner(table)
 {
-    // For each edit's sequence number, the total that the previous edit had left in the row.
+    // The counter value that the row showed just before each edit, by the edit's sequence number.
+    // It is known only if the preceding edit wrote a valid number.
     private readonly Dictionary<long, BigInteger> _before = [];
     private BigInteger? _last;
 
@@ -47,7 +49,8 @@ internal sealed class ValueEdits(TableUpdate table, string type) : EditPlanner(t
         {
             case CounterType.Id:
                 foreach (var edit in edits) ParseInteger(edit.Cells[0].Value);
-                // If no previous edit has left a valid number in the row, compute the difference from the counter's total.
+                // The increment is the written value minus the value that the row showed before.
+                // If no earlier edit wrote that value, use the counter's total.
                 if (!_before.TryGetValue(edits[0].Number, out var previous))
                     previous = await new CounterHandle(current).ValueAsync(null, cancel).ConfigureAwait(false);
                 return Difference(previous, written) is var increment and not 0 ? [new CounterMessages.Increment(increment)] : [];

@@ -7,8 +7,8 @@ namespace Hhs.Sql.Postgres;
 internal static partial class PostgresAddress
 {
     /// <summary>
-    /// Returns whether the target is meant as a database address and not as a file.
-    /// Malformed addresses count too, because treating one as a file name would reveal its password.
+    /// Returns whether the target is meant as a database address and not as a file path. A malformed address counts as an address too.
+    /// File paths are displayed unredacted, so treating it as a path would reveal its password.
     /// </summary>
     public static bool IsAddress(string target) => Database().IsMatch(target);
 
@@ -33,11 +33,13 @@ internal static partial class PostgresAddress
         }
         catch (ArgumentException)
         {
-            return "the database";   // A malformed address can have a password anywhere.
+            return "the database";   // Show no part of a malformed address, because its password cannot be located reliably.
         }
     }
 
-    /// <summary>Returns the target without passwords, quoted as one argument for a command that a message suggests.</summary>
+    /// <summary>
+    /// Returns the database's path or address without passwords, quoted for the shell if necessary. Error messages use it in the commands that they suggest.
+    /// </summary>
     public static string Argument(string target) =>
         Redact(target) is var redacted && redacted.AsSpan().ContainsAny(" &?;()'\\") ? $"\"{redacted}\"" : redacted;
 
@@ -49,8 +51,9 @@ internal static partial class PostgresAddress
     [GeneratedRegex(@"^\s*(postgres(ql)?:|[a-z][\w+:]+://|(host|server)=)|(^|[;\s])(password|pwd)\s*=", AnyCase)]
     private static partial Regex Database();
 
-    // Matches an address with a password before its '@', before the end of a truncated excerpt, or in its options.
-    // Trailing quotes and punctuation belong to the message.
+    // Matches a PostgreSQL address in a message, if the address contains a password.
+    // It recognizes three forms: user:password@host, user:passw... (cut off), and the option password=.
+    // Quotes and punctuation after the address are not matched.
     [GeneratedRegex(@"postgres(ql)?(\+\w+)?://([^\s:/@]*:\S*(@|\.\.\.)|\S*(password|pwd)=)\S*?(?=['""]?[.,:]?(\s|\z))", AnyCase)]
     private static partial Regex InMessage();
 }

@@ -7,7 +7,9 @@ namespace Hhs.Sql.Postgres;
 /// <summary>Reads the cells that the PostgreSQL triggers record as JSON.</summary>
 internal static class PostgresCells
 {
-    /// <summary>Converts a recorded cell to the value for the object, or returns the reason why the cell is invalid.</summary>
+    /// <summary>
+    /// Converts a cell that a trigger has recorded as JSON to the value to store in the object, or returns the reason why the cell is invalid.
+    /// </summary>
     public static CellValue Read(TableColumn column, string json)
     {
         try

@@ -145,9 +145,10 @@ internal sealed class PostgresTables : TablesDatabase
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Every other writer takes a shared lock on <c>hhs_edits</c> before it locks a row.
-    /// This transaction times out before PostgreSQL checks for deadlocks, so no other writer is aborted.
-    /// If this machine loses power, the server notices within a minute, and releases the lock.
+    /// This transaction locks <c>hhs_edits</c> exclusively.
+    /// A trigger makes every other writer take a shared lock on that table before it locks a row, so the other writers wait.
+    /// The lock timeout is shorter than PostgreSQL's deadlock timeout. So in a deadlock this transaction fails, and not another program's.
+    /// The keep-alive settings let the server release the lock within a minute if this machine loses power.
     /// </remarks>
     public override async Task WriteAsync(Func<Task> work)
     {
@@ -185,8 +186,9 @@ internal sealed class PostgresTables : TablesDatabase
     private const string IsReservedQuery = "select word from pg_get_keywords() where word = @p0 and catcode in ('R', 'T') "
         + "union all select attname::text from pg_attribute where attrelid = 'pg_class'::regclass and attnum < 0 and attname = @p0";
 
-    // Checks that the schema is complete. The function's source is checked too, because earlier releases overwrite the functions whenever
-    // they open the database.
+    // Returns a row if all bookkeeping tables exist and are up to date.
+    // It also checks the source of the trigger function hhs_note, because an older release of this library replaces the functions with its
+    // own whenever it opens the database.
     private const string IsCompleteQuery = "select 'yes' where not exists (select from unnest(@p0) t where to_regclass(t) is null) "
         + "and exists (select from pg_attribute where attrelid = to_regclass('hhs_tables') and attname = 'owed') "
         + "and exists (select from pg_proc where oid = to_regproc('hhs_note') and prosrc like '%stands%')";

@@ -6,10 +6,11 @@ using static Hhs.Sql.Kept.TableRules;
 
 namespace Hhs.Sql.Postgres;
 
-/// <summary>PostgreSQL triggers of one live table, which record or reject the writes of other programs.</summary>
+/// <summary>The PostgreSQL triggers of one live table, which record or reject the writes of other programs.</summary>
 /// <remarks>
-/// The triggers record the row's current values, and fire whatever <c>session_replication_role</c> is.
-/// Each trigger's name ends with the hash of its definition.
+/// The triggers read the row again before recording it, because a user's trigger may have changed it.
+/// They fire under every setting of <c>session_replication_role</c>.
+/// Each trigger's name ends with the hash of its definition, so that an outdated trigger is detected by its name.
 /// </remarks>
 /// <param name="database">The connection to the database.</param>
 /// <param name="definition">The table's definition.</param>
@@ -39,7 +40,8 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableDefinitio
     {
         string key = Quote(definition.Columns[0].Name), changed = _rules.Changed(_rules.EditableColumns);
         yield return $"before truncate on {_table} execute function hhs_refuse('truncate would tell us nothing: say ''delete from'' instead')";
-        // Release 3dc5460f writes with this setting. Reject its writes, because its repair would write rows without their types.
+        // This condition is true for writes by an old release of this library (commit 3dc5460f).
+        // They are rejected, because that release does not know typed tables, and would write rows in the wrong format when it repairs a table.
         const string IsOldRelease = "current_setting('hhs.own', true) = 'on'";
         if (definition.IsTyped)
             yield return $"before insert or update on {_table} when ({IsOldRelease}) execute function hhs_refuse({Quote(NeedsNewerRelease)})";
@@ -75,12 +77,12 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableDefinitio
         create table if not exists hhs_refused (number bigint generated always as identity primary key, source text, key text, what text, reason text, at text);
         """;
 
-    /// <summary>
-    /// Returns the statements that create the trigger functions of all tables. A role that may write to one table needs no other privilege.
-    /// </summary>
+    /// <summary>Returns the statements that create the trigger functions, which all live tables share.</summary>
     /// <remarks>
-    /// The functions that use the bookkeeping tables run as their owner.
-    /// So temporary tables come last in their search path, and no other role may attach them to a table.
+    /// The functions that use the bookkeeping tables run with their owner's privileges.
+    /// So a role needs only the privilege to write to the live table itself.
+    /// Two measures prevent abuse of the owner's privileges: temporary tables come last in the functions' search path, and other roles may
+    /// not use the functions in their own triggers.
     /// </remarks>
     /// <param name="schema">The quoted schema of the bookkeeping tables.</param>
     public static string Functions(string schema) => $$"""

@@ -26,9 +26,10 @@ internal static partial class PostgresTypes
         _ => "text",
     };
 
-    /// <summary>Converts a cell from <see cref="TypedCells"/> to the server's input format; null if the cell needs no conversion.</summary>
+    /// <summary>Converts a cell from <see cref="TypedCells"/> to PostgreSQL's input format; null if the cell needs no conversion.</summary>
     /// <remarks>
-    /// Like Npgsql, this truncates times to microseconds, which the server would round, and writes the minimum and maximum time as infinity.
+    /// The result matches what Npgsql sends. Times are truncated to microseconds, because the server would otherwise round them.
+    /// The minimum and maximum times become -infinity and infinity.
     /// </remarks>
     public static JsonNode? Write(CellKind kind, Literal cell) => cell is not Literal.String { Value: var text } ? null : kind switch
     {
@@ -51,13 +52,16 @@ internal static partial class PostgresTypes
         _ => null,
     };
 
-    /// <summary>Converts a cell that a trigger has recorded to the format that SQLite tables use.</summary>
+    /// <summary>
+    /// Converts a cell that a PostgreSQL trigger has recorded to the format used in SQLite.
+    /// The code that processes the cell afterwards is shared, and expects that format.
+    /// </summary>
     public static Literal Read(CellKind kind, Literal cell) => cell is not Literal.String { Value: var text } ? cell : (kind, text) switch
     {
         (CellKind.Date or CellKind.Time or CellKind.ZonedTime, "-infinity") => FirstDay,
         (CellKind.Date, "infinity") => LastDay,
         (CellKind.Time or CellKind.ZonedTime, "infinity") => LastTime,
-        // Convert to UTC, because the offset comes from the writer's session and is not part of the value.
+        // Convert to UTC. PostgreSQL stores no offset, and prints a time in the zone of the writer's session, so the offset means nothing.
         (CellKind.Time or CellKind.ZonedTime, _) => TimeCells.InUtc(text) ?? text,
         (CellKind.Duration, _) => DurationOf(text) ?? text,
         (CellKind.Bytes, _) when Hex().IsMatch(text) => Convert.ToBase64String(Convert.FromHexString(text.AsSpan(2))),
@@ -82,7 +86,8 @@ internal static partial class PostgresTypes
     }
 
     private const string FirstDay = "0001-01-01", LastDay = "9999-12-31", LastTime = $"{LastDay} 23:59:59.9999999";
-    private const int TimeLength = 26, TimeOfDayLength = 15;   // These lengths include six fractional digits.
+    // The number of characters in a timestamp and in a time of day, each with six fractional digits (microseconds).
+    private const int TimeLength = 26, TimeOfDayLength = 15;
 
     [GeneratedRegex(@"^((?<days>[+-]?[0-9]{1,10}) days? ?)?"
         + @"((\+|(?<minus>-))?(?<hours>[0-9]{2,10}):(?<minutes>[0-9]{2}):(?<seconds>[0-9]{2}(\.[0-9]{1,6})?))?\z", RegexOptions.ExplicitCapture)]

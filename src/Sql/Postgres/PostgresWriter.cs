@@ -129,7 +129,8 @@ internal sealed partial class PostgresWriter : IRowWriter
         _ => "text",
     };
 
-    // A column that is not created yet accepts any value, because its type is still derived from its values.
+    // Returns whether the column's SQL type can store the value.
+    // A column that is not created yet accepts any value, because its type will be chosen to fit its values.
     private bool Fits(int column, Literal value) => (column >= _createdColumns && !_columns.IsClosed) || TypeOf(Columns[column]) switch
     {
         "boolean" => value is Literal.Boolean,

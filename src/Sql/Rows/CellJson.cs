@@ -6,8 +6,8 @@ using Hhs.Model.Json;
 namespace Hhs.Sql;
 
 /// <summary>
-/// Converts lists and maps to and from the JSON in cells.
-/// A decimal that is stored as the string "1.10" is written as the number 1.10, and is read back as that string.
+/// Converts lists and maps to and from the JSON in SQL cells. An object stores a decimal such as 1.10 as a string, to keep its digits.
+/// In the cell's JSON it appears as a number, and it becomes a string again when the cell is read.
 /// </summary>
 internal static class CellJson
 {
@@ -74,6 +74,8 @@ internal static class CellJson
         };
     }
 
-    /// <summary>The wildcard that matches every property name in <see cref="TableColumn.NestedTexts"/>.</summary>
+    /// <summary>
+    /// The wildcard in <see cref="TableColumn.NestedTexts"/>. It means that every nested property holds real strings, so no string is shown as a number.
+    /// </summary>
     public const string AnyName = "*";
 }

@@ -5,22 +5,26 @@ using Hhs.Model.Json;
 namespace Hhs.Sql;
 
 /// <summary>
-/// Type of a property or element inside a JSON cell.
-/// EF Core formats such values differently for each database, while objects use the format of System.Text.Json.
+/// Describes one property or element inside a JSON cell.
+/// Its type is needed to convert the value, because EF Core expects a different format in each database, while objects store the format of
+/// System.Text.Json.
 /// </summary>
 /// <param name="Name">The property's name; null for the elements of a list or dictionary.</param>
-/// <param name="Type">The type; null for a recursive reference to an enclosing type.</param>
-/// <param name="IsNullable">Whether the app accepts null for this part.</param>
-/// <param name="Repeats">For a recursive reference, the index of the enclosing type. The column's type has index 0.</param>
+/// <param name="Type">The type; null if it is the same as an enclosing type, as in a tree.</param>
+/// <param name="IsNullable">Whether the app accepts null here.</param>
+/// <param name="Repeats">If <c>Type</c> is null, the nesting depth of the enclosing type that is meant. The column's type has depth 0.</param>
 internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, int Repeats)
 {
-    /// <summary>Returns the parts of a type. <paramref name="nested"/> lists the types from the column's type down to this type.</summary>
+    /// <summary>
+    /// Describes the properties of a type, or its elements if it is a collection.
+    /// <paramref name="nested"/> lists the enclosing types, from the column's type down to this type.
+    /// </summary>
     public static IReadOnlyList<CellPart> Of(JsonTypeInfo whole, Type[] nested)
     {
         var kinds = whole.PolymorphismOptions?.DerivedTypes.Select(derived => whole.Options.GetTypeInfo(derived.DerivedType)) ?? [];
         var parts = whole.ElementType is { } element ? [(null, element)] : kinds.Prepend(whole).SelectMany(kind => kind.Properties)
             .Where(property => !CellType.HasConverter(property)).Select(property => (Name: (string?)property.Name, Type: property.PropertyType));
-        // Skip a name that derived types use for properties of different types.
+        // Two derived types can each have a property with the same name but a different type. Skip such a property, because its type is ambiguous.
         return [.. from same in parts.Distinct().GroupBy(part => part.Name, part => part.Type)
             where same.Count() == 1 && nested.Length <= DepthMax
             let bare = QueryExpressions.NonNullable(same.First())
@@ -59,7 +63,8 @@ internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, i
         CellPart? Find(string? name) => parts.FirstOrDefault(match => match.Name == name)
             ?? parts.FirstOrDefault(match => match.Name?.Equals(name, StringComparison.OrdinalIgnoreCase) != false);
 
-        // Use the declared spelling of the name, because the app ignores case but EF Core does not.
+        // Formats one property as JSON, under the name as the .NET type spells it. The stored name can differ in case.
+        // The app's deserializer ignores that, but EF Core would not find the property.
         string? Property(Literal.Map map, KeyValuePair<string, Literal> property)
         {
             var match = Find(property.Key);
@@ -70,5 +75,6 @@ internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, i
 
     private static string? Joined(char open, string?[] parts, char close) => Array.IndexOf(parts, null) < 0 ? $"{open}{string.Join(',', parts)}{close}" : null;
 
-    private const int DepthMax = 16;   // The depth is limited because a column's definition is stored as JSON, which allows 64 levels.
+    // The maximum nesting of types. The column's definition describes these types and is stored as JSON, whose serializer allows only 64 levels.
+    private const int DepthMax = 16;
 }

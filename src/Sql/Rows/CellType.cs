@@ -24,7 +24,10 @@ internal sealed record CellType(CellKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, long>? Members { get; init; }
 
-    /// <summary>For a list or map, the nested properties that contain strings. See <see cref="TableColumn.NestedTexts"/>.</summary>
+    /// <summary>
+    /// For a list or map, the names of the nested properties whose type is string.
+    /// Their values are never shown as numbers, even if they look like 1.10. See <see cref="TableColumn.NestedTexts"/>.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? NestedTexts { get; init; }
 
@@ -63,8 +66,8 @@ internal sealed record CellType(CellKind Kind)
         HasConverter(property) ? null : InTypedTable(property.PropertyType, property.Options, []);
 
     /// <summary>
-    /// Returns the column type for a possibly nested .NET type in a typed table.
-    /// Unlike other tables, these support byte arrays and need the range of an enum.
+    /// Returns the column type for a .NET type in a table created with <c>TableChoice.Typed</c>.
+    /// Unlike <c>Of</c>, this supports byte arrays, and records the numeric range of an enum. <paramref name="outer"/> lists the enclosing types.
     /// </summary>
     public static CellType? InTypedTable(Type type, JsonSerializerOptions options, Type[] outer)
     {
@@ -82,7 +85,10 @@ internal sealed record CellType(CellKind Kind)
     /// <summary>Returns whether two column types are equal, or both are null.</summary>
     public static bool AreSame(CellType? one, CellType? other) => JsonSerializer.Serialize(one) == JsonSerializer.Serialize(other);
 
-    /// <summary>Converts an enum's name or number to its stored JSON value; null if no member matches. EF Core and Dapper write the number.</summary>
+    /// <summary>
+    /// Converts an enum member's name or number to the JSON value that the object stores; null if no member matches.
+    /// Numbers are accepted because EF Core and Dapper write enums as numbers.
+    /// </summary>
     public Literal? MemberOf(string text)
     {
         if (ValueOf(text) is not { } number) return null;
@@ -134,7 +140,8 @@ internal sealed record CellType(CellKind Kind)
         foreach (var property in info.Properties) FindTexts(property.PropertyType, property.Name, texts, seen);
     }
 
-    // Returns null if the type is not supported, which happens if only the app's own options have a converter for it.
+    // Returns the JSON metadata for a type; null if the serializer options do not support the type.
+    // That happens if the type needs a converter that only the app's own options have.
     private static JsonTypeInfo? InfoOf(Type type, JsonSerializerOptions? options = null)
     {
         try

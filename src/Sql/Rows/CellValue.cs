@@ -41,7 +41,8 @@ internal readonly record struct CellValue(Literal? Value, string? Error)
         if (column.IsStrict) return OfStrict(column, cell);
         var kind = column.Type?.Kind ?? CellKinds.Of(column.Holds);
         if (kind is CellKind.Any || cell.Equals(ItemJson.Absent)) return new(cell, null);
-        // The fields of a record may have different types, even if they all had the same type so far. So no value is refused.
+        // This column shows the values of a record's fields, and each field may have any type.
+        // So convert the value to the type seen so far if possible, and otherwise accept it unchanged.
         if (column is { Role: ColumnRole.Item, IsUniform: false, Type: null }) return new(TryConvert(kind, column, cell) ?? cell, null);
         // An empty string counts as NULL, because CSV imports write empty cells that way.
         if (kind != CellKind.Text && cell is Literal.String { Value: "" }) return new(ItemJson.Absent, null);
@@ -57,7 +58,8 @@ internal readonly record struct CellValue(Literal? Value, string? Error)
         if (before is null || cell.Equals(ItemJson.Absent)) return cell;
         var column = ColumnStatistics.ColumnOf(before);
         if (TryConvert(CellKinds.Of(column.Holds), column, cell) is { } value) return value;
-        // Try to parse a string as JSON, because PostgreSQL stores all registers in one text column.
+        // In PostgreSQL, the values of all registers share one text column, so every value arrives as a string.
+        // If the previous value was not a string, try to parse the new one as JSON.
         return before is not Literal.String && cell is Literal.String { Value: var text }
             && LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var read, out _) ? read : cell;
     }
@@ -65,7 +67,8 @@ internal readonly record struct CellValue(Literal? Value, string? Error)
     /// <summary>Creates a refusal whose message starts with the column's name.</summary>
     public static CellValue Refused(TableColumn column, string error) => new(null, $"{column.Name} {error}");
 
-    // NULL is stored as an explicit null, because the column would show the default value for a removed property.
+    // Converts a cell of a column that accepts only its declared type.
+    // SQL NULL is stored as an explicit null instead of removing the property, because the table shows a missing property as its default value.
     private static CellValue OfStrict(TableColumn column, Literal cell)
     {
         var kind = column.Type!.Kind;

@@ -29,7 +29,8 @@ internal sealed class ColumnStatistics
     }
 
     /// <summary>
-    /// Returns the column with the kinds of the observed values. A type that an app has declared takes precedence, and a column without values is unchanged.
+    /// Returns a copy of the column that records which kinds of values were observed in it.
+    /// A type that an app has declared takes precedence. If no values were observed, the column is returned unchanged.
     /// </summary>
     public TableColumn Describe(TableColumn column)
     {
@@ -61,7 +62,8 @@ internal sealed class ColumnStatistics
         _ => ColumnValues.Json,
     };
 
-    // The names are limited, because untrusted peers choose them, and they are stored in the table's definition.
+    // These limit the number and length of the nested property names that are collected.
+    // The names are stored in the table's definition, and an untrusted peer could otherwise make it huge.
     private const int NamesMax = 64;
     private const int NameLengthMax = 64;
 }

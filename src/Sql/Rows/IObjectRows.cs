@@ -28,7 +28,7 @@ internal enum RowKind
     Value,
 }
 
-/// <summary>Reads an object, or an object inside a space, as table rows.</summary>
+/// <summary>Reads an object as table rows. The object can stand alone, or be a member of a space (a group of objects with shared transactions).</summary>
 internal interface IObjectRows
 {
     /// <summary>The kind of the object.</summary>
@@ -46,9 +46,13 @@ internal interface IObjectRows
     IAsyncEnumerable<Row> AllAsync(Position at, CancellationToken cancel);
 
     /// <summary>
-    /// Returns the rows that changed since a version, and the version that they lead to. If <paramref name="until"/> is null, that is the latest version.
+    /// Returns the rows that changed between <paramref name="version"/> and <paramref name="until"/>.
+    /// If <paramref name="until"/> is null, the latest version is used.
     /// </summary>
-    /// <returns>The rows are null if any row may have changed. The caller must then read all rows again.</returns>
+    /// <returns>
+    /// The changed rows, and the version that they were read at.
+    /// <c>Changed</c> is null if the changed rows are unknown, and the caller must then read all rows again.
+    /// </returns>
     /// <exception cref="HhsException">The version is not stored locally.</exception>
     Task<(IReadOnlyList<Row>? Changed, Position At)> ChangedSinceAsync(Position version, Position? until, CancellationToken cancel);
 
@@ -65,7 +69,7 @@ internal sealed record CellConflict(string Key, string Property, string? Shown, 
         where field.Key is not null
         let shown = conflict.Candidates[ConflictWinner.Index]
         from other in conflict.Candidates
-        // With a hint, equal values conflict too: two concurrent decrements can produce the same number.
+        // Normally only differing values conflict. If Hint is set, equal values conflict too, as when two writers each change a stock from 10 to 9.
         where conflict.Hint is null ? !Equals(other.Value, shown.Value) : other.Entry != shown.Entry
         select new CellConflict(field.Key!, field.Property, TextOf(shown.Value), TextOf(other.Value), other.Author)];
 

@@ -27,6 +27,8 @@ internal interface IRowWriter : IDisposable
     /// <summary>Inserts or updates a row, or deletes it if it has no cells.</summary>
     void Write(Row row);
 
-    /// <summary>Completes the writing. After <see cref="OpenColumns"/>, this also fixes the set of columns.</summary>
+    /// <summary>
+    /// Writes any buffered rows. If <see cref="OpenColumns"/> was called, this also finalizes the columns, so that later rows cannot add more.
+    /// </summary>
     void Finish();
 }

@@ -11,7 +11,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Sql;
 
-/// <summary>Reads an object inside a space as table rows.</summary>
+/// <summary>Reads one member of a space (a group of objects with shared transactions) as table rows.</summary>
 internal sealed class MemberRows : IObjectRows
 {
     private readonly SpaceMember _member;
@@ -21,7 +21,10 @@ internal sealed class MemberRows : IObjectRows
     private MemberRows(SpaceMember member, object? contents, object? previous, HashSet<string> edited) =>
         (_member, _contents, _previous, _edited, Kind) = (member, contents, previous, edited, KindOf(member, contents));
 
-    /// <summary>Returns the rows of an object in a space; null if the object is a single value. An object that no longer exists has no rows.</summary>
+    /// <summary>
+    /// Returns the rows of one member of a space (a group of objects); null if the member is a single value, such as a counter.
+    /// A member that no longer exists has no rows.
+    /// </summary>
     /// <param name="member">The object in the space.</param>
     /// <param name="now">The current contents of the space.</param>
     /// <param name="before">The earlier contents of the space, if the caller needs the changed rows.</param>
@@ -64,7 +67,8 @@ internal sealed class MemberRows : IObjectRows
     private IReadOnlyList<Row> ChangedRows()
     {
         var (contents, previous) = (_contents, _previous);
-        // An unchanged field keeps the same list of candidates, so a reference comparison skips most of a record.
+        // Narrow the comparison to the fields that may have changed.
+        // An unchanged field has the same Candidates instance in both snapshots, so comparing references rules out most fields cheaply.
         if (contents is IReadOnlyList<RecordField> fields && previous is IReadOnlyList<RecordField> before)
         {
             var old = before.ToDictionary(field => field.Name, field => field.Candidates, StringComparer.Ordinal);
@@ -84,7 +88,10 @@ internal sealed class MemberRows : IObjectRows
 
     private string KeyOf(RecordField field) => Kind == RowKind.Map ? StoredItem.Of(field.Name).Key! : field.Name;
 
-    /// <summary>Finds the object in a space whose table has the given name, in the form SPACE_OBJECT. Returns null if there is none.</summary>
+    /// <summary>
+    /// Finds the object that a table name such as <c>theatre_seats</c> refers to: the member <c>seats</c> of the space (group of objects)
+    /// <c>theatre</c>. Returns null if there is none.
+    /// </summary>
     public static async Task<(string Name, ContentHash Space, SpaceMember Member)?> FindAsync(HhsNode node, string table, CancellationToken cancel)
     {
         foreach (var (name, id) in SqlNames.All(node.Journal))
@@ -98,13 +105,15 @@ internal sealed class MemberRows : IObjectRows
         return null;
     }
 
-    /// <summary>Returns whether the table's name starts with the prefix that the tables of this space have.</summary>
+    /// <summary>
+    /// Returns whether the table's name starts with the name of the space (a group of objects) and an underscore, as all tables of that space do.
+    /// </summary>
     public static bool HasSpacePrefix(string table, string space) => table.StartsWith(TableOf(space, ""), StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Returns the table name for an object in a space.</summary>
+    /// <summary>Returns the table name for a member of a space (a group of objects). It joins the two names, as in <c>theatre_seats</c>.</summary>
     public static string TableOf(string space, string member) => SqlText.NameOf($"{space}_{member}");
 
-    /// <summary>Returns the kind of an object in a space, judging by its contents.</summary>
+    /// <summary>Returns whether a member of a space (a group of objects) is a map, list, record, log or set, judging by its contents.</summary>
     public static RowKind KindOf(SpaceMember member, object? contents) => contents switch
     {
         IReadOnlyList<RecordField> { Count: > 0 } fields when fields.All(field => StoredItem.Of(field.Name).Key is not null) => RowKind.Map,

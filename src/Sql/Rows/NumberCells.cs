@@ -10,14 +10,15 @@ namespace Hhs.Sql;
 internal static partial class NumberCells
 {
     /// <summary>
-    /// Returns whether the text is a number that must be stored as a string. This is false for the version '1.10.0', and for '1.5', which a double preserves.
+    /// Returns whether the text is a number whose digits a double would change, so that objects store it as a string.
+    /// It is true for '1.10'. It is false for '1.5', which a double preserves, and for '1.10.0', which is not a number.
     /// </summary>
     public static bool IsStoredNumber(string text) =>
         text is { Length: > 2 and <= LengthMax } and [(>= '0' and <= '9') or '-', ..] && Plain().IsMatch(text) && !IsDouble(text, out _);
 
     /// <summary>
-    /// Returns whether the text is a number with a decimal point that must be stored as a string.
-    /// Long integers are excluded, because they are mostly barcodes and account numbers.
+    /// Returns whether the text is a number with a decimal point whose digits a double would change, such as '1.10'.
+    /// Long integers do not count, because such strings are mostly barcodes and account numbers, which should stay text.
     /// </summary>
     public static bool IsDecimal(string text) => IsStoredNumber(text) && text.Contains('.', StringComparison.Ordinal);
 
@@ -36,7 +37,7 @@ internal static partial class NumberCells
         return Stored(exact.Scale == 0 ? digits : digits.TrimEnd('0').TrimEnd('.'));
     }
 
-    /// <summary>Returns the stored form of an integer.</summary>
+    /// <summary>Returns an integer as objects store it: as a number, or as a string if a double would change its digits.</summary>
     public static Literal Of(long whole) => whole is > int.MinValue and < int.MaxValue ? whole : Stored(whole.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Parses an integer; null if the text is not an integer within the range.</summary>
@@ -55,7 +56,7 @@ internal static partial class NumberCells
     private static Literal? AsFinite(string text, double max) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && Math.Abs(number) <= max ? (Literal)number : null;
 
-    // Returns null for a number that is too small for a decimal, which would otherwise be read as 0.
+    // Parses a decimal; null if the text is invalid. Also returns null for a non-zero number that is too small for a decimal, instead of rounding it to 0.
     private static decimal? ExactOf(string text) => decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal exact)
         && (exact != 0 || double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture) == 0) ? exact : null;
 

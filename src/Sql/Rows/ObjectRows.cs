@@ -40,7 +40,10 @@ internal sealed class ObjectRows : IObjectRows
             : await GetValueAsync(source, null, cancel).ConfigureAwait(false) is not { Row: null, Value: var value } ? null
             : source.TypeId == CounterType.Id ? NumberOf(value) : value;
 
-    /// <summary>Converts a counter's total to a number if it fits. The total is a string, because it can exceed the range of numbers.</summary>
+    /// <summary>
+    /// Converts a counter's total from a string to a JSON number; returns the string unchanged if that fails.
+    /// Counters report their total as a string, because it can be too large for a number.
+    /// </summary>
     public static Literal? NumberOf(Literal? total) =>
         total is Literal.String { Value: var text } && LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var number, out _) ? number : total;
 
@@ -96,7 +99,7 @@ internal sealed class ObjectRows : IObjectRows
             LogDelta log =>
                 [.. log.Removed.Select(each => RowOf.Record(each.Record) with { Cells = null }), .. log.Added.Select(each => RowOf.Record(each.Record))],
             SetChange set => [.. set.Removed.Select(element => RowOf.Element(element) with { Cells = null }), .. set.Added.Select(RowOf.Element)],
-            _ => null,   // Read all rows again. For example, an insert into a list changes the positions of other items.
+            _ => null,   // Null tells the caller to read all rows again. For example, an insert into a list changes the positions of other items.
         }, at);
     }
 

@@ -11,7 +11,7 @@ internal static class SqlText
     public static string NameOf(string name)
     {
         string plain = string.Concat(name.Select(c => char.IsLetterOrDigit(c) || IsMark(c) ? c : '_'));
-        // File names on a Mac can have 'ü' as two characters, but users type it as one.
+        // Normalize to composed characters. A name taken from a file name on a Mac can have 'ü' as two characters, but users type it as one in a query.
         if (NameNormalizer.Spellings(plain) is [_, var composed, _]) plain = composed;
         return plain is [>= '0' and <= '9', ..] or "" ? "_" + plain : plain;
     }

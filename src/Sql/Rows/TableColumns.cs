@@ -10,14 +10,19 @@ namespace Hhs.Sql;
 /// <param name="Holds">The kinds of the column's values when the table was last filled.</param>
 internal sealed record TableColumn(string Property, string Name, ColumnValues Holds = ColumnValues.Any)
 {
-    /// <summary>The part of an item that the column shows. The name does not imply the role, because a property can be called key, value or more.</summary>
+    /// <summary>
+    /// The part of an item that the column shows, such as its key or a property.
+    /// The column's name does not tell, because an ordinary property can have the name of a built-in column, such as <c>key</c>.
+    /// </summary>
     public ColumnRole Role { get; init; }
 
     /// <summary>The type that an app has declared for the column; null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CellType? Type { get; init; }
 
-    /// <summary>The details of the property in a typed table; null in other tables.</summary>
+    /// <summary>
+    /// The property's default value, nullability and other details, if the table was created with <c>TableChoice.Typed</c>. Otherwise null.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TypedProperty? Typed { get; init; }
 
@@ -27,12 +32,17 @@ internal sealed record TableColumn(string Property, string Name, ColumnValues Ho
     [JsonIgnore]
     public bool IsStrict => Typed is not null && Type is not null;
 
-    /// <summary>Whether the column shows plain values that should all have the same kind. This is false for the fields of a record.</summary>
+    /// <summary>
+    /// Whether this is the <c>value</c> column of a collection of plain values, in which an edit must match the type of the existing
+    /// values. It is false for the table of a record, because each field can have its own type.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUniform { get; init; }
 
     /// <summary>
-    /// The properties inside the column's JSON that contain strings. In all other properties, '1.10' is a decimal. If this is null, all strings stay strings.
+    /// The names of the properties inside the column's JSON that hold real strings.
+    /// In any other property, a stored string such as '1.10' is a decimal, and is shown as a JSON number.
+    /// If this is null, no string is shown as a number.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? NestedTexts { get; init; }
@@ -65,7 +75,7 @@ internal enum ColumnRole
 [Flags]
 internal enum ColumnValues
 {
-    /// <summary>No value has been observed yet. Earlier releases also stored this for a column with mixed kinds.</summary>
+    /// <summary>No value has been observed yet. Earlier releases also used this member for a column with values of mixed kinds.</summary>
     Any = 0,
 
     /// <summary>True and false.</summary>
@@ -105,15 +115,22 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
 
     public IReadOnlyList<TableColumn> All => _all;
 
-    /// <summary>Whether the rows affect the columns. In a typed table, they only affect columns without a declared type.</summary>
+    /// <summary>
+    /// Whether the rows must be examined to determine the columns or their types.
+    /// This is false only for a typed table in which every property has a declared type.
+    /// </summary>
     public bool DependsOnRows => !_isTyped || _all.Exists(column => column is { Role: ColumnRole.Property or ColumnRole.Item, IsStrict: false });
 
     /// <summary>
-    /// Whether rows can no longer add columns. Further properties are put in the overflow column, because an untrusted peer could create thousands.
+    /// Whether the set of columns is final. A row's properties without a column are then put in the JSON column <c>more</c>.
+    /// Otherwise an untrusted peer could create thousands of columns.
     /// </summary>
     public bool IsClosed { get; set; } = known.Count > 0;
 
-    /// <summary>Adds built-in columns: key or name, place, author, and value for items without properties.</summary>
+    /// <summary>
+    /// Adds built-in columns by name. These are <c>key</c> or <c>name</c> for the row's key, <c>place</c> for the position in a list,
+    /// <c>author</c> for a log record's author, and <c>value</c> for an item without properties.
+    /// </summary>
     /// <param name="builtIn">The names of the built-in columns.</param>
     /// <param name="holds">The kinds of values in these columns. The column place always contains numbers.</param>
     public void AddBuiltIn(IEnumerable<string> builtIn, ColumnValues holds = ColumnValues.Any)
@@ -136,7 +153,9 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         }
     }
 
-    /// <summary>Adds the columns of a typed table. If a column with a property's SQL name exists, that column is reused for the property.</summary>
+    /// <summary>
+    /// Adds a column for each property of a typed table's .NET type. An existing column is reused if it already has the SQL name that the property would get.
+    /// </summary>
     public void DeclareTyped(IReadOnlyList<TableColumn> wanted)
     {
         _isTyped = true;
@@ -179,7 +198,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         return placed;
     }
 
-    /// <summary>Fixes the set of columns, and records the kinds of the observed values in each column.</summary>
+    /// <summary>Finalizes the set of columns, so that rows can add no more. Records in each column which kinds of values were observed.</summary>
     /// <param name="canChange">Returns whether the column at an index may be replaced with the column that its values suggest.</param>
     public void Close(Func<int, TableColumn, bool>? canChange = null)
     {
@@ -191,12 +210,12 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         }
     }
 
-    /// <summary>The columns in which a number was observed that is stored as a string.</summary>
+    /// <summary>The columns in which a number was seen that objects store as a string to keep its digits, such as 1.10.</summary>
     public IEnumerable<TableColumn> WithStoredNumbers => _all.Where((_, i) => _statistics[i].HasStoredNumbers);
 
     public static string Json(Literal value) => System.Text.Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(value)));
 
-    // Places the cells of the strictly typed columns, and returns the remaining cells.
+    // Converts the cells that belong to columns with a declared type, and adds them to `placed` by column index. Returns the remaining cells.
     private List<Cell> PlaceStrict(Cell[] cells, Dictionary<int, Literal> placed)
     {
         var names = Array.ConvertAll(cells, cell => cell.Role == ColumnRole.Property ? cell.Name : null);
@@ -232,7 +251,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         return isFree;
     }
 
-    // Names are compared without case, because databases ignore the case of unquoted names.
+    // Adds a column with a unique SQL name, and returns its index. Names are compared without case, because databases ignore the case of unquoted names.
     private int Add(string property, ColumnRole role)
     {
         string plain = SqlText.NameOf(property), name = nameOf(property);

@@ -32,7 +32,8 @@ internal static partial class TimeCells
 
         if (keepsDates && text.Length == DateLength) return AsDate(text);
         string part = Part("part", "");
-        // Keep trailing zeros only if the time is already in the JSON format.
+        // Remove trailing zeros from the fraction of a second, unless the text has the 'T' separator.
+        // Such text is already in the format that objects store, so its digits are kept.
         if (text.Length <= DateLength || text[DateLength] != 'T') part = part.TrimEnd('0');
         if (time.Groups["hours"].Success) zone = $"{Part("hours", "")}:{Part("minutes", "00")}";
         else if (time.Groups["utc"].Success) zone = "Z";
@@ -70,7 +71,8 @@ internal static partial class TimeCells
 
     /// <summary>Parses a <see cref="TimeSpan"/>; null if the text is invalid.</summary>
     /// <remarks>
-    /// The format is exact, because .NET would otherwise read '5' and '24:00:00' as days. Inside JSON, EF Core writes ':' or ' ' after the days.
+    /// The text must have the form [d.]hh:mm:ss, because .NET's lenient parser would read '5' as 5 days and '24:00:00' as 24 days.
+    /// A ':' or a blank after the days is accepted too, because EF Core writes durations that way inside JSON.
     /// </remarks>
     public static Literal? AsDuration(string text) =>
         text.Contains(':', StringComparison.Ordinal)

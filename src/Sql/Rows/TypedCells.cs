@@ -7,8 +7,8 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Sql;
 
 /// <summary>
-/// Converts the cells of typed tables. They have the format in which Microsoft.Data.Sqlite sends parameters, so EF Core and Dapper can find
-/// them with <c>==</c>.
+/// Converts between stored values and the cells of typed tables.
+/// The cells use the same format in which Microsoft.Data.Sqlite sends parameters, so that equality comparisons in EF Core and Dapper queries match.
 /// </summary>
 /// <remarks>Source: docs/efcore.md#column-types.</remarks>
 internal static class TypedCells
@@ -19,8 +19,9 @@ internal static class TypedCells
         (CellKind.Text, Literal.String) or (CellKind.Character, Literal.String { Value.Length: 1 }) or (CellKind.Truth, Literal.Boolean) => value,
         (CellKind.List, Literal.Array) => value,
         (CellKind.Map, Literal.Map) => value.Equals(ItemJson.Null) ? null : value,
-        // Check very large and very small numbers by their digits, which the app and PostgreSQL parse.
-        // As a double, -2^63 prints beyond the range of a long, and 5.551115123125783e-17 has too many digits for a decimal.
+        // For very large and very small numbers, check that the printed text fits the column's type, because the app and PostgreSQL parse
+        // that text. For example, the double -2^63 prints as a number outside the range of a long, and 5.551115123125783e-17 has too many
+        // digits for a decimal.
         (CellKind.Whole, Literal.Number { Value: var number }) when Math.Abs(number) >= PlainMax => TextToCell(type, value.ToString()),
         (CellKind.Whole, Literal.Number { Value: var number }) =>
             double.IsInteger(number) && number >= (double)type.Min!.Value && number <= (double)type.Max!.Value ? value : null,
@@ -32,9 +33,11 @@ internal static class TypedCells
         _ => null,
     };
 
-    /// <summary>Converts a written cell to the value to store; null if it is out of range for a counter.</summary>
+    /// <summary>
+    /// Applies the extra rounding and range checks of typed tables to an edited cell. Returns the value to store; null if it is out of range for a counter.
+    /// </summary>
     /// <param name="column">The column.</param>
-    /// <param name="value">The cell after the conversion that applies to this kind of column in every table.</param>
+    /// <param name="value">The cell, already converted to the column's kind of value.</param>
     public static Literal? FromCell(TableColumn column, Literal value) => (column.Type!.Kind, value) switch
     {
         // Round to the digits of a float, because 0.1f arrives as 0.10000000149011612.
@@ -63,7 +66,7 @@ internal static class TypedCells
         CellKind.ZonedTime => TimeCells.InUtc(text) is { } time ? (Literal)$"{time}+00:00" : null,
         CellKind.TimeOfDay => TimeCells.AsTimeOfDay(text),
         CellKind.Duration => TimeCells.AsDuration(text),
-        // Format the GUID again, because the parser also accepts a 0x prefix.
+        // Format the parsed GUID instead of reusing the text, because the parser also accepts nonstandard text with a 0x prefix.
         CellKind.Guid => Guid.TryParseExact(text, "D", out var id) ? (Literal)id.ToString().ToUpperInvariant() : null,
         CellKind.Bytes => Base64.IsValid(text) ? (Literal)text : null,
         _ => null,

@@ -7,7 +7,8 @@ using Hhs.Model.Json;
 namespace Hhs.Sql;
 
 /// <summary>
-/// Details of a property in a typed table. They are stored with the column, so that a node without the app shows items as the app would read them.
+/// Details of one property of the .NET type behind a typed table, such as its default value.
+/// They are stored in the database, so that a node that runs without the app's code still shows items as the app would read them.
 /// </summary>
 internal sealed class TypedProperty
 {
@@ -30,7 +31,8 @@ internal sealed class TypedProperty
     /// <summary>Returns the columns for an item type. They have no SQL names yet.</summary>
     public static IReadOnlyList<TableColumn> ColumnsOf<T>(ItemSerializer<T> format) where T : notnull
     {
-        // Create two blank items to detect defaults such as Guid.NewGuid(), which differ each time and so cannot be shown.
+        // Find each property's default by deserializing an empty item. Do it twice to detect defaults such as Guid.NewGuid().
+        // These differ each time, so the table cannot show them.
         var (blank, secondBlank) = (BlankOf(format), BlankOf(format));
         return [.. format.StoredProperties.Select(property =>
         {
@@ -46,7 +48,10 @@ internal sealed class TypedProperty
         })];
     }
 
-    /// <summary>Returns the index of the name under which an item stores a column's property; -1 if the item lacks the property.</summary>
+    /// <summary>
+    /// Returns the index in <paramref name="names"/> of the property that a column shows; -1 if the item lacks it.
+    /// A name also matches if it differs in case, or is a former name of the property.
+    /// </summary>
     /// <param name="column">The column.</param>
     /// <param name="names">The names of the item's properties.</param>
     /// <param name="all">All columns of the table. The exact name of another column never counts as a case-insensitive match.</param>
@@ -75,14 +80,14 @@ internal sealed class TypedProperty
         {
             return format.ToLiteral(format.Read(new StoredItem("", true, Literal.Map.Empty))) as Literal.Map ?? Literal.Map.Empty;
         }
-        // A computed getter can also throw for a blank item.
+        // A computed property's getter can also throw, because the item's other properties are unset.
         catch (Exception refused) when (refused is HhsException or NullReferenceException or ArgumentException)
         {
             return Literal.Map.Empty;
         }
     }
 
-    // A required column shows a zero value instead of NULL, because one NULL would fail EF Core's whole query.
+    // Returns the value that a non-nullable column shows if an item lacks the property. Showing NULL there would make EF Core fail the whole query.
     private static Literal? ZeroOf(CellKind? kind) => kind switch
     {
         CellKind.Text or CellKind.Bytes => "",

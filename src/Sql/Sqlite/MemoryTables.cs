@@ -18,7 +18,9 @@ using SQLitePCL;
 namespace Hhs.Sql.Sqlite;
 
 /// <summary>In-memory SQLite database for one query. An object is loaded as a table when the query refers to it.</summary>
-/// <remarks>SQLite's error message names each missing table. So this class does not parse SQL, and loads only the objects that the query needs.</remarks>
+/// <remarks>
+/// The query is tried repeatedly. Each time that SQLite reports a missing table, the object with that name is loaded. So this class needs no SQL parser.
+/// </remarks>
 internal sealed class MemoryTables : IAsyncDisposable
 {
     private readonly SqliteConnection _database = new("Data Source=:memory:");
@@ -37,7 +39,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         var tables = new MemoryTables(node);
         await tables._database.OpenAsync().ConfigureAwait(false);
         UnicodeCasing.Register(tables._database);
-        // Otherwise sorting could write data to a temporary file, including the data of private objects.
+        // Keep temporary data in memory. Otherwise sorting could write the decrypted data of private objects to a temporary file.
         tables._database.Execute("pragma temp_store = memory");
         // Forbid attaching databases, so that a query cannot read or write files.
         raw.sqlite3_limit(tables._database.Handle, raw.SQLITE_LIMIT_ATTACHED, 0);
@@ -124,7 +126,8 @@ internal sealed class MemoryTables : IAsyncDisposable
         if (failure.SqliteErrorCode == ReadOnly) return "a query only reads (SQLite: readonly database)";
         if (message.EndsWith("syntax error", StringComparison.Ordinal))
         {
-            // Names such as 'order' and 'my-list' are not valid identifiers, so mention their SQL names.
+            // An object name such as 'order' or 'my-list' is not a valid SQL identifier, and may have caused the error.
+            // So add the table name to use for each such name in the query.
             var renamed = Tables.Where(each => each.Name != each.Table && _sql.Contains(each.Name, StringComparison.OrdinalIgnoreCase));
             return string.Join("; ", renamed.Select(each => $"'{each.Name}' is {each.Table} in SQL").Prepend(message));
         }
@@ -144,7 +147,8 @@ internal sealed class MemoryTables : IAsyncDisposable
             await FillValuesAsync(cancel).ConfigureAwait(false);
             return;
         }
-        // A reserved word gets the suffix '_', so that it needs no quotes. A quoted identifier can also use the object's own name.
+        // Find the object for the table name. An object whose name is a reserved word has the table name with '_' appended, such as order_,
+        // so also try without that suffix. The query can also use the object's exact name in quotes.
         string plain = SqlText.NameOf(table);
         var found = _objects[plain].Concat(plain is [.., '_'] ? _objects[plain[..^1]] : []).Select(named => named.Id).Distinct().ToList();
         if (found.Count == 0 && await MemberAsync(table, cancel).ConfigureAwait(false) is { } member)
@@ -208,7 +212,8 @@ internal sealed class MemoryTables : IAsyncDisposable
     private async Task FillValuesAsync(CancellationToken cancel)
     {
         _database.Execute($"create table {ObjectRows.ValuesTable} (name text primary key, value)");
-        // Each row has its own type. For example, a text object that contains 1.10 must not become a number.
+        // Writes one row of hhs_values. The type is inferred for each row separately, because each row is a different object.
+        // With isAsStored, nothing is inferred, so that a text that contains 1.10 does not become a number.
         void Write(string name, Literal? value, bool isAsStored)
         {
             var column = value is null || isAsStored ? new("", "") : ColumnStatistics.ColumnOf(value);
@@ -216,7 +221,8 @@ internal sealed class MemoryTables : IAsyncDisposable
             _database.Execute($"insert or replace into {ObjectRows.ValuesTable} values (@p0, @p1)", name, isNull ? null : SqliteCells.Write(column, value!));
         }
 
-        // The last row with a name wins. Write local names last, so that they take precedence over seeds.
+        // An object can be named by a name given on this node, or by the seed string from which it was created.
+        // A later row replaces an earlier row with the same name. So write the given names last, to let them take precedence.
         var given = new LocalNames(_node.Journal).All.ToHashSet();
         foreach (var (name, id) in _objects.SelectMany(named => named).OrderBy(given.Contains))
         {
@@ -235,7 +241,9 @@ internal sealed class MemoryTables : IAsyncDisposable
         }
     }
 
-    // Returns null for an object that has not arrived, cannot be decrypted, or has an unknown type. The query did not name that object, so it must not fail.
+    // Opens an object for hhs_values, which lists all objects with a single value.
+    // Returns null if the object has not arrived, cannot be decrypted, or has an unknown type.
+    // The query did not ask for this object by name, so it should not fail because of it.
     private async Task<ObjectHandle?> ReadableAsync(ContentHash id, CancellationToken cancel)
     {
         if (!_node.Journal.Contains(id, id) && new StoredPart(_node.Journal, id).Head is null) return null;

@@ -7,8 +7,8 @@ namespace Hhs.Sql.Sqlite;
 
 /// <summary>Enforces the cancellation and the memory limit of one query, from its first row to its last.</summary>
 /// <remarks>
-/// SQLite's own heap limit is not used, because it would also fail the writes of the node's store.
-/// SQLite counts memory for the whole process, so concurrent queries share the limit.
+/// SQLite's own heap limit is not used. It applies to the whole process, so it would also fail the writes of the node's store, which can
+/// use SQLite too. Memory use is also measured for the whole process, so concurrent queries count against each other's limit.
 /// </remarks>
 /// <param name="database">The connection that runs the query.</param>
 /// <param name="bytesMax">The memory for sorting, grouping and recursion, in addition to twice the size of the tables.</param>
@@ -40,7 +40,9 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
         raw.sqlite3_progress_handler(database.Handle, 0, null, null);
     }
 
-    /// <summary>Cancels all remaining statements, which a reader would otherwise run when it is closed.</summary>
+    /// <summary>
+    /// Makes SQLite abort any statements of the query that have not run yet. Call it before closing the reader, because closing would otherwise run them.
+    /// </summary>
     public void End() => _isEnded = true;
 
     /// <summary>Returns the exception to throw for a statement that these limits have stopped; null for other failures.</summary>
@@ -61,7 +63,8 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
     /// <summary>The default memory limit in bytes.</summary>
     public const long BytesMax = 256 << 20;
 
-    // Single values need their own limit, because one step can create a large value, and memory is checked only between steps.
+    // The maximum size of a single value. Memory use is checked only between the steps of SQLite's virtual machine, and one step could
+    // otherwise create a huge value.
     private const int ValueBytesMax = 64 << 20;
     private const int StepsBetweenChecks = 100;
 }

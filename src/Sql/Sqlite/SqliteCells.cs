@@ -11,7 +11,8 @@ internal static class SqliteCells
     public static object Write(TableColumn column, Literal value) => value switch
     {
         Literal.Boolean truth => truth.Value ? 1L : 0L,
-        // A long is stored as a double if the double prints the same digits. Parse those digits, because the double's exact value can differ.
+        // Objects store a large integer as a double if the double prints as the same digits.
+        // Beyond 2^53, casting that double can give another integer, so parse its printed digits instead.
         Literal.Number { Value: >= WholeMax or <= -WholeMax } when column.Type?.Kind is not (CellKind.Single or CellKind.Double)
             && long.TryParse(value.ToString(), CultureInfo.InvariantCulture, out long digits) => digits,
         Literal.Number { Value: var number } => number == Math.Floor(number) && Math.Abs(number) < WholeMax ? (object)(long)number : number,
@@ -22,16 +23,19 @@ internal static class SqliteCells
         _ => CellJson.Write(column, value, InJson),
     };
 
-    /// <summary>Converts a string that was written before its column's type was known, to the cell that would be written now.</summary>
+    /// <summary>
+    /// Converts a cell again, now that its column's type is known.
+    /// The cell was written as a string while the type was still being inferred. For example, '1.10' becomes a number.
+    /// </summary>
     public static object Rewrite(TableColumn column, string text) =>
         Write(column, column.Holds == ColumnValues.Json && CellJson.Read(text) is { } nested ? nested : text);
 
-    /// <summary>Converts a recorded cell to the value for the object, or returns the reason why the cell is invalid.</summary>
+    /// <summary>Converts a cell that a trigger has recorded to the value to store in the object, or returns the reason why the cell is invalid.</summary>
     public static CellValue Read(TableColumn column, object value) => value switch
     {
         DBNull => CellValue.Of(column, ItemJson.Absent),
         long whole => CellValue.Of(column, NumberCells.Of(whole)),
-        // SQLite computes 0.1 + 0.2 as 0.30000000000000004. The conversion to decimal rounds to 15 digits.
+        // Remove floating-point noise: SQLite computes 0.1 + 0.2 as 0.30000000000000004. The cast to decimal rounds to 15 digits, which gives 0.3.
         double number when column is { IsStrict: true, Type.Kind: CellKind.Decimal } && Math.Abs(number) < (double)decimal.MaxValue =>
             CellValue.Of(column, ((decimal)number).ToString(CultureInfo.InvariantCulture)),
         double number when double.IsFinite(number) => CellValue.Of(column, number),
@@ -46,7 +50,8 @@ internal static class SqliteCells
         string plain = SqlText.NameOf(name);
         try
         {
-            // Check the result too, because SQLite accepts a column named current_date, but returns today's date for it.
+            // Test whether the name works unquoted, by selecting a column with that name.
+            // Check the returned value too: SQLite accepts current_date as a column name, but returns today's date for it.
             return database.QueryStrings($"select {plain} from (select 'column' as {plain})") is ["column"] ? plain : plain + "_";
         }
         catch (SqliteException)
@@ -66,13 +71,15 @@ internal static class SqliteCells
         kind == CellKind.Bytes && part is Literal.String { Value: var hex } && hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit)
             ? Convert.ToBase64String(Convert.FromHexString(hex)) : part;
 
-    // In a column that also has numbers, 1.10 is probably a price, even if a row says 'unknown'. Among strings only, it is probably a version.
+    // Returns whether strings such as '1.10' are shown as numbers in this column.
+    // They are if the column has only such strings, or also has real numbers, because they are then probably prices.
+    // Among other text and no numbers, '1.10' is probably a version, and stays a string.
     private static bool ShowsNumbers(TableColumn column) =>
         column.Role != ColumnRole.Key && (column.Holds == ColumnValues.Decimals || column.Holds.HasFlag(ColumnValues.Numbers));
 
     private static bool IsNumber(TableColumn column, string text) => column.Type is null ? NumberCells.IsDecimal(text) : NumberCells.IsStoredNumber(text);
 
-    // This is EF Core's format, which must match because EF Core compares the strings.
+    // The format in which EF Core writes a decimal inside JSON. It must match exactly, because EF Core's queries compare these decimals as strings.
     private const string DecimalFormat = "0.0###########################";
     private const long WholeMax = 1L << 53;
 }

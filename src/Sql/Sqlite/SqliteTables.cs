@@ -47,7 +47,7 @@ internal sealed class SqliteTables : TablesDatabase
             // Use secure_delete, because deleted rows can be private, and would otherwise remain in free pages.
             _database.Execute("pragma busy_timeout = 250; pragma synchronous = normal; pragma secure_delete = on");
             if (Exists("hhs_file")) _modeToRestore = _database.QueryStrings("select journal from hhs_file") is [var savedMode, ..] ? savedMode : null;
-            // An earlier release created this file, and recorded no journal mode.
+            // An earlier release created this file, and did not record the journal mode to restore. Use SQLite's default mode.
             else if (Exists("hhs_tables") && _database.QueryStrings(UserTablesQuery).Count == 0) _modeToRestore = "delete";
         }
         string mode = _database.QueryStrings("pragma journal_mode")[0];
@@ -68,7 +68,10 @@ internal sealed class SqliteTables : TablesDatabase
     }
 
     /// <inheritdoc/>
-    /// <remarks>The connection does not recreate a deleted file, because the empty file would be mistaken for the original.</remarks>
+    /// <remarks>
+    /// Fails if the file was deleted, instead of creating it.
+    /// The main connection detects a deletion by the missing file, and a new empty file would hide that.
+    /// </remarks>
     public override SqliteConnection OpenConnection()
     {
         var other = new SqliteConnection(new SqliteConnectionStringBuilder(_database.ConnectionString) { Mode = SqliteOpenMode.ReadWrite }.ToString());
@@ -90,7 +93,8 @@ internal sealed class SqliteTables : TablesDatabase
 
     /// <inheritdoc/>
     /// <remarks>
-    /// That release's repair writes rows without writing a definition. It is detected because it first disables the triggers through <c>hhs_own</c>.
+    /// SQLite needs one more trigger, because the base class's triggers do not stop the old release from repairing rows.
+    /// Before a repair, it disables the table's triggers by inserting 1 into <c>hhs_own</c>, so that insert is rejected.
     /// </remarks>
     protected override void RejectOldRelease()
     {
@@ -134,8 +138,9 @@ internal sealed class SqliteTables : TablesDatabase
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Other programs may commit without flushing. Opening the WAL file is safe, because SQLite holds no locks on it that closing a second
-    /// handle would release.
+    /// Other programs may commit without flushing, so this flushes the WAL file directly.
+    /// On POSIX, closing any handle to a file releases all of the process's locks on it.
+    /// That does no harm here, because SQLite holds no locks on the WAL file.
     /// </remarks>
     public override void Flush()
     {
@@ -165,14 +170,17 @@ internal sealed class SqliteTables : TablesDatabase
     /// <inheritdoc/>
     public override void Dispose()
     {
-        // Delete only a file that this instance created and never used. Any other file belongs to the user, who may have replaced it.
+        // Delete the file only if this instance created it, and never added a live table to it.
+        // Check that it is still empty, because the user may have added tables or replaced the file.
         bool isOpen = _database.State == ConnectionState.Open && File.Exists(_path), isUnused = isOpen && IsRemoved && _isNew && !HasSavedDefinition;
         try
         {
             isUnused = isUnused && _database.QueryStrings("select name from sqlite_master").Count == 0;
             if (isOpen) RestoreMode();
         }
-        catch (SqliteException)   // Another program has the file open, or it is not a database. hhs_file keeps the journal mode for the next attempt.
+        // The journal mode cannot be restored, because another program has the file open, or the file is not a database.
+        // The table hhs_file still records the mode, so the next close tries again.
+        catch (SqliteException)
         {
         }
         base.Dispose();
@@ -250,8 +258,9 @@ internal sealed class SqliteTables : TablesDatabase
         "select name from sqlite_master where type = 'table' and name not like 'hhs%' and name not in (select name from hhs_tables)";
     private static readonly string[] SqliteOnlyTables = ["hhs_own", "hhs_together", "hhs_file"];
 
-    // Triggers cannot detect transactions, so programs mark the start and the end in hhs_together.
-    // While that table has a row, new edits get its value as their transaction id. The id starts with '?' until the end is marked.
+    // Triggers that group edits by SQL transaction.
+    // SQLite's triggers cannot tell which transaction they run in, so a program inserts 'begin' and 'end' into hhs_together.
+    // Each edit in between gets the same random transaction id. The id has the prefix '?' until 'end' is inserted.
     private const string TransactionTriggers = """
         create trigger if not exists hhs_together_said before insert on hhs_together
             when new.what is not 'begin' and (new.what is not 'end' or not exists (select 1 from hhs_together)) begin
@@ -270,9 +279,10 @@ internal sealed class SqliteTables : TablesDatabase
         end;
         """;
 
-    // Cells are stored as native values, because SQLite's JSON functions truncate numbers.
-    // hhs_own names the table that the library is writing, and is emptied before the commit.
-    // No column can be added to hhs_cells, because the triggers of earlier releases insert into it without a column list.
+    // Creates the bookkeeping tables. hhs_cells stores each edited cell as a plain SQLite value and not as JSON, because SQLite's JSON
+    // functions truncate numbers. Never add a column to hhs_cells, because the triggers of earlier releases insert into it without a column
+    // list. hhs_own holds the name of the table that the library itself is writing, so that the triggers ignore these writes.
+    // It is emptied before each commit.
     private const string Tables = """
         create table if not exists hhs_tables
             (name text primary key, object text not null, version text, at text, columns text not null, trouble text, is_written integer not null);

@@ -4,10 +4,10 @@ using static Hhs.Sql.Kept.TableRules;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>SQLite triggers of one live table, which record or reject the writes of other programs.</summary>
+/// <summary>The SQLite triggers of one live table, which record or reject the writes of other programs.</summary>
 /// <remarks>
+/// The triggers read the row from the table instead of using <c>new</c>.
 /// SQLite runs the newest trigger first, so a user's trigger may already have changed the row again.
-/// These triggers therefore record the row's current values.
 /// </remarks>
 /// <param name="database">The connection to the database.</param>
 /// <param name="definition">The table's definition.</param>
@@ -23,7 +23,8 @@ internal sealed class SqliteTriggers(SqliteConnection database, TableDefinition 
     /// <summary>Creates the triggers, replacing the table's previous library triggers.</summary>
     public void Create()
     {
-        // If a user renames the table, its triggers move with it. Drop them there too, because the recreated table needs their names.
+        // If a user has renamed the table, its old triggers are now on the renamed table.
+        // Drop those too, because trigger names are unique in a database, and the new triggers use the same names.
         var moved = database.QueryStrings("select name from sqlite_master where type = 'trigger'").Where(HasTablePrefix);
         foreach (string old in NamesOn(database, definition.Table).Union(moved)) database.Execute($"drop trigger {SqlText.Quoted(old)}");
         foreach (string statement in Statements()) database.Execute(statement);

@@ -3,7 +3,8 @@ using Microsoft.Data.Sqlite;
 namespace Hhs.Sql.Sqlite;
 
 /// <summary>
-/// Declared column types of typed tables in SQLite. They let SQLite compare a number with a string parameter, which is how decimals are sent.
+/// The SQLite column types for typed tables. Microsoft.Data.Sqlite sends a decimal parameter as a string.
+/// SQLite converts that string to a number for a comparison only if the column has a numeric type.
 /// </summary>
 internal static class SqliteTypes
 {
@@ -30,7 +31,8 @@ internal static class SqliteTypes
         foreach (string create in dependents) database.Execute(create);
     }
 
-    // The type numeric is avoided, because it stores 2.0 as an integer, and Dapper reads all rows with the type of the first row.
+    // Returns the column's SQLite type. Fractional numbers use real and not numeric, because numeric stores 2.0 as an integer.
+    // Dapper takes a column's type from the first row, and would then read the other rows as integers too.
     private static string Of(TableColumn column) => !column.IsStrict ? "" : column.Type!.Kind switch
     {
         CellKind.Truth or CellKind.Whole or CellKind.Enum or CellKind.Flags => "integer",

@@ -11,7 +11,8 @@ internal sealed class SqliteWriter : IRowWriter
     private readonly TableColumns _columns;
     private DbCommand? _write, _remove;
     private int _createdColumns;   // The number of columns that already exist in the database.
-    private bool _isNew;   // Whether the table is being created, so that its column types are known only after the last row.
+    // Whether this writer is creating the table. The column types are then inferred from the rows, and are known only after the last row.
+    private bool _isNew;
 
     /// <summary>Creates a writer. The table is created when it is first written.</summary>
     /// <param name="database">The connection to the database.</param>
@@ -65,7 +66,8 @@ internal sealed class SqliteWriter : IRowWriter
             return;
         }
         var cells = _columns.Place(row.Cells);
-        if (!_isNew && !_columns.IsClosed) _columns.Close();   // All rows have already been examined.
+        // For an existing table, the caller has passed all rows to Examine first, so the columns can be finalized now.
+        if (!_isNew && !_columns.IsClosed) _columns.Close();
         if (_write is null || _createdColumns < Columns.Count)
         {
             CreateColumns();
@@ -91,6 +93,7 @@ internal sealed class SqliteWriter : IRowWriter
         if (_columns.IsClosed) return;
         CreateColumns();
         _columns.Close();
+        // While a new table is filled, numbers such as 1.10 are written as strings. Convert them now that the column types are known.
         // Skip hhs_values, because each of its rows is a separate object with its own type.
         if (_isNew && _name != ObjectRows.ValuesTable) foreach (var column in _columns.WithStoredNumbers) Rewrite(column);
         _isNew = false;
@@ -105,9 +108,13 @@ internal sealed class SqliteWriter : IRowWriter
     }
 
     /// <summary>
-    /// Declares the inferred column types, so that comparisons convert values. For example, the number 1 in another table then matches the key '1'.
+    /// Adds the inferred column types to the table's schema, so that SQLite converts values when it compares them.
+    /// For example, the number 1 in another table then matches the key '1'.
     /// </summary>
-    /// <remarks>Call this only after the last write, because SQLite would then convert '0471' to a number. The schema must be reloaded afterwards.</remarks>
+    /// <remarks>
+    /// Call this only after the last write. Once a column is declared numeric, SQLite would convert a written string such as '0471' to a
+    /// number. The caller must reload the schema afterwards.
+    /// </remarks>
     public void DeclareTypes()
     {
         string[] columns = [.. Columns.Select((column, i) => $"{SqlText.Quoted(column.Name)} {(i == 0 ? "text primary key" : TypeOf(column))}")];
@@ -132,7 +139,7 @@ internal sealed class SqliteWriter : IRowWriter
     private void CreateColumns()
     {
         string[] names = [.. Columns.Select(SqliteTypes.Declaration)];
-        // The key column has the type text, so the number 5 means '5' in both writes and queries.
+        // Declare the key column as text, so that SQLite converts a key given as the number 5 to '5', in both writes and queries.
         if (_createdColumns == 0)
             _database.Execute($"create table {_table} ({names[0]} text primary key{string.Concat(names[1..].Select(name => $", {name}"))})");
         else foreach (string name in names[_createdColumns..]) _database.Execute($"alter table {_table} add column {name}");

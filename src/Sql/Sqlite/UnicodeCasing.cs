@@ -30,10 +30,12 @@ internal static partial class UnicodeCasing
     private static bool? IsLike(string? pattern, string? text, char? escape)
     {
         if (pattern is null || text is null) return null;
-        // One character can fold to several UTF-16 units: ß becomes SS, and a character beyond U+FFFF is a surrogate pair.
+        // Mark each UTF-16 unit of the case-folded text that continues a character, so that _ can match the whole character.
+        // One character can take several units: ß becomes SS, and a character beyond U+FFFF is a surrogate pair.
         bool[] isInner = Ascii.IsValid(text) ? [] : [.. Composed(text).EnumerateRunes().SelectMany(one => Folded($"{one}").Select((_, i) => i > 0))];
         (pattern, text, escape) = (Folded(pattern), Folded(text), escape is { } sign ? Folded($"{sign}")[0] : null);
-        // For backtracking, the last two variables hold the pattern index after the last %, and the text index up to which that % matches.
+        // `at` is the index in the pattern, and `read` the index in the text.
+        // For backtracking, `retry` is the pattern index after the last %, and `from` is the text index up to which that % matches.
         int at = 0, read = 0, retry = -1, from = 0;
         while (read < text.Length)
         {
@@ -64,12 +66,14 @@ internal static partial class UnicodeCasing
     // Normalizes to NFC, because a Mac can store an accented letter as two characters.
     private static string Composed(string text) => Ascii.IsValid(text) ? text : ENSNormalize.NF.NFC(text);
 
-    // The language is unknown, and I is the capital of both i and ı. So I, i, ı and İ all count as one letter.
+    // Returns the text in a form for comparing without case.
+    // The capital I stands for i in English but for ı in Turkish, and the text's language is unknown. So I, i, ı and İ all count as one letter.
     private static string Folded(string text) => Ascii.IsValid(text) ? text.ToUpperInvariant() : Upper(Lower(Composed(text)));
 
     private static string Lower(string text) => FinalSigma().Replace(text, "ς").Replace('İ', 'i').ToLowerInvariant();
 
-    // A letter that is still lowercase after the standard mapping has no single capital. It is expanded or decomposed instead, as for ß or ǰ.
+    // Converts to uppercase. ToUpperInvariant leaves letters that have no single capital, such as ß and ǰ.
+    // These are replaced with several characters: ß with SS, and ǰ with J and a combining accent.
     private static string Upper(string text) => SmallLetter().Replace(text.ToUpperInvariant(), left =>
         Capitals.GetValueOrDefault(left.Value[0]) ?? ENSNormalize.NF.NFD(left.Value).ToUpperInvariant());
 

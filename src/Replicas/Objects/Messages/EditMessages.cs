@@ -14,26 +14,32 @@ internal static class EditMessages
     }
 
     /// <summary>
-    /// Converts an editor's splices to operations, and returns them as <see cref="Planned"/>. All splices are checked before any is written.
+    /// Converts an editor's splices (replacements of text ranges) to operations, and returns them as <see cref="Planned"/>.
+    /// Nothing is written, so one invalid splice fails the whole edit.
     /// </summary>
     /// <param name="Typed">The splices, in ascending order of their indexes.</param>
-    /// <param name="Mark">The random mark in the stamps of this edit's entries, which identifies the entries of an earlier attempt. Null for none.</param>
+    /// <param name="Mark">
+    /// A random id that is stored in each entry of this edit, so that a retry can find the entries that are already written. Null for none.
+    /// </param>
     public sealed record Plan(IReadOnlyList<TextSplice> Typed, string? Mark) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at)
         {
             var view = target.View(at);
             var splices = MergeAdjacent(view);
-            // Insert from the last splice to the first, and delete afterwards, because the chunks of a long insert are placed by index.
+            // A long insert is split into chunks, and all chunks but the first are positioned by index.
+            // To keep these indexes valid, the inserts run from the end of the text to its start, and the deletes run last.
             var inserts = Enumerable.Reverse(splices).Where(splice => splice.Inserted.Length > 0).SelectMany(splice => Inserts(view, splice));
             var deletes = splices.Where(splice => splice.Removed > 0).SelectMany(splice => TextPayloads.Delete(view, splice.Index, splice.Removed));
             IObjectCommand[] all = [.. inserts, .. SequencePayloads.MergeDeletes(deletes).Select(delete => new PatchMessages.Planned(delete))];
-            // A peer may copy the mark into its own entries. Such entries follow ours in the log, so take only the first matches.
+            // Find the entries that an earlier attempt wrote, by their random id (Mark). A peer could copy that id into its own entries.
+            // Its entries would come after ours in the log, so take only the first matches.
             ContentHash[] found = Mark is null ? [] : [.. MarkedEntries(target, at).Take(all.Length)];
             return new Planned(found, all[found.Length..]);
         }
 
-        // Merges adjacent splices. Otherwise two inserts at the same index would be ordered by their hashes.
+        // Validates the splices, and merges those that touch.
+        // Two separate inserts at the same index would appear in the order of their hashes, and not in the order in which they were typed.
         private List<TextSplice> MergeAdjacent(TextView view)
         {
             var merged = new List<TextSplice>();
@@ -53,7 +59,8 @@ internal static class EditMessages
 
         private static IEnumerable<IObjectCommand> Inserts(TextView view, TextSplice splice)
         {
-            // Insert a replacement inside the replaced range, so that concurrent text before or after the range stays on its side.
+            // When text is replaced, insert the new text after the first character that will be deleted.
+            // Text that someone concurrently inserts just before or just after the old text then also ends up before or after the new text.
             int first = splice.Removed > 0 && char.IsHighSurrogate(view[splice.Index]) ? 2 : 1;
             int start = splice.Removed > first ? splice.Index + first : splice.Index, index = start;
             foreach (string part in TextPayloads.SplitIntoInserts(splice.Inserted))
@@ -71,7 +78,10 @@ internal static class EditMessages
         }
     }
 
-    /// <summary>The entries that an earlier attempt wrote, and the operations that remain to be written after them.</summary>
+    /// <summary>
+    /// The plan for a text edit that may be a retry.
+    /// <c>Found</c> lists the entries that an earlier attempt has written, and <c>Missing</c> the operations that remain to be written.
+    /// </summary>
     public sealed record Planned(IReadOnlyList<ContentHash> Found, IReadOnlyList<IObjectCommand> Missing);
 
     /// <summary>Queries the indexes of cursors. Returns a list of <see cref="int"/>, with -1 for a cursor whose character is unknown.</summary>

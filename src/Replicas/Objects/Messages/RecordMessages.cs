@@ -65,7 +65,10 @@ public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> C
     /// <summary>True if concurrent writes to the field conflict.</summary>
     public bool IsDisputed => HasEqualChanges || Conflict.IsAmong(Candidates);
 
-    /// <summary>True if the conflict is between equal numbers. See <see cref="Conflict.Hint"/>.</summary>
+    /// <summary>
+    /// True if concurrent writes conflict although they set the same number, as when two shops each change the stock from 10 to 9.
+    /// See <see cref="Conflict.Hint"/>.
+    /// </summary>
     internal bool HasEqualChanges { get; init; }
 
     /// <summary>The winner among the concurrent writes, whose value the field shows.</summary>

@@ -14,7 +14,8 @@ public static class SequenceMessages
     }
 
     /// <summary>
-    /// Builds the payload of an insert without writing it. The insert stays before the item that now has the index, even if that item's index changes.
+    /// Builds the payload of an insert without writing it. The payload refers to its position by item id.
+    /// So the new items land before the item that is now at <c>Index</c>, even if other edits shift that item before the payload is written.
     /// </summary>
     public sealed record PlanInsert(int Index, params IReadOnlyList<Literal> Items) : ObjectQuery<ReplicatedSequence>
     {

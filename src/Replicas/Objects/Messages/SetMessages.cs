@@ -19,7 +19,9 @@ public static class SetMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (AsSet(target, out why) is not { } set) return null;
-            // Omit the field if the set has no barriers. If the caller asks for one anyway, the set refuses the operation.
+            // A barrier add wins over concurrent operations.
+            // If the set does not support barrier adds, the payload must omit the barrier field.
+            // If the caller asks for a barrier anyway, the field is included, and the set refuses the operation.
             bool hasBarrierField = Barrier || set.Create.SupportBarrierAdd;
             return CommandHelpers.Sign(target, SetPayloads.Add(Element, hasBarrierField ? Barrier : null), at, author);
         }
@@ -37,7 +39,8 @@ public static class SetMessages
 
     /// <summary>Returns the command that removes an element.</summary>
     /// <remarks>
-    /// It removes by hash if the hash is the same under all rule sets, as is usual, because older nodes of a cluster know only that command.
+    /// Cluster nodes that run an older release know only the command that removes by hash, so that command is preferred.
+    /// A few elements have different hashes in different protocol versions. For those, the command carries the element itself.
     /// </remarks>
     internal static IObjectCommand RemoveAny(Literal element, bool barrier = false)
     {
@@ -45,7 +48,10 @@ public static class SetMessages
         return hash == CanonicalJson.Hash(element, Spelling.Rfc8785) ? new Remove(hash, barrier) : new RemoveElement(element, barrier);
     }
 
-    /// <summary>Removes an element whose hash depends on the set's rule set. With <c>Barrier</c>, the operation wins over concurrent ones.</summary>
+    /// <summary>
+    /// Removes an element by value. It is used for the few elements whose hash depends on the set's protocol version.
+    /// With <c>Barrier</c>, the operation wins over concurrent operations on the element.
+    /// </summary>
     internal sealed record RemoveElement(Literal Element, bool Barrier = false) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -136,7 +142,10 @@ public sealed record SetContents([property: JsonConverter(typeof(HashedElementsC
 /// <summary>The elements that were added and removed between two consecutive notifications.</summary>
 public sealed record SetChange(IReadOnlyList<Literal> Added, IReadOnlyList<Literal> Removed)
 {
-    /// <summary>The version after this change, for writes that are based on the displayed state. Null if the version has too many heads.</summary>
+    /// <summary>
+    /// The set's version after this change. A subscriber can base a write on this version, so that the write applies to the state that the
+    /// user sees. Null if the version has too many heads to report.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Position? Version { get; init; }
 }

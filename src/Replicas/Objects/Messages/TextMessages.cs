@@ -15,7 +15,9 @@ public static class TextMessages
     }
 
     /// <summary>
-    /// Builds the payload of an insert without writing it. The insert stays before the character that now has the index, even if that index changes.
+    /// Builds the payload of an insert without writing it. The payload refers to its position by character id.
+    /// So the new text lands before the character that is now at <c>Index</c>, even if other edits shift that character before the payload
+    /// is written.
     /// </summary>
     public sealed record PlanInsert(int Index, string Text) : ObjectQuery<ReplicatedText>
     {
