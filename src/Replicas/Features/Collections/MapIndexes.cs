@@ -11,8 +11,8 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
     private readonly List<ItemIndex> _indexes = [];   // The most recently used index is last.
     private DagVersion _movedFrom = DagVersion.Empty;
 
-    // The old texts of the items that the cache's last move has changed, by key. A text is null if it had not been read.
-    // The whole dictionary is null after a large move, or if there is no index.
+    // The previous JSON text of each item that changed when the item cache last switched to another version, by key.
+    // A text is null if the cache had not read it. The whole dictionary is null if too many items changed, or if there is no index.
     private Dictionary<string, byte[]?>? _oldTexts;
 
     /// <summary>The number of indexes.</summary>
@@ -29,14 +29,18 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
             if (_indexes.Count == IndexesMax) _indexes.RemoveAt(0);
             index = new(search.Columns, texts);
         }
-        _indexes.Remove(index);   // Remove the index first, so that it is not used again if its update fails halfway.
+        // Take the index out of the list while it is refreshed. If the refresh fails halfway, the broken index is then never used again.
+        _indexes.Remove(index);
         index.Refresh(items.TextOf);
         _indexes.Add(index);
         search.Run(index);
         return search;
     }
 
-    /// <summary>Returns true if an item that has changed since a version may meet the conditions now, or may have met them before.</summary>
+    /// <summary>
+    /// Returns true if the changes since a version may affect a query with these conditions.
+    /// That is the case if a changed item may have met the conditions before its change, or may meet them now.
+    /// </summary>
     public bool MayAffect(ItemCondition[] conditions, DagVersion since)
     {
         if (_oldTexts is null || !since.Tips.SequenceEqual(_movedFrom.Tips)) return true;
@@ -47,7 +51,9 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
         bool MayMeet(byte[] text) => text.Length > 0 && ItemCondition.AllHold(conditions, text, scratch) != false;
     }
 
-    /// <summary>Starts to record the changed items, because the cache is about to move away from a version.</summary>
+    /// <summary>
+    /// Starts to record which items change. The item cache calls this just before it switches from the version <paramref name="from"/> to another version.
+    /// </summary>
     public void BeginMove(DagVersion from) => (_movedFrom, _oldTexts) = (from, _indexes.Count > 0 ? new(StringComparer.Ordinal) : null);
 
     /// <summary>Marks an item as changed in all indexes. The cache must call this before it discards the item's old text.</summary>
@@ -59,7 +65,8 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
         for (int i = _indexes.Count - 1; i >= 0; i--)
         {
             _indexes[i].Outdate(key, before);
-            // After this many changes, a rebuild costs no more than an update, and the old index keeps the old texts in memory.
+            // Drop an index in which many items have changed.
+            // Rebuilding it costs no more than updating it, and dropping it frees the old JSON texts that it holds.
             if (_indexes[i].OutdatedCount > FewItems + (texts.Count / 4)) _indexes.RemoveAt(i);
         }
         if (_oldTexts?.Count > FewItems || _indexes.Count == 0) _oldTexts = null;

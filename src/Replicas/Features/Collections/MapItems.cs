@@ -6,11 +6,14 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A cache of the items of a map. Each item is read from the record on first use, and is cached as JSON text until it changes.</summary>
+/// <summary>
+/// A cache of the items of a map at one version. Each item is read from the record on first use, and is cached as JSON text until it changes.
+/// </summary>
 /// <remarks>
-/// The cache lives as long as the record is in memory. It is not thread-safe, and only the record's current owner uses it.
-/// Queries read the durable version, so the cache normally only moves forward. Writes read single fields at the latest heads instead,
-/// because alternating writes and queries would otherwise move the cache back and forth.
+/// The cache lives as long as the record is in memory. It is not thread-safe, and only the code that currently owns the record uses it.
+/// Queries read the latest version that is on disk, so the cache normally only advances to newer versions.
+/// Writes must also see entries that are not on disk yet, so they read single fields from the record instead.
+/// Otherwise alternating writes and queries would switch the cache back and forth between two versions.
 /// </remarks>
 internal sealed class MapItems
 {
@@ -19,7 +22,7 @@ internal sealed class MapItems
     private readonly ReplicatedRecord _record;
     // The JSON text for every key that ever existed, in order of arrival. Null means not read yet, and an empty text means no item.
     private readonly Dictionary<string, byte[]?> _texts = new(StringComparer.Ordinal);
-    // The properties that have fields of their own, by item key.
+    // For each item key, the names of the properties that were changed after the item was added. Each such property is stored in a separate record field.
     private readonly Dictionary<string, ICollection<string>> _changedProperties = new(StringComparer.Ordinal);
     // Interns the property names, so that all items share one string for each name.
     private readonly HashSet<string> _internedNames = new(StringComparer.Ordinal);
@@ -36,7 +39,9 @@ internal sealed class MapItems
     /// <summary>The indexes that answer queries over the cached items.</summary>
     public MapIndexes Indexes { get; }
 
-    /// <summary>Moves the record's cache to a version and returns it. The result is valid until the next call with another version.</summary>
+    /// <summary>
+    /// Updates the record's item cache to show the given version, and returns the cache. The result is valid until the next call with another version.
+    /// </summary>
     public static MapItems At(ReplicatedRecord record, DagVersion at)
     {
         var items = Latest(record);
@@ -63,7 +68,7 @@ internal sealed class MapItems
         ref byte[]? text = ref CollectionsMarshal.GetValueRefOrNullRef(_texts, key);
         if (Unsafe.IsNullRef(ref text))
         {
-            // A partial copy refuses a key outside its selection, instead of reporting that the item does not exist.
+            // A partial copy holds only some of the items. If the key is outside that selection, throw instead of reporting that the item does not exist.
             _record.Scope.PartialData?.Require(_record.FieldTag(StoredItem.Field(key, "")));
             return null;
         }
@@ -71,7 +76,10 @@ internal sealed class MapItems
         return text.Length == 0 ? null : new(key, text);
     }
 
-    /// <summary>Reads an item at an earlier version field by field, because moving the cache there would process every change since that version.</summary>
+    /// <summary>
+    /// Returns an item as it was at an earlier version, or null.
+    /// It reads only that item's fields, because switching the whole cache to the earlier version would process every change since then.
+    /// </summary>
     public StoredItem? GetEarlier(string key, DagVersion earlier)
     {
         var earlierItems = new MapItems(_record) { _at = earlier, _view = _record.View(earlier) };
@@ -93,12 +101,16 @@ internal sealed class MapItems
     /// <summary>Returns the JSON text for a key that the cache knows. The text is empty if the item does not exist.</summary>
     public byte[] TextOf(string key) => _texts[key] ??= Read(key);
 
-    /// <summary>Reads all unread items into the cache. It goes in order of arrival, so that each payload is scanned only once.</summary>
+    /// <summary>
+    /// Reads all unread items into the cache. One log entry can contain many items, so they are read in the order of their arrival, which
+    /// scans each entry's payload only once.
+    /// </summary>
     public void ReadAll()
     {
         int payloadEntry = -1;
         var payload = default(PayloadFields);
-        // If most items are unread, one pass over the index is cheaper than a history lookup for each item.
+        // If most items are unread, enumerate all record fields that were written only once.
+        // That is cheaper than looking up the writes of each item separately.
         foreach (var (field, entry) in _texts.Values.Count(text => text is null) > _texts.Count / 2 ? _view.WrittenOnce : [])
         {
             if (field is not [.. var key, '/'] || _changedProperties.ContainsKey(key)) continue;
@@ -114,7 +126,8 @@ internal sealed class MapItems
     {
         if (at.Tips.SequenceEqual(_at.Tips)) return;
         Indexes.BeginMove(_at);
-        bool isFirst = _texts.Count == 0;   // In the first move each field occurs only once.
+        // When the cache is first filled, the loop sees each field only once, so it can skip the check for duplicates.
+        bool isFirst = _texts.Count == 0;
         foreach (string field in _at.Tips.Length == 0 ? _record.AllFieldNames : _record.FieldsBetween(_at, at))
         {
             var (key, property) = StoredItem.Of(field);
@@ -132,7 +145,8 @@ internal sealed class MapItems
         (_at, _view) = (at, _record.View(at));
     }
 
-    // Returns the text of an unchanged item directly from the payload that added it. Returns null for any other item.
+    // Returns the JSON text of an item that has not changed since it was added, taken directly from the payload that added it.
+    // Returns null for any other item.
     private byte[]? ReadUnchanged(string key, ref int payloadEntry, ref PayloadFields payload) =>
         !_changedProperties.ContainsKey(key) && StoredItem.Field(key, "") is var field && _view.LatestWrites(field) is [var entry]
             ? FindInPayload(entry, field, ref payloadEntry, ref payload) : null;
@@ -150,7 +164,9 @@ internal sealed class MapItems
         var payload = default(PayloadFields);
         if (ReadUnchanged(key, ref payloadEntry, ref payload) is { } unchanged) return unchanged;
         if (new ItemFields(_view.SummedCandidates, key, ChangedPropertiesOf(key)).Read() is not { } item) return [];
-        // A type treats names that differ only in case as one property, and reads the last one in the text. So the latest write must come last.
+        // An item can have one property in two spellings, such as "name" and "Name".
+        // The deserializer ignores case, and keeps the value that comes last in the JSON.
+        // So the spelling that was written most recently must come last.
         var spellings = ChangedPropertiesOf(key).Where(name => item.Properties.Has(name) && _view.LatestWrites(StoredItem.Field(key, name)).Count > 0)
             .ToLookup(name => name, StringComparer.OrdinalIgnoreCase);
         if (item.Properties.Entries.ToArray().Count(property => spellings.Contains(property.Key)) == spellings.Count) return item.ToText();

@@ -8,7 +8,9 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Commands, queries and deltas for a record that stores a map.</summary>
+/// <summary>
+/// The messages for a map, which is stored in a record object: commands, queries, and deltas (descriptions of the changes between two versions).
+/// </summary>
 internal static class MapMessages
 {
     /// <summary>
@@ -44,10 +46,11 @@ internal static class MapMessages
     }
 
     /// <summary>
-    /// Writes properties of an item if they are unchanged since the caller read them, and otherwise is refused with <see cref="ChangedMeanwhile"/>.
+    /// A conditional update of an item. It writes the properties in <c>Written</c> only if they still have the values in <c>Seen</c>, which
+    /// the caller read. Otherwise it is refused with <see cref="ChangedMeanwhile"/>.
     /// </summary>
     /// <remarks>
-    /// If the caller has read the item's version, any change of the item causes a refusal, because the caller may have compared the version.
+    /// If <c>Seen</c> includes the item's version, a change to any property causes a refusal, because the caller's update may depend on that version.
     /// </remarks>
     public sealed record Change(StoredItem Seen, StoredItem Written) : IObjectCommand
     {
@@ -66,7 +69,9 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Removes an item. Its property fields remain, so that a concurrent change can restore the whole item.</summary>
+    /// <summary>
+    /// Removes an item. The record fields that hold its properties are kept, so that a concurrent edit of one property can bring back the whole item.
+    /// </summary>
     public sealed record Remove(string Key) : ObjectCommand<ReplicatedRecord>
     {
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at) => RecordPayloads.Remove(StoredItem.Field(Key, ""));
@@ -86,10 +91,11 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Returns a <see cref="bool"/> that is true if the record has ordinary fields, and so is not a map.</summary>
+    /// <summary>Returns a <see cref="bool"/> that is true if the record is used for ordinary named fields instead of map items.</summary>
     public sealed record HasFields : ObjectQuery<ReplicatedRecord>
     {
-        // A partial copy of a list has the order field without its contents, so that field does not count.
+        // A list keeps the order of its items in one special field.
+        // A partial copy knows that field's name but not its contents, so the field is skipped there.
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) =>
             target.AllFieldNames.FirstOrDefault(field => field != ListMessages.Order || target.Scope.PartialData is null) is { } first
             && StoredItem.Of(first).Key is null;
@@ -101,7 +107,10 @@ internal static class MapMessages
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => target.AllFieldNames.Any(field => StoredItem.Of(field) is (not null, ""));
     }
 
-    /// <summary>Returns a list of <see cref="RecordField"/> for the given items, for the first 1,000 items, and for all fields outside items.</summary>
+    /// <summary>
+    /// Returns a sample of the record's fields, as a list of <see cref="RecordField"/>.
+    /// It has the fields of the items in <c>Keys</c>, the fields of the first 1,000 items, and all fields that belong to no item.
+    /// </summary>
     /// <remarks>This sample shows the shape of a large map much faster than reading all fields.</remarks>
     public sealed record Sample(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
     {
@@ -133,7 +142,8 @@ internal static class MapMessages
     }
 
     /// <summary>
-    /// Returns a list of the items whose property has a value. Items without the property are included, because only the caller knows its default.
+    /// Returns a list of the items in which a property equals <c>Value</c>.
+    /// Items that lack the property are included too, because its default value, which only the caller knows, may match.
     /// </summary>
     /// <param name="Names">The property's current name, then its former names. The first name that an item has is used.</param>
     /// <param name="Value">The value to find.</param>
@@ -141,7 +151,7 @@ internal static class MapMessages
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            // A literal has exactly one JSON text, so an item whose text lacks these bytes cannot have the value.
+            // Each value is always serialized to the same JSON text. So a search for the bytes of "name":value can rule out an item without parsing it.
             byte[][] texts = [.. Names.Select(name => JsonText.Write(Literal.Map.Of((name, Value)))[1..^1])];
             byte[][] names = [.. Names.Select(name => JsonText.Write((Literal)name))];
             var cache = MapItems.At(target, at);
@@ -197,7 +207,10 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Reports a list of the changed items, with new items in the order of <see cref="Get"/>. A removed item has only its key.</summary>
+    /// <summary>
+    /// Reports the items that changed between two versions, as a list.
+    /// New items appear in the order in which <see cref="Get"/> returns them. A removed item has only its key.
+    /// </summary>
     public sealed record Changes : IObjectDelta
     {
         /// <inheritdoc/>
@@ -206,7 +219,8 @@ internal static class MapMessages
             if (target is not ReplicatedRecord record) return null;
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
             if (changed.Count == 0) return null;
-            // Read from the partial copy itself, because it has the history since its snapshot, which is needed to sum additions.
+            // If the record belongs to a partial copy, read the items from that copy.
+            // A counter's value is a sum of increments, and only the copy has the increments that were made since its snapshot.
             var now = record.Scope.ComparedCopy is ReplicatedRecord part ? MapItems.At(part, part.Scope.Log.FrontierVersion) : MapItems.At(record, after);
             return (IReadOnlyList<StoredItem>)[.. changed.Select(key => now.Get(key) ?? new(key, null, Literal.Map.Empty))];
         }

@@ -92,8 +92,11 @@ public sealed class MapQuery<T> where T : notnull
         await Take(1).ToListAsync(cancel).ConfigureAwait(false) is [var first] ? first.Value : default;
 
     /// <summary>Streams the current result and then each different result, until cancelled or the node stops. A slow reader gets only the latest.</summary>
-    /// <remarks>If a joined map has not arrived yet, the first result waits for it. After a later join, the stream continues with the joined map.</remarks>
-    /// <exception cref="HhsException">The query has no <see cref="Take"/> of at most 1,000, or the map moves to another node of a cluster.</exception>
+    /// <remarks>
+    /// Joining another device's map by invitation replaces this map's data.
+    /// If that data has not arrived yet, the first result waits for it. If you join while the stream runs, it continues with the joined map.
+    /// </remarks>
+    /// <exception cref="HhsException">The query lacks a <see cref="Take"/> of 1,000 or less, or the map moves to another node of a cluster.</exception>
     public async IAsyncEnumerable<IReadOnlyList<KeyValuePair<string, T>>> WatchAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
         if (_resultCountMax > ItemQuery.LiveItemsMax) throw new HhsException(ItemQuery.TooManyLive);
@@ -107,7 +110,8 @@ public sealed class MapQuery<T> where T : notnull
         ItemSerializer<T>? format = null;
         return LiveQuery.RepeatAsync(run.NotificationsAsync, AskAsync, AreSame, cancel);
 
-        // Results are compared in their stored form, because items may lack Equals, and the reader may modify them.
+        // Attach the serialized form to each item, because consecutive results are compared in that form.
+        // The item type may not implement Equals, and the app may modify the items that it receives.
         async Task<List<QueryMatch<T>>?> AskAsync(CancellationToken stop) => (await run.RunAsync(stop).ConfigureAwait(false))
             .ConvertAll(match => match.Stored is null ? match with { Stored = (format ??= new()).Write(match.Key, match.Item) } : match);
 
@@ -126,7 +130,8 @@ public sealed class MapQuery<T> where T : notnull
         new(_start, _terms with { OrderBy = _terms.OrderBy.Insert(at, QueryOrder.By<TValue>(ArgumentChecks.NotNull(value), isDescending)) },
             _resultCountMax, at + 1);
 
-    // A condition or sort key after Skip or Take applies to the remaining items, so it starts a new query over this query's result.
+    // Returns a query to which a Where or OrderBy can be added.
+    // After Skip or Take, those must apply only to the remaining items, so the method then returns a new query over this query's result.
     private MapQuery<T> WithoutPaging() => !_terms.IsPaged ? this
         : new(terms =>
             new QueryRun<T>.InApp(_start(_terms), terms), QueryTerms<T>.None with { InputOrder = [.. _terms.OrderBy, .. _terms.InputOrder] }, _resultCountMax);

@@ -2,7 +2,10 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The object that currently has a name on this device. All collections opened by the name share it, so a join through one switches all.</summary>
+/// <summary>
+/// Tracks which replicated object a local name currently refers to. All collections that were opened by that name share this binding.
+/// So when one of them joins another object by invitation, they all switch to that object.
+/// </summary>
 internal sealed class NameBinding(ObjectHandle first)
 {
     private volatile CurrentObject _current = new(first, new());

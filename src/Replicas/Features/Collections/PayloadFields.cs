@@ -3,10 +3,11 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Finds fields in the JSON text of a payload that sets record fields, without parsing the other fields.</summary>
+/// <summary>Finds record fields in the JSON payload of a write operation, without parsing the other fields.</summary>
 /// <remarks>
 /// It only scans forward, so fields must be requested in their stored order.
-/// The text must come from <see cref="JsonText"/>, which writes no white space. So a web page need not download a general JSON reader.
+/// The text must come from <see cref="JsonText"/>, which writes no white space.
+/// This simple scanner keeps a general JSON reader out of the browser build, which makes that download smaller.
 /// </remarks>
 internal ref struct PayloadFields
 {

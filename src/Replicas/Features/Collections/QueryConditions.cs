@@ -7,7 +7,8 @@ using static Hhs.Actors.Collections.QueryExpressions;
 namespace Hhs.Actors.Collections;
 
 /// <summary>
-/// The conditions of a query, split into conditions that the map evaluates in an index and conditions that the app evaluates on the results.
+/// The conditions of a query, split into two groups. The map evaluates one group with an index.
+/// The other group runs as compiled C# code on the deserialized items that the map returns.
 /// </summary>
 internal sealed class QueryConditions<T> where T : notnull
 {
@@ -16,8 +17,8 @@ internal sealed class QueryConditions<T> where T : notnull
     private readonly List<Func<T, bool>> _appConditions = [];
     private readonly SortKey _scratch = new();
 
-    /// <param name="conditions">The conditions. Captured variables in the conditions for the index are read now.</param>
-    /// <param name="format">The serializer of the items, or null to evaluate all conditions in the app.</param>
+    /// <param name="conditions">The query's conditions. If an index can evaluate a condition, the variables that its lambda captures are read now.</param>
+    /// <param name="format">The serializer of the items, or null to use no index and evaluate all conditions on deserialized items.</param>
     public QueryConditions(IEnumerable<Expression<Func<T, bool>>> conditions, ItemSerializer<T>? format)
     {
         _format = format;

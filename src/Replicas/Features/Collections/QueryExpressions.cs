@@ -17,7 +17,10 @@ internal static class QueryExpressions
         return part == item && members.Count > 0 ? members : null;
     }
 
-    /// <summary>Evaluates an expression that does not use the item. Also returns false if it throws, because an earlier condition may guard it.</summary>
+    /// <summary>
+    /// Evaluates an expression in advance. Returns false if the expression uses <paramref name="item"/>, or if it throws.
+    /// The exception is not passed on, because at run time an earlier condition, such as a null check, may skip this expression.
+    /// </summary>
     public static bool TryEvaluate(Expression expression, ParameterExpression item, out object? value)
     {
         value = null;
@@ -40,14 +43,16 @@ internal static class QueryExpressions
     {
         var inspection = new Inspection(null);
         var lambda = Expression.Lambda<TDelegate>(inspection.Visit(body)!, parameters);
-        // The interpreter starts faster, but fails on spans, and C# 14 converts the array in array.Contains(x) to a span.
+        // Prefer the expression interpreter, which starts faster than the compiler, unless the expression uses spans, which the interpreter
+        // cannot handle. Spans are common, because C# 14 converts the array in array.Contains(x) to a span.
         return lambda.Compile(preferInterpretation: !inspection.HasSpans);
     }
 
     public static Type NonNullable(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 
-    // Captured variables are fields, and reflection reads them much faster than the interpreter.
-    // Properties of value types are compiled instead, because a boxed Nullable loses its members.
+    // Returns the value of an expression. Captured variables are fields, so they are read by reflection, which is much faster than the
+    // expression interpreter. A property of a value type is compiled instead, because reflection boxes a Nullable, which then has no
+    // HasValue or Value.
     private static object? Evaluate(Expression expression) => expression switch
     {
         ConstantExpression constant => constant.Value,
@@ -78,7 +83,8 @@ internal static class QueryExpressions
         return wide <= TypeCode.UInt64 && SizeOf(wide) > SizeOf(narrow) && (IsSigned(wide) || !IsSigned(narrow));
     }
 
-    // A NativeAOT app can only interpret expressions. So array.Contains(x) is rewritten to use the array instead of a span.
+    // Rewrites array.Contains(x), which C# 14 compiles to a call on a span, so that it uses the array directly.
+    // A NativeAOT app can only interpret expressions, and the interpreter cannot handle spans.
     private static Expression? WithoutSpan(Expression? node)
     {
         if (node is not MethodCallExpression { Method.Name: "Contains", Arguments: [_, _] or [_, _, ConstantExpression { Value: null }] } call)

@@ -11,7 +11,7 @@ internal static class QueryMessages
     /// <summary>Returns the items that match a query, as <see cref="FoundItems"/>.</summary>
     public sealed record Find(ItemQuery Query) : ObjectQuery<ReplicatedRecord>
     {
-        /// <summary>True to fill the version of each item.</summary>
+        /// <summary>True to set <c>Version</c> on each returned item.</summary>
         public bool WithVersions { get; init; }
 
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -29,7 +29,10 @@ internal static class QueryMessages
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => MapItems.At(target, at).Indexes.Search(Query).Found.Count;
     }
 
-    /// <summary>Signals that the result of a query may have changed. It always signals for a change from the empty version.</summary>
+    /// <summary>
+    /// A change subscription that signals when the result of a query may have changed.
+    /// It always signals when it starts from the empty version, so that a new subscriber runs the query once.
+    /// </summary>
     public sealed record Concerns(ItemQuery Query) : IObjectDelta
     {
         /// <inheritdoc/>
@@ -45,5 +48,8 @@ internal static class QueryMessages
 
 /// <summary>The result of an indexed query.</summary>
 /// <param name="Items">The matching items, in order.</param>
-/// <param name="Undecided">Items that may match, but that only the app's type can evaluate. It is empty for the queries of web pages.</param>
+/// <param name="Undecided">
+/// Items whose JSON alone does not show whether or where they belong in the result. The caller must deserialize and check them.
+/// The list is empty for untyped queries from JavaScript.
+/// </param>
 internal sealed record FoundItems(IReadOnlyList<StoredItem> Items, IReadOnlyList<StoredItem> Undecided);

@@ -5,10 +5,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A property of an app's type that an index can use, because its deserialized value equals its stored value.</summary>
+/// <summary>A property of an app's item type that an index can use, because its deserialized value equals its stored value.</summary>
 /// <remarks>
-/// The code of constructors and initializers cannot be inspected, so a few sample items are deserialized. They show the default of a missing property,
-/// whether that default depends on other properties, and whether deserialization changes a stored value.
+/// A constructor or initializer could change the value, and its code cannot be inspected. So this class deserializes a few sample items.
+/// The results show the default of a missing property, whether that default depends on other properties, and whether deserialization changes a stored value.
 /// </remarks>
 internal sealed class QueryProperty
 {
@@ -21,7 +21,10 @@ internal sealed class QueryProperty
     /// <summary>The description of the property that is sent to the map in a query.</summary>
     public TypedField Field { get; private set; } = null!;
 
-    /// <summary>Returns the property at the end of a member path, or null if only the app can compare its values.</summary>
+    /// <summary>
+    /// Returns the property at the end of a member path such as <c>todo.Owner.Name</c>.
+    /// Returns null if an index cannot use the property, so that its values can be compared only after deserializing the items.
+    /// </summary>
     /// <param name="type">The JSON metadata of the item type.</param>
     /// <param name="members">The member path, starting at the item.</param>
     /// <param name="formerNames">Returns the former names of a property of the item.</param>
@@ -102,12 +105,14 @@ internal sealed class QueryProperty
     {
         var values = SampleSortKeys(depth, stored);
         if (values.Count < 2 || values.Exists(value => !value.SequenceEqual(values[0]))) return null;
-        // A default time may come from the clock, so it is not treated as a constant.
+        // A property's default time may be the current time, such as DateTime.Now.
+        // So a time other than default(DateTime) is not treated as a constant, even if all samples agree.
         bool isTime = kind is ValueKind.DateTime or ValueKind.DateTimeOffset or ValueKind.DateOnly && values[0][0] == (byte)SortKey.Kind.Number;
         return isTime && !values[0].SequenceEqual(TypedValues.OperandOf(default(DateTime), new())!) ? null : values[0];
     }
 
-    // Lists the JSON and the sort key of each enum or Boolean value. The type deserializes each value, so custom converters are respected.
+    // Returns the JSON and the sort key of each possible value of an enum or Boolean property, alternating in one array.
+    // The sort keys come from deserializing sample items, so custom converters are respected.
     private byte[][] ListValues()
     {
         var type = NonNullableTypeOf(_path[^1]);
@@ -120,7 +125,8 @@ internal sealed class QueryProperty
         return [.. listed];
     }
 
-    // Returns the property's sort key in each readable sample item. At the given depth of the path, the samples have the given value, or none for null.
+    // Builds sample items, deserializes them, and returns this property's sort key in each one that is readable.
+    // In every sample, the member at position `depth` of the property's path has the value `stored`, or is missing if `stored` is null.
     private List<byte[]> SampleSortKeys(int depth, Literal? stored)
     {
         var values = new List<byte[]>();

@@ -11,14 +11,18 @@ internal abstract class QueryRun<T> where T : notnull
     /// <summary>Yields once at the start, and then whenever the result may have changed. No change after the first signal is missed.</summary>
     public abstract IAsyncEnumerable<object> NotificationsAsync(CancellationToken cancel);
 
-    /// <summary>A query that the map answers from an index as far as possible. The app evaluates the rest.</summary>
+    /// <summary>
+    /// A query that the map answers from an index as far as possible. The remaining conditions and sort keys are evaluated on the deserialized items.
+    /// </summary>
     public sealed class Indexed : QueryRun<T>
     {
         private readonly CollectionObject _record;
         private readonly ItemSerializer<T> _format;
         private readonly QueryTerms<T> _terms;
         private readonly QueryConditions<T> _conditions;
-        private readonly List<QueryProperty> _order = [];   // The list is empty if the app sorts the items.
+        // The properties by which the index sorts. The list is empty if the index cannot sort by all of them, so that the items are sorted
+        // after deserialization.
+        private readonly List<QueryProperty> _order = [];
         private readonly ItemQuery _query;
 
         public Indexed(CollectionObject record, ItemSerializer<T> format, QueryTerms<T> terms)
@@ -39,8 +43,8 @@ internal abstract class QueryRun<T> where T : notnull
 
         private bool NeedsVersions => _format.VersionName is not null && !(_terms.IsCounted && _conditions.AreAllIndexed);
 
-        // The map cannot know which items the app can deserialize, or which pass the app's conditions.
-        // So the query is repeated from the start with a growing limit, until enough items remain.
+        // Runs the query. Some items that the index returns are dropped here, because they cannot be deserialized or fail a condition that
+        // the index cannot evaluate. If too few remain, the query is repeated from the start with a larger limit.
         public override async Task<List<QueryMatch<T>>> RunAsync(CancellationToken cancel)
         {
             long wanted = IsSortedByApp ? int.MaxValue : (long)_terms.Skip + _terms.Take;
@@ -77,7 +81,7 @@ internal abstract class QueryRun<T> where T : notnull
         private const int SteppedLimitMax = 8_192;
     }
 
-    /// <summary>A query that the app evaluates on the result of another query.</summary>
+    /// <summary>A query that filters and sorts the deserialized result of another query in memory, without an index.</summary>
     public sealed class InApp(QueryRun<T> inner, QueryTerms<T> terms) : QueryRun<T>
     {
         private readonly QueryConditions<T> _conditions = new(terms.Where, null);
@@ -97,7 +101,8 @@ internal abstract class QueryRun<T> where T : notnull
             return [.. items.OrderBy(item => item.Key, StringComparer.Ordinal).Select(item => new QueryMatch<T>(item.Key, item.Value, null))];
         }
 
-        // The first signal is explicit, because an empty map reports no change. Subscribing with all items covers a change made right after that signal.
+        // Yield the first signal directly, because an empty map would report nothing.
+        // The subscription then starts with all existing items (withAll), so a change between that first signal and the subscription is not missed.
         public override async IAsyncEnumerable<object> NotificationsAsync([EnumeratorCancellation] CancellationToken cancel)
         {
             yield return true;

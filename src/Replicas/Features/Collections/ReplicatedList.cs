@@ -49,7 +49,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default)
     {
         if (!await _items.RemoveAsync(key, cancel).ConfigureAwait(false)) return false;
-        // The item is already removed, so this step ignores cancellation.
+        // Also delete the key from the list's order. The item itself is already removed, so this cleanup cannot be cancelled.
         await _record.TryApplyAsync(new ListMessages.Forget(key), MapMessages.NothingToDo, CancellationToken.None).ConfigureAwait(false);
         return true;
     }
@@ -82,7 +82,8 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
         let change = _items.ToChange(placed.Item)
         select new ListChange<T>(change.Key, placed.Index, change.Item) { Problem = change.Problem };
 
-    // Writes the keys into the order before the items. A key without an item is invisible, but an item without a place would appear at the end.
+    // Inserts items, and returns their keys. The list's order (a sequence of keys) is written first, and the items second.
+    // In between, readers skip a key that has no item yet, whereas an item that is not in the order yet would show up at the end of the list.
     private async Task<IReadOnlyList<string>> InsertAsync(int index, IEnumerable<T> items, CancellationToken cancel)
     {
         StoredItem[] added = [.. items.Select(item => _format.Write(StoredItem.NewKey(), item))];

@@ -27,7 +27,7 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(items);
-        // Open the log first, because appends that each wait for it to open could overtake one another.
+        // Open the log before the first append. If each append waited for the log to open, the appends could resume in the wrong order.
         await _log.OpenAsync(cancel).ConfigureAwait(false);
         var pendingWrites = new Queue<Task>();
         foreach (var item in items)

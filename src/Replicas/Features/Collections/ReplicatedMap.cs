@@ -37,8 +37,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
 {
     private readonly ItemCallQueue _calls = new();
 
-    // A caller may start any number of updates at once.
-    // They wait at this semaphore, because in the record's queue they would delay all other callers.
+    // Limits the number of updates that run at once.
+    // A caller may start any number of updates, and without this limit they would fill the record's message queue and delay all other callers.
     private readonly SemaphoreSlim _updateSlots = new(ConcurrentUpdatesMax, ConcurrentUpdatesMax);
 
     public ReplicatedMap(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
@@ -52,7 +52,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     /// <summary>The object that stores the map.</summary>
     internal CollectionObject Stored => record;
 
-    // Writing
+    // Methods that write items.
 
     public async Task<string> AddAsync(T item, CancellationToken cancel = default)
     {
@@ -78,8 +78,9 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var chunk in items.Chunk(ItemsPerChunk))
         {
-            // If a key is repeated, its last item wins. That item must be compared with the earlier one,
-            // so a key from an earlier chunk has to wait until that chunk is stored.
+            // If the input repeats a key, the last item with that key wins.
+            // Each item is compared with the stored item to find what to write.
+            // So if a key also occurred in an earlier chunk, wait until the earlier writes are stored.
             var last = chunk.Reverse().DistinctBy(item => item.Key).Reverse().ToList();
             int repeatedKeys = last.Count(item => !seen.Add(item.Key));
             if (repeatedKeys > 0) await Task.WhenAll(pendingWrites).ConfigureAwait(false);
@@ -111,7 +112,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         var form = hasVersion ? format.WriteWithoutCounterLimits(key, item) : format.Write(key, item);
         var pattern = hasVersion ? format.Patterns.Of(item, form.Properties) as Literal.Map : null;
         var saved = await _calls.ChangeAsync(key, SaveCoreAsync, cancel).ConfigureAwait(false);
-        return saved is null ? item : format.Read(saved);   // The result is null if the item was removed right afterwards.
+        return saved is null ? item : format.Read(saved);   // `saved` is null if somebody removed the item right after it was saved.
 
         async Task<StoredItem?> SaveCoreAsync()
         {
@@ -121,7 +122,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
                 return await FindAsync(key, cancel).ConfigureAwait(false);
             }
             var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
-            // An earlier release may have stored a counter under its current name since the form was opened.
+            // If the type has a renamed counter property, read the current item to learn under which name the counter is stored.
+            // Another release of the app may have written the counter since the user opened the edit form.
             var now = format.Counters.HasRenamed ? await FindAsync(key, cancel).ConfigureAwait(false) : null;
             return await ItemForms.SaveAsync(handle, key, version, opened => EditsOf(opened, now, form, pattern), cancel)
                 .ConfigureAwait(false);
@@ -131,7 +133,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default) =>
         await _calls.ChangeAsync(ArgumentChecks.NotNull(key), () => RemoveCoreAsync(key, cancel), cancel).ConfigureAwait(false);
 
-    // Reading
+    // Methods that read items.
 
     public async Task<T?> GetAsync(string key, CancellationToken cancel = default) =>
         await FindAsync(key, cancel).ConfigureAwait(false) is { } found ? format.Read(found) : default;
@@ -147,8 +149,9 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         var (names, write) = format.Property(property);
         var wanted = write(value);
 
-        // 1.5 and 1.50 are the same decimal, and a timestamp has a different text in each time zone.
-        // So such values cannot be found by their text. The pattern marks those that are nested in the value.
+        // Decide whether the value can be found by comparing JSON text.
+        // That fails for decimals (1.5 equals 1.50) and for timestamps (the text depends on the time zone).
+        // `pattern` is not null if the value contains a nested decimal or timestamp.
         var type = Nullable.GetUnderlyingType(typeof(TValue)) ?? typeof(TValue);
         bool hasOneText = type != typeof(decimal) && type != typeof(DateTimeOffset);
         var pattern = format.PatternOf(names[0], value, wanted);
@@ -156,8 +159,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         IObjectQuery query = canFindByText ? new MapMessages.Find(names, wanted) : new MapMessages.Get();
         var (found, _) = await ReadAsync(query, cancel).ConfigureAwait(false);
 
-        // Check the deserialized items, because an item from an earlier version of the app may lack the property,
-        // and then has the type's default.
+        // Check the condition again on the deserialized items.
+        // An item from an earlier version of the app may lack the property, and only deserialization gives it the default value.
         var valueOf = property.Compile(preferInterpretation: true);
         return found.Where(item => IsWanted(valueOf(item.Value))).ToDictionary(StringComparer.Ordinal);
 
@@ -183,7 +186,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     public async Task<RecordHandle> RecordAsync(CancellationToken cancel = default) =>
         new(await record.OpenAsync(cancel).ConfigureAwait(false));
 
-    // Change streams
+    // Methods that stream changes.
 
     public IAsyncEnumerable<ItemChange<T>> ChangesAsync(CancellationToken cancel = default) => ChangesAsync(false, cancel);
 
@@ -212,7 +215,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         return new(item.Key, default, IsRemoved: false) { Problem = why };
     }
 
-    // Conflicts
+    // Methods that list and resolve conflicts.
 
     public async Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default)
     {
@@ -231,7 +234,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         await handle.ResolveAsync(ArgumentChecks.NotNull(conflict).Under, choice, cancel).ConfigureAwait(false);
     }
 
-    // Invitations
+    // Methods that share the map by invitation.
 
     public Task<string> InviteAsync(CancellationToken cancel = default) => record.InviteAsync(cancel);
 
@@ -244,7 +247,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
         record.JoinAsync(invitation, new MapMessages.Count(), ArgumentChecks.NotNull(part), cancel);
 
-    // Helpers for writing
+    // Private helpers for the methods that write.
 
     private async Task PutOneAsync(IReadOnlyList<StoredItem> one, CancellationToken cancel)
     {
@@ -255,7 +258,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
             if (changed.Count > 0)
                 return Task.WhenAll(ItemBatches.Of(changed).Select(part => record.ApplyAsync(new MapMessages.Put(part), cancel)));
 
-            // The stored item is the same, but a write that has not reached the disk yet may have changed it.
+            // The item equals the one on disk, but an earlier write that is not on disk yet may have changed it.
+            // So let the record, which sees such writes, compare again.
             var put = new MapMessages.Put(one) { OnlyIfDifferent = true };
             return record.TryApplyAsync(put, MapMessages.NothingToDo, cancel);
         }, cancel).ConfigureAwait(false);
@@ -288,7 +292,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         {
             if (await FindAsync(key, cancel).ConfigureAwait(false) is not { } seen) return default;
             var item = format.Read(seen);
-            var before = format.WriteWithoutCounterLimits(key, item);   // Serialize first, because the app may modify the item in place.
+            // Serialize the original before calling `change`, because that callback may modify the item in place.
+            var before = format.WriteWithoutCounterLimits(key, item);
             var changed = change(item);
             var written = Differences(before, format.WriteWithoutCounterLimits(key, changed));
             if (written is not null)
@@ -301,16 +306,18 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
             if (isDone)
             {
                 if (format.VersionName is null) return changed;
-                return await GetAsync(key, cancel).ConfigureAwait(false) ?? changed;   // Read again for the new version.
+                // Read the item again, so that its [Version] property has the version after this update.
+                return await GetAsync(key, cancel).ConfigureAwait(false) ?? changed;
             }
 
-            // The competing write may not be on the disk yet, and until then a read returns the old item.
+            // Another write has changed the item. Wait briefly before retrying, because reads return the old item until that write is on disk.
             await Task.Delay(RetryDelay, cancel).ConfigureAwait(false);
         }
     }
 
-    // Returns false if the item has changed since it was read. If the change needs several operations, only the first checks that.
-    // The other operations ignore cancellation, because otherwise only half of the item would change.
+    // Writes a change to an item, or returns false if the item has changed since it was read as `seen`.
+    // A large change is split into several operations, and only the first one makes that check.
+    // The later operations cannot be cancelled, because the item would be left half changed.
     private async Task<bool> TryChangeAsync(StoredItem seen, StoredItem written, CancellationToken cancel)
     {
         var parts = ItemBatches.Of([written]).ToList();
@@ -337,7 +344,9 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         return areEqual ? null : after.With(Literal.Map.FromPairs([.. changed]));
     }
 
-    // Returns the edits of a form. The opened item makes a round trip through the type first, as it did on its way into the form.
+    // Returns the properties that the user changed in an edit form, by comparing the submitted item (`form`) with the item that the form
+    // was loaded from (`opened`). `opened` is first deserialized and serialized again, as the form's data was, so that this conversion does
+    // not look like an edit.
     private StoredItem EditsOf(StoredItem opened, StoredItem? now, StoredItem form, Literal.Map? pattern)
     {
         var original = format.WriteWithoutCounterLimits(form.Key, format.Read(opened));
@@ -353,7 +362,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         return await record.TryApplyAsync(remove, MapMessages.NothingToDo, cancel).ConfigureAwait(false);
     }
 
-    // Returns the items with each renamed counter under the name that it already has in the stored item.
+    // Handles counter properties that the app has renamed.
+    // Returns the items with each such counter under the name, old or new, that the stored item uses for it.
     private async ValueTask<IReadOnlyList<StoredItem>> UnderStoredNamesAsync(
         IReadOnlyList<StoredItem> items, CancellationToken cancel)
     {
@@ -368,7 +378,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
     private Task<IReadOnlyList<StoredItem>> FindChangedAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel) =>
         record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New(items, format.ReplacesAllProperties), cancel);
 
-    // Helpers for reading
+    // Private helpers for the methods that read.
 
     private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel)
     {

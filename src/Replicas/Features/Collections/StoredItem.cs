@@ -24,7 +24,10 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
 
     public string Key { get; } = key;
 
-    /// <summary>The literal true for an item with properties, or the value of an item without properties. It is null if the item does not exist.</summary>
+    /// <summary>
+    /// The item's own value, apart from its properties. For an item with properties, it is just the marker <c>true</c>.
+    /// For a plain item, such as a string or number, it is that value. It is null if the item does not exist.
+    /// </summary>
     public Literal? Itself { get; } = itself;
 
     /// <summary>The item's properties. In an item that is to be written, the value <see cref="ItemJson.Absent"/> removes a property.</summary>
@@ -40,7 +43,8 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     public ReadOnlySpan<byte> Text => _properties is null ? _text : JsonText.Write(_properties);
 
     /// <summary>
-    /// Returns the item as JSON: an object of its properties, or its plain value. The text needs a fifth of the memory of literals, so caches use it.
+    /// Returns the item as JSON: an object of its properties, or its plain value.
+    /// Caches keep items in this form, because it needs a fifth of the memory of the parsed form.
     /// </summary>
     public byte[] ToText()
     {
@@ -49,7 +53,10 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return JsonText.Write(hasProperties ? _properties : Itself);
     }
 
-    /// <summary>Returns the item as JSON with the given properties last. The order affects readers of the text, but not <see cref="Properties"/>.</summary>
+    /// <summary>
+    /// Returns the item as JSON, with the properties named in <paramref name="last"/> at the end.
+    /// The order matters to a deserializer that ignores case, but it does not affect <see cref="Properties"/>.
+    /// </summary>
     public byte[] ToText(HashSet<string> last)
     {
         var ordered = Properties.Entries.ToArray().OrderBy(property => last.Contains(property.Key));
@@ -91,9 +98,12 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return null;
     }
 
-    /// <summary>Returns a copy whose property names are spelled as in the stored item, because names that differ only in case are one property.</summary>
+    /// <summary>
+    /// Returns a copy whose property names have the same upper and lower case as in the stored item.
+    /// For example, <c>Name</c> becomes <c>name</c>, so that a write replaces the stored property instead of adding a second one.
+    /// </summary>
     /// <remarks>
-    /// If earlier versions of an app have stored a property in two spellings, both are written. Names that this item has itself stay unchanged.
+    /// If the stored item has a property in two spellings, the copy has both. If this item itself has both spellings, each keeps its own value.
     /// </remarks>
     /// <param name="names">The property names that the stored item may have.</param>
     /// <param name="exists">Returns true if the stored item has a property with exactly this name.</param>
@@ -113,8 +123,11 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return With(Literal.Map.FromPairs([.. spelled]));
     }
 
-    /// <summary>Returns a copy that keeps its own spellings when written, for case-sensitive writers such as a web page or a dictionary.</summary>
-    /// <param name="old">The stored item. If it has a written property only in another spelling, that spelling is removed.</param>
+    /// <summary>
+    /// Returns a copy whose property names keep their exact case when written, instead of taking the case of the stored names.
+    /// Case-sensitive writers, such as JavaScript code or a dictionary, need this.
+    /// </summary>
+    /// <param name="old">The stored item. If this item writes <c>Name</c> and the stored item has only <c>name</c>, the copy removes <c>name</c>.</param>
     public StoredItem InOwnSpelling(StoredItem old)
     {
         var (written, storedProperties) = (Properties, old.Properties);
@@ -126,7 +139,8 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     }
 
     /// <summary>
-    /// Returns the items in the fields of a map in a space. For other maps use <see cref="MapMessages.Get"/>, because their fields omit removals.
+    /// Builds the items of a map from its record fields. Use it only for a map in a space (a group of objects with shared transactions).
+    /// For other maps use <see cref="MapMessages.Get"/>, because their field lists do not show removals.
     /// </summary>
     public static IEnumerable<StoredItem> From(IEnumerable<RecordField> fields) =>
         from item in fields.GroupBy(field => Of(field.Name).Key)

@@ -5,7 +5,10 @@ using System.Reflection;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Keeps the string comparisons in a query's conditions consistent with its sort order, which is ordinal.</summary>
-/// <remarks>Paging by "names after the last one" skips items if the condition and the order disagree about "after".</remarks>
+/// <remarks>
+/// An app may fetch the next page with a condition like "name is greater than the last name shown".
+/// If that condition compared by culture while the sort is ordinal, pages would skip items.
+/// </remarks>
 internal static class StringComparisons
 {
     /// <summary>Replaces <c>a.CompareTo(b)</c> or <c>string.Compare(a, b)</c> with an ordinal comparison. Returns any other call unchanged.</summary>
@@ -18,11 +21,13 @@ internal static class StringComparisons
             _ => (null, null),
         };
         if (left is null || right is null || call.Type != typeof(int)) return call;
-        // Callers can rely on CompareTo returning -1, 0 or 1.
+        // CompareOrdinal can return any integer. Take its sign, because the condition may expect -1, 0 or 1, as CompareTo returns.
         return Expression.Call(Sign, Expression.Call(CompareOrdinal, left, right));
     }
 
-    /// <summary>Refuses a condition that explicitly compares a sorted value in another way than the order does.</summary>
+    /// <summary>
+    /// Throws if the query sorts by a string, and a condition explicitly compares that string in a non-ordinal way, such as by culture or ignoring case.
+    /// </summary>
     /// <exception cref="ArgumentException">There is such a condition.</exception>
     public static void RequireSameAsOrder<T>(QueryTerms<T> terms) where T : notnull
     {
@@ -39,7 +44,7 @@ internal static class StringComparisons
 
     private sealed class OrderCheck(ParameterExpression item, LambdaExpression order) : ExpressionVisitor
     {
-        // A test for equality does not depend on an order.
+        // Skips equality tests such as Compare(a, b) == 0. They do not depend on the sort order, so any kind of comparison is allowed in them.
         protected override Expression VisitBinary(BinaryExpression node)
         {
             bool hasZero = node.Left is ConstantExpression { Value: 0 } || node.Right is ConstantExpression { Value: 0 };

@@ -41,10 +41,12 @@ internal static class TypedHandles
         var found = target.Current.Object;
         var (wanted, actual) = (TypeIdOf<THandle>(), found.TypeId);
         bool hasArrived = actual.Length > 0;
-        // The real type of a private object is known only after this device has become a member.
+        // Check the object's type. Skip the check while the type is SealedType, the placeholder that an encrypted object shows until this
+        // device becomes a member.
         if (hasArrived && actual != SealedType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(actual)}, not {type.Title}: take another name"));
-        // Create a new handle, so that the change stream of an existing object starts now, whether the object was just created or was found.
+        // Create a fresh handle instead of returning `found`.
+        // Its change stream then starts at the present, both for an object that was just created and for one that already existed.
         var handle = new ObjectHandle(found.Host, found.Id) { TypeId = actual, ExpectedTypeId = hasArrived ? null : wanted };
         if (isPrivate) handle = handle.RequirePrivate();
         if (hasArrived) await handle.CheckPrivateAsync(cancel).ConfigureAwait(false);

@@ -5,7 +5,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Builds patterns for <see cref="EqualValues"/>. A pattern is a value's JSON with markers in place of its decimals and timestamps.</summary>
+/// <summary>
+/// Builds the patterns that tell <see cref="EqualValues"/> which parts of a JSON value to compare by meaning instead of by text (1.5 equals
+/// 1.50). A pattern is the value's JSON with a marker in place of each decimal and timestamp.
+/// </summary>
 /// <param name="options">The options with which items are serialized.</param>
 internal sealed class ValuePatterns(JsonSerializerOptions options)
 {
@@ -20,7 +23,9 @@ internal sealed class ValuePatterns(JsonSerializerOptions options)
         return pattern.Equals(written) ? null : pattern;
     }
 
-    // The app's own converters take priority over the markers, so their output is compared exactly.
+    // Returns options that serialize decimals and timestamps as markers.
+    // The marker converters are added last, so a converter of the app takes priority.
+    // Values that such a converter writes get no marker, and are compared by their exact text.
     private static JsonSerializerOptions WithMarks(JsonSerializerOptions options) => new(options) { Converters = { Numbers, Timestamps } };
 
     private static readonly Mark<decimal> Numbers = new(EqualValues.NumberMark);

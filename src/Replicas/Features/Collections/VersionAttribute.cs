@@ -1,10 +1,14 @@
 namespace Hhs.Actors.Collections;
 
-/// <summary>Marks the string property that receives an item's version, which <see cref="IReplicatedMap{T}.SaveAsync"/> uses to merge a form.</summary>
+/// <summary>
+/// Marks the string property that receives an item's version when the item is read.
+/// <see cref="IReplicatedMap{T}.SaveAsync"/> uses that version to find what the user changed in an edit form, and merges only those changes.
+/// </summary>
 /// <remarks>
 /// Every read fills the property, and it is never stored. Its characters are safe in a URL, an ETag and a hidden form field.
-/// Logs and the maps in a space also fill it. A list in a space refuses a class that has such a property.
-/// In a nested class, the property stays null. Source: docs/forms.md.
+/// Logs also fill it, and so do the maps in a space (a group of objects with shared transactions).
+/// A list in a space refuses a class that has such a property.
+/// In a class that is nested in an item, the property stays null. Source: docs/forms.md.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Parameter)]
 public sealed class VersionAttribute : Attribute;

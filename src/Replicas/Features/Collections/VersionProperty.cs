@@ -18,7 +18,9 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
     public string Name => property.Name;
 
     /// <summary>Returns the version property of a type, or null if the type has none.</summary>
-    /// <exception cref="HhsException">The property cannot be filled, so forms would silently overwrite one another.</exception>
+    /// <exception cref="HhsException">
+    /// The property is declared in a way that the library cannot fill. Without a version, saving an edit form would silently overwrite other users' changes.
+    /// </exception>
     public static VersionProperty? Of(JsonTypeInfo type)
     {
         JsonPropertyInfo[] marked = [.. type.Properties.Where(ItemOptions.Has<VersionAttribute>)];
@@ -58,7 +60,10 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
     private static HhsException Refused(JsonPropertyInfo marked, string why) =>
         new(new(RejectCode.InvalidOperation, $"{marked.DeclaringType.Name}.{marked.Name} is a [Version], which {why}"));
 
-    /// <summary>Reads any value other than a string as null, because an earlier version of the app may have stored a number under the name.</summary>
+    /// <summary>
+    /// The converter for a version property. It reads any value other than a string as null, because an earlier release of the app may have
+    /// stored a number under that property's name.
+    /// </summary>
     private sealed class StringOrNullConverter : JsonConverter<string>
     {
         public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

@@ -6,7 +6,9 @@ namespace Hhs.Actors.Objects;
 /// <summary>Describes how a device's access to a private object ended.</summary>
 /// <param name="Cause">The cause.</param>
 /// <param name="By">The user who ended the access.</param>
-/// <param name="OnlyHere">The number of this device's changes that only this device shows, because all others ignore them.</param>
+/// <param name="OnlyHere">
+/// The number of this device's changes that the removal invalidated. This device still shows them, but all other devices ignore them.
+/// </param>
 internal sealed record AccessEnd(AccessEnd.Causes Cause, KeyId By, int OnlyHere)
 {
     /// <summary>The reasons why access can end.</summary>
@@ -18,7 +20,7 @@ internal sealed record AccessEnd(AccessEnd.Causes Cause, KeyId By, int OnlyHere)
         /// <summary>The device's user revoked this device.</summary>
         DeviceRemoved,
 
-        /// <summary>The device used an invitation that was concurrently revoked.</summary>
+        /// <summary>The device joined with an invitation, while another member concurrently revoked that invitation.</summary>
         InvitationClosed,
 
         /// <summary>The entry that added the user was undone, or its author had lost the permission to add members.</summary>
@@ -28,7 +30,9 @@ internal sealed record AccessEnd(AccessEnd.Causes Cause, KeyId By, int OnlyHere)
     /// <summary>The refusal for a write by the removed device.</summary>
     public Reject Refusal => new(RejectCode.InvalidOperation, $"this device may not write: {Text()}");
 
-    /// <summary>Appends the removal to a validation error, as its likely cause.</summary>
+    /// <summary>
+    /// Returns the validation error with a sentence added that says that this device lost its access, which is the likely cause of the error.
+    /// </summary>
     public Reject Explained(Reject refusal) => refusal with { Detail = $"{refusal.Detail}; {Text()}" };
 
     /// <summary>Returns a sentence that explains the removal to the user.</summary>

@@ -19,7 +19,8 @@ internal sealed class AccessTracker(SealedObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private (int Entries, AccessState Standing) _cached = (0, AccessState.NeverMember);
-    // The inputs of the cached result: the heads of the unencrypted entries, which decide permissions, and of the device's own entries.
+    // The log heads from which the cached state was computed.
+    // _rights holds the heads of the unencrypted entries, which determine permissions. _own holds the heads of the entries that this device wrote.
     private DagVersion _rights = DagVersion.Empty, _own = DagVersion.Empty;
 
     /// <summary>A device's access state.</summary>
@@ -53,9 +54,10 @@ internal sealed class AccessTracker(SealedObject obj)
     {
         if (keys.Length == 0) return AccessState.NeverMember;
         if (RightAt(frontier, keys) is > Right.None and var right) return new((MemberAccess)right);
-        // Collect the device's own entries separately. If the object was downloaded again, they can come after the removal in the log.
+        // Find this device's own latest entries, so that the version that it keeps showing includes them.
+        // They normally precede its removal in the local log, but they can follow it if the object was downloaded again.
         var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(SealedTags.Author, key), entry => !IsRevocation(entry))));
-        // Skip the entries that an earlier call has checked while the device had no access.
+        // If the previous call also found no access, and the device has written nothing since, only the entries added since that call need checking.
         bool isIncremental = entries > _cached.Entries && _cached.Standing.Access <= MemberAccess.None && own.Tips.SequenceEqual(_own.Tips);
         if (isIncremental && hasSameRights) return _cached.Standing;
         _own = own;
@@ -66,7 +68,7 @@ internal sealed class AccessTracker(SealedObject obj)
             return new(MemberAccess.Ended, DescribeEnd(entry, last, keys) with { OnlyHere = CountIgnoredChanges(last, frontier, keys) }, last);
         }
         if (!isIncremental || _cached.Standing is not (_, { } end, { } before)) return AccessState.NeverMember;
-        // Count again, because an owner may have restored ignored changes.
+        // Recount this device's changes that other members ignore because of its removal. An owner may have restored some of them since the last call.
         return _cached.Standing with { End = end with { OnlyHere = CountIgnoredChanges(before, frontier, keys) } };
 
         DagVersion Before(int entry, TagFilter filter) => _log.MinimalVersionOf([.. _log.Cover(frontier, filter, other => other < entry), .. own.Tips]);
@@ -110,7 +112,7 @@ internal sealed class AccessTracker(SealedObject obj)
 
     private TagFilter Tagged(string key, string value) => TagFilter.Of(obj.Scope.Tag(key, value));
 
-    // The tags of entries that can end access. Besides removals, opening an invitation twice closes it,
-    // and a device with the cards of two users belongs to neither.
+    // The index tags of all entries that can end a device's access. Besides removals, there are two indirect cases.
+    // An invitation that is created a second time counts as closed. A device key that two different users certify as theirs belongs to neither.
     private static readonly string[] AccessTags = [.. RightsJudge.RevocationTags, SealedTags.Link, SealedTags.Device, SealedTags.Guest];
 }

@@ -7,7 +7,10 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>The text form of a device's card, which a user gives to a manager in order to be added to a private object.</summary>
+/// <summary>
+/// Converts a device's card (a certificate that the device belongs to a user) to and from text.
+/// A user sends this text to a manager of a private object in order to be added as a member.
+/// </summary>
 internal static class CardText
 {
     public static string Write(Card card) => Prefix + Base64Url.EncodeToString(JsonText.Write(card.Map));

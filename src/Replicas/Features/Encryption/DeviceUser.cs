@@ -7,9 +7,13 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>The user that this device belongs to: the device's card, signed by the recovery phrase, and the phrase itself until it is written down.</summary>
+/// <summary>
+/// Stores which user this device belongs to. It holds the device's card (a certificate signed with the user's recovery phrase), and the
+/// phrase itself until the user has written it down.
+/// </summary>
 /// <remarks>
-/// If the store is opened with a new identity, that identity gets its own user. The previous user is set aside until its identity is used again.
+/// If the store is opened with another device key, that key gets a user of its own.
+/// The previous user's data is kept until the store is opened with the previous key again.
 /// </remarks>
 /// <param name="journal">The device's store.</param>
 /// <param name="identity">The device's key.</param>
@@ -18,7 +22,10 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
     private readonly UserSetting _setting = new(journal);
     private readonly MemberKeys _keys = new(journal, identity);
 
-    /// <summary>The device's card, and the user's description as an owner of objects. Null if the device has no user yet.</summary>
+    /// <summary>
+    /// The device's card (its certificate from the user), and the data that names the user as owner when a private object is created.
+    /// Null if the device has no user yet.
+    /// </summary>
     public (Card Card, Literal.Map Owner)? Known => KnownIn(Read());
 
     /// <summary>The current location of the recovery phrase. Each access reads a setting and a small file.</summary>
@@ -28,7 +35,8 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
     public bool IsErasePending => _setting.IsErasePending;
 
     /// <summary>
-    /// The secret of the recovery phrase, or null if it is not on this device. While it is, a thief who can unlock the identity can read it too.
+    /// The secret key that the recovery phrase encodes, or null if the phrase is not stored on this device.
+    /// While the phrase is stored, a thief who can unlock the device's key can read the phrase too.
     /// </summary>
     public SecretKey? Secret
     {
@@ -43,7 +51,8 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
     }
 
     /// <summary>
-    /// The first entries of the user's home object. Null if there is no user yet, or if a release without home objects has already deleted the phrase.
+    /// The first log entries of the home object (the user's private list of devices and objects). Null if the device has no user yet.
+    /// Also null if the recovery phrase, which must sign them, was deleted by an older release that did not create them.
     /// </summary>
     public IReadOnlyList<Entry>? Home
     {
@@ -62,7 +71,9 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
     {
         if (Known is { } known) return known;
         Change(own => own ?? Make(SecretKey.Generate(SystemRandom.Instance), storePhrase: true));
-        _ = Home;   // Create the home entries now, because other nodes of the store and its backups lack the phrase that signs them.
+        // Reading Home creates and saves the first entries of the home object (the user's list of devices and objects).
+        // Do it now: the recovery phrase must sign them, and other nodes that share this store, or a restored backup, lack the phrase.
+        _ = Home;
         return Known!.Value;
     }
 
@@ -80,7 +91,9 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
     /// </summary>
     public void ErasePhrase()
     {
-        _ = Home;   // Create the home entries first, because only the phrase can sign them.
+        // Reading Home creates and saves the first entries of the home object (the user's list of devices and objects).
+        // Do it before the erasure, because only the recovery phrase can sign them.
+        _ = Home;
         if (Known is not null) Change(own => own is not null && UserSetting.HasPhrase(own) ? UserSetting.WithoutPhrase(own) : own);
     }
 
@@ -121,7 +134,8 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
         return _setting.WithPhrase(stored, Mask(seed, person.PublicKey));
     }
 
-    // Updates the stored user. The callback receives this device's value, or null if the device has none.
+    // Updates the setting that stores this device's user.
+    // The callback receives the current value, or null if this device has no user, and returns the new value.
     private void Change(Func<Literal.Map?, Literal.Map?> change)
     {
         _setting.Change(now =>
@@ -132,8 +146,9 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
         if (Former() is not null) journal.PutSetting(FormerKey(identity.PublicKey), null);
     }
 
-    // Sets aside the user of another identity, and returns this identity's user if that was set aside earlier.
-    // Starting with a wrong identity must not destroy a card, because only the recovery phrase can create one.
+    // Handles a store that was last used with another device key.
+    // Saves that key's user (`other`) in a separate setting, and returns the user that was saved earlier for the current key, if any.
+    // The other user must be kept, because its device certificate (card) cannot be recreated without the recovery phrase.
     private Literal.Map? SwapWithFormer(Literal.Map? other)
     {
         if (CardIn(other) is { } card && journal.Settings(StoreKeys.FormerPerson).Count < FormerMax)
@@ -162,8 +177,11 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
 
     private static Literal.Array PayloadsOf(IReadOnlyList<Entry> entries) => new([.. entries.Select(entry => entry.Payload)]);
 
-    // Encrypts or decrypts the phrase's seed with the node's key, because that key can be protected by a passphrase, and the store cannot.
+    // Encrypts or decrypts the recovery phrase's seed with the node's key.
+    // The store itself has no passphrase, but the node's key can have one, which then protects the stored seed too.
     private byte[] Mask(byte[] seed, PublicKey person) => KeyDerivation.Xor(seed, _keys.First.Derive("words", person.KeyId.Hash.ToBytes()));
 
-    private const int FormerMax = 8;   // The limit is needed because an app without an identity file has a new identity at each start.
+    // The maximum number of users that are kept for other device keys.
+    // An app without a key file gets a new device key at each start, so the number would otherwise grow forever.
+    private const int FormerMax = 8;
 }

@@ -6,15 +6,20 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>The first entries of a user's home object: the private object that lists the user's devices and private objects.</summary>
+/// <summary>The first log entries of a user's home object: the private object that lists the user's devices and private objects.</summary>
 /// <remarks>
-/// The create entry is the same on all of the user's devices, and the following entries make this device a member. The recovery phrase signs them.
-/// They are saved in a setting until the home object is first written, because by then the phrase may exist only on paper.
+/// The create entry is the same on all of the user's devices, and the following entries make this device a member.
+/// The recovery phrase must sign these entries.
+/// The home object is created only at its first write, when the phrase may already be deleted from the device.
+/// So the entries are signed early, and saved in a setting.
 /// Source: docs/protocol/private.md#home.
 /// </remarks>
 internal static class HomeFirstEntries
 {
-    /// <summary>Returns the create entry. It is derived from the recovery phrase alone, so the phrase determines the home object's id.</summary>
+    /// <summary>
+    /// Returns the first entry of the home object (the user's private list of devices and objects).
+    /// The entry depends only on the recovery phrase, and its hash is the object's id, so the phrase alone is enough to find the object.
+    /// </summary>
     public static Entry Create(MemberSecret person) =>
         Entry.Make(SealedWriter.Create(CreatePayload, person, [Owner.Create(person)], card: null, new byte[32]), Position.Empty);
 
@@ -61,6 +66,7 @@ internal static class HomeFirstEntries
         public Literal.Map PayloadOf(ContentHash entry) => All[entry];
     }
 
-    // This payload must never change, or existing recovery phrases would lead to a different home object.
+    // The create payload of the home object (the user's list of devices and objects).
+    // It must never change: the object's id is derived from it, so existing recovery phrases would no longer find their object.
     private static readonly Literal.Map CreatePayload = Literal.Map.Of(("action", "create"), ("seed", "home"), ("type", "hhs-actors/record_v1"));
 }

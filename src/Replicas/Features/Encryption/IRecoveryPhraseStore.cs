@@ -3,7 +3,7 @@ namespace Hhs.Actors.Journal;
 /// <summary>A persistent store, which must be able to erase a recovery phrase securely. Source: docs/protocol/private.md.</summary>
 internal interface IRecoveryPhraseStore : IJournal
 {
-    /// <summary>The key file with the second half of the phrase. Null if the store has no folder for it.</summary>
+    /// <summary>The key file that is needed to decrypt the recovery phrase in the store. Null if the store has no folder for such a file.</summary>
     IKeyFile? RecoveryKey { get; set; }
 
     /// <summary>Replaces a setting only if it still has the expected value. A store that several processes share does this atomically.</summary>
@@ -13,7 +13,9 @@ internal interface IRecoveryPhraseStore : IJournal
     /// <returns>False if the setting had another value. The cause can be the caller's own write, if its response was lost.</returns>
     bool TryReplaceSetting(string name, byte[]? before, byte[] value)
     {
-        PutSetting(name, value);   // No comparison is needed, because one process owns the store, and its callers hold a lock.
+        // This default implementation does not compare with `before`.
+        // It is for stores that only one process uses, where callers hold a lock, so the setting cannot have changed.
+        PutSetting(name, value);
         return true;
     }
 

@@ -22,6 +22,8 @@ public enum MemberAccess
     /// <summary>This device belongs to an owner of the object.</summary>
     Own = 4,
 
-    /// <summary>This device was removed. The object shows the last version in which it was a member, and refuses writes.</summary>
+    /// <summary>
+    /// This device was removed from the members. The object keeps showing the last version in which the device was a member, and refuses writes.
+    /// </summary>
     Ended = -1,   // The value is the lowest, so that a test like 'Access >= Write' is false for a removed device.
 }

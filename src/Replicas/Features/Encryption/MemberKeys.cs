@@ -9,10 +9,10 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>A device's member keys, with which it reads and writes private objects. The first is the node's own key.</summary>
+/// <summary>The keys with which a device reads and writes private objects. The first is the node's own key.</summary>
 /// <remarks>
-/// Within an object, a key belongs to one user, and a removed key can never be added again. So a device needs a new key after a change
-/// of the recovery phrase, and after it was lost and found. Source: docs/protocol/private.md#member-keys.
+/// Within an object, a key stays tied to one user, and a removed key can never be added again. So a device needs a new key when its recovery phrase
+/// (which identifies the user) changes, and when it is added again after being revoked as lost. Source: docs/protocol/private.md#member-keys.
 /// </remarks>
 /// <param name="journal">The device's store, or null to use only the node's own key.</param>
 /// <param name="identity">The node's own key.</param>
@@ -36,7 +36,10 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
     /// <summary>Returns the secret of a key, or null if the key does not belong to this device.</summary>
     public MemberSecret? Find(KeyId key) => SigningKeys().FirstOrDefault(candidate => candidate.KeyId == key) is { } found ? SecretOf(found) : null;
 
-    /// <summary>Creates and stores a new key. It is random instead of derived, because a thief may have copied all of the device's secrets.</summary>
+    /// <summary>
+    /// Creates and stores a new key for this device.
+    /// The key is random, not derived from an existing secret, because a thief may have copied the existing secrets and could derive it too.
+    /// </summary>
     public MemberSecret Add(IRandomSource? random = null)
     {
         var key = SecretKey.Generate(random ?? SystemRandom.Instance);
@@ -54,13 +57,15 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
         {
             if (masked.Length != SecretKey.SeedBytes || IdIn(name) is not { } id) continue;
             var key = SecretKey.FromSeed(Mask(masked.Span, id));
-            if (key.KeyId == id) yield return key;   // A mismatch means that the key was stored under another identity.
+            // A mismatch means that the stored seed was encrypted with another node key, so the key is not this device's.
+            if (key.KeyId == id) yield return key;
         }
     }
 
     private static KeyId? IdIn(string setting) => KeyId.TryParse(setting.Split(' ')[^1], out var id) ? id : null;
 
-    // Encrypts or decrypts a seed with the node's key, because that key can be protected by a passphrase, and the store cannot.
+    // Encrypts or decrypts a key's seed with the node's key.
+    // The store itself has no passphrase, but the node's key can have one, which then protects the stored seed too.
     private byte[] Mask(ReadOnlySpan<byte> seed, KeyId id) => KeyDerivation.Xor(seed, First.Derive("member", id.Hash.ToBytes()));
 
     private MemberSecret SecretOf(SecretKey key) => Secrets.GetValue(identity, _ => []).GetOrAdd(key.KeyId, _ => new(key));

@@ -57,7 +57,7 @@ internal sealed class MemberView
         }
     }
 
-    /// <summary>The objects that replace this object, each with the device that recorded the move. Usually empty.</summary>
+    /// <summary>The objects that were announced as replacements for this object, each with the device that wrote the announcement. Usually empty.</summary>
     public IReadOnlyList<(ContentHash To, string Author)> Moves => UpdatedContents().Moves;
 
     /// <inheritdoc cref="DecryptedContents.AttachmentMentions"/>
@@ -69,15 +69,17 @@ internal sealed class MemberView
         access.Access >= MemberAccess.Read && UpdatedContents().MissingEpochs.Count > 0 ? _contents.Waiting : 0;
 
     /// <summary>
-    /// Returns the view for joining by an access invitation.
-    /// It writes with the device's newest key, which is on its card, and also reads with the invitation's key.
+    /// Returns the view that this device uses to join the object by invitation.
+    /// The view signs with the device's newest key, which is the one that its user has certified. It can also decrypt with the invitation's key.
     /// </summary>
     public MemberView WithInvitation(MemberSecret link) => new(Sealed, _device?.All[^1] ?? WritingKey, link);
 
     /// <summary>True if this device has the permission to write at the latest version.</summary>
     public bool MayWrite => Sealed.Scope.Log.FrontierVersion is var latest && Sealed.JudgeFrom(latest).Of(WritingKey.Id, latest) >= Right.Write;
 
-    /// <summary>Returns this device's access state at the given heads, which are those of the whole log or of its durable prefix.</summary>
+    /// <summary>
+    /// Returns this device's access state at <paramref name="frontier"/>. Pass the heads of the whole log, or of the part of the log that is already on disk.
+    /// </summary>
     public AccessTracker.AccessState AccessAt(DagVersion frontier) => _access.At(frontier, Keys.Select(key => key.Id));
 
     /// <summary>
@@ -86,7 +88,8 @@ internal sealed class MemberView
     public DagVersion VersionShownAt(DagVersion frontier) => new AccessTracker(Sealed).At(frontier, Keys.Select(key => key.Id)).Last ?? frontier;
 
     /// <summary>
-    /// Returns the decrypted contents, and their version that corresponds to a version of the encrypted log. Null if this device cannot decrypt them.
+    /// Returns the decrypted object, and the version of it that corresponds to <paramref name="version"/> of the encrypted log.
+    /// Returns null if this device cannot decrypt the object.
     /// </summary>
     public (ReplicatedObject Object, DagVersion At)? At(DagVersion version)
     {
@@ -94,7 +97,8 @@ internal sealed class MemberView
     }
 
     /// <summary>
-    /// Yields the payloads for member changes, for keys that are due, and for an operation. Append each payload before requesting the next.
+    /// Yields the payloads of the log entries to write: first the member changes, then any encryption keys that members still need, and
+    /// then the encrypted operation. Append each payload to the log before requesting the next.
     /// </summary>
     /// <param name="operation">The operation to encrypt, or null for none.</param>
     /// <param name="changes">The changes of members, permissions or invitations.</param>
@@ -102,7 +106,8 @@ internal sealed class MemberView
     public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<Change> changes, Func<DagVersion> on)
     {
         foreach (var chunk in changes.Chunk(SealedEntry.ChangesMax)) yield return Next(null, chunk, on()).Payload;
-        // Hand out keys even without an operation, so that new readers get the key at once, and removed readers lack the next key.
+        // Distribute encryption keys even if there is no operation to write.
+        // A new member then gets the key at once, and after a removal the others switch to a key that the removed member lacks.
         for (bool isDone = operation is null && !ChooseKey().Sealer.ShouldDistributeKeys(on()); !isDone;)
         {
             (var payload, isDone) = Next(operation, [], on());
@@ -121,12 +126,16 @@ internal sealed class MemberView
         }
     }
 
-    /// <summary>Returns the keys that encrypt presence at the latest version. The result has no keys if this device may not read.</summary>
+    /// <summary>
+    /// Returns the current keys for encrypting presence messages (live data such as cursor positions).
+    /// The result has no keys if this device may not read the object.
+    /// </summary>
     public PresenceKeys KeysOfPresence()
     {
         var (current, latest) = (ChooseKey(), Sealed.Scope.Log.FrontierVersion);
         var judge = Sealed.JudgeFrom(latest);
-        // Cache the result, because this runs after every keystroke, and only unencrypted entries can change it.
+        // Reuse the cached keys, because an editor calls this after every keystroke.
+        // The keys can change only when the unencrypted entries, which hold members and keys, change.
         if (_presence is var (rights, keys) && rights.Tips.SequenceEqual(judge.From.Tips)) return keys;
         bool isReader = judge.Of(current.Key.Id, latest) >= Right.Read;
         UpdatedContents();
@@ -134,7 +143,9 @@ internal sealed class MemberView
         return _presence.Value.Keys;
     }
 
-    /// <summary>Yields the payloads of the automatic upkeep, such as keys for new members. Usually there are none.</summary>
+    /// <summary>
+    /// Yields the payloads of the entries that a member's node writes automatically, such as encryption keys for new members. Usually there are none.
+    /// </summary>
     public IEnumerable<Literal.Map> UpkeepEntries(Func<DagVersion> on) => ChooseKey().Upkeep.Entries(on, Random);
 
     private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
@@ -150,8 +161,8 @@ internal sealed class MemberView
         return _contents;
     }
 
-    // Returns the key to write with. A new key matters only once the log has its card,
-    // so the keys are reloaded from the store only when the unencrypted entries have changed.
+    // Returns the key to write with. The device's keys are reloaded from the store only when the log's unencrypted entries have changed.
+    // That is enough, because a new key is usable only after such an entry has added its certificate (card).
     private KeyContext ChooseKey()
     {
         var log = Sealed.Scope.Log;

@@ -16,12 +16,15 @@ internal static class PrivateObjects
     public static IReadOnlyList<ContentHash> In(IJournal journal) =>
         [.. journal.Objects.Select(summary => summary.ObjectId).Where(id => IsPrivate(journal, id))];
 
-    /// <summary>Returns the id of the home object of the store's user, or null if there is none. That object is internal, and hidden from users.</summary>
+    /// <summary>
+    /// Returns the id of the home object (the user's private list of devices and objects), or null if there is none.
+    /// The home object is internal, and hidden from users.
+    /// </summary>
     public static ContentHash? HomeIn(IJournal journal) => HomeFirstEntries.In(journal) is [var create, ..] ? create.Hash : null;
 
     /// <summary>
-    /// Sorts objects into the order in which they are offered to peers.
-    /// A relay that fills up then has the home object, which recovery needs, and as many others as possible.
+    /// Sorts objects into the order in which they are announced to peers: first the home object (the user's list of devices and objects),
+    /// then the smallest. If a relay runs out of space, it then holds the home object, which recovery needs, and as many other objects as possible.
     /// </summary>
     public static IEnumerable<ContentHash> HomeAndSmallestFirst(IEnumerable<ObjectSummary> stored, IJournal journal)
     {
@@ -29,7 +32,10 @@ internal static class PrivateObjects
         return stored.OrderBy(summary => summary.ObjectId != home).ThenBy(summary => summary.EntryCount).Select(summary => summary.ObjectId);
     }
 
-    /// <summary>Returns the ids of the user's home object, and of the home objects of this device's earlier recovery phrases.</summary>
+    /// <summary>
+    /// Returns the ids of the current home object (the user's private list of devices and objects), and of the home objects that this
+    /// device used with earlier recovery phrases.
+    /// </summary>
     public static IReadOnlySet<ContentHash> HomesIn(IJournal journal)
     {
         var homes = journal.Settings(StoreKeys.FormerHome).Select(setting => ContentHash.Parse(setting.Key.AsSpan(StoreKeys.FormerHome.Length))).ToHashSet();
@@ -43,7 +49,8 @@ internal static class PrivateObjects
             && (literal as Literal.Map)?.Text("type") == SealedType.Id;
 
     /// <summary>
-    /// Returns true if the object looks like any user's home object: it is private, and was created by the owner's own key instead of a device with a card.
+    /// Returns true if the object looks like some user's home object (a user's private list of devices and objects).
+    /// Such an object is private, and its first entry adds no device, because the user's own key created it.
     /// </summary>
     public static bool IsHome(IJournal journal, ContentHash id) => IsPrivate(journal, id) && journal.TryReadPayload(id, id, out var create)
         && LiteralReader.TryRead(create.Span, out var literal, out _) && literal is Literal.Map map && !map.Has("change");
@@ -52,7 +59,10 @@ internal static class PrivateObjects
     public static bool AreOwnedBy(PublicKey person, IJournal journal) =>
         In(journal).Any(id => journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Encoding.ASCII.GetBytes(person.ToBase64())) >= 0);
 
-    /// <summary>Returns the reason why an object cannot be private, or null if it can. Such an object would be unreadable.</summary>
+    /// <summary>
+    /// Returns the reason why an object cannot be private (end-to-end encrypted), or null if it can.
+    /// Creating it in spite of that reason would give an object that nobody can read.
+    /// </summary>
     /// <param name="create">The create payload of the contents.</param>
     /// <param name="types">The registered types.</param>
     public static Reject? WhyNotPrivate(Literal.Map create, TypeRegistry types)

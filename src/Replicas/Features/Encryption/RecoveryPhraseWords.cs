@@ -70,7 +70,8 @@ internal static class RecoveryPhraseWords
         return isNumbered ? [.. words.Zip(numbers).OrderBy(pair => pair.Second).Select(pair => pair.First)] : [.. words];
     }
 
-    // Reorders words that were written down in columns but typed row by row. The caller finds the number of columns by the checksum.
+    // Reorders words that were written down in columns but typed row by row.
+    // The caller tries several column counts, and keeps the one that gives a valid checksum.
     private static IEnumerable<string> ReadByColumns(string[] words, int columns) =>
         words.Index().OrderBy(word => word.Index % columns).Select(word => word.Item);
 

@@ -8,7 +8,8 @@ internal sealed class StoredPrivateObjects(IJournal journal)
 {
     private readonly Lock _lock = new();
     private readonly HashSet<ContentHash> _ids = [];
-    private long _next;   // The number of the first object that has not been checked.
+    // The store numbers its objects in sequence. This is the number of the first object that has not been checked for being private.
+    private long _next;
 
     /// <summary>Returns the current private objects, each with its number of entries.</summary>
     public IReadOnlyList<ObjectSummary> Current()

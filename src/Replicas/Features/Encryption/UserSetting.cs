@@ -15,7 +15,8 @@ internal enum PhraseLocation
     Here,
 
     /// <summary>
-    /// The store has its half of the phrase, but the key file is missing or damaged. This happens after a restore, or on another node of a cluster.
+    /// The phrase is stored, but the key file that is needed to decrypt it is missing or damaged.
+    /// This happens after a backup was restored, or on another node of a cluster.
     /// </summary>
     KeyMissing,
 
@@ -23,15 +24,19 @@ internal enum PhraseLocation
     OnPaper,
 }
 
-/// <summary>Reads and writes the setting <see cref="StoreKeys.Person"/>, and securely erases the recovery phrase in it.</summary>
+/// <summary>
+/// Reads and writes the setting <see cref="StoreKeys.Person"/>, which describes this device's user, and securely erases the recovery phrase in it.
+/// </summary>
 /// <remarks>
-/// This class needs no identity, because the phrase is already encrypted with the identity when it is passed in.
+/// This class needs no device key, because callers pass the phrase already encrypted with that key.
 /// <para>
-/// A database keeps old values in free pages, logs and backups. So the setting holds one half of the phrase, and a key file holds the other.
-/// Without that file, the old values are useless. A store without a key file holds the whole phrase, and is purged when the phrase is deleted.
+/// A database keeps old values in free pages, logs and backups, so deleting the phrase is not enough. The phrase is therefore XORed with a random key
+/// from a separate file, and erasing that file makes all old values useless.
+/// A store without a key file holds the phrase directly, and its files are purged when the phrase is deleted.
 /// </para>
 /// <para>
-/// Fields: <c>half</c> is the encrypted phrase XOR the key file, and <c>key</c> is the file's hash. <c>secret</c> is the whole encrypted phrase.
+/// The setting has these fields. <c>half</c> is the encrypted phrase XOR the key file, and <c>key</c> is the file's hash.
+/// <c>secret</c> is the encrypted phrase without that XOR.
 /// <c>clean</c> means that no earlier value in the store reveals a phrase. Releases without key files do not write <c>clean</c>.
 /// </para>
 /// </remarks>
@@ -47,7 +52,10 @@ internal sealed class UserSetting(IJournal journal)
     /// <summary>True if a deleted phrase may still be in the store's files. Erasing it is retried when the store is next opened.</summary>
     public bool IsErasePending => Value is { } stored && (HasOldValues(stored) || HasLeftoverKey(stored));
 
-    /// <summary>True if a key file will be needed: either no user exists yet, or the setting holds a whole phrase that should be split.</summary>
+    /// <summary>
+    /// True if a key file will be needed to protect the recovery phrase.
+    /// That is the case if no user exists yet, or if the phrase is still stored without a key file.
+    /// </summary>
     public bool NeedsKey => Value is not { } stored || stored[Secret] is not null;
 
     /// <summary>The name of the key file, or null if the store has none.</summary>
@@ -70,13 +78,14 @@ internal sealed class UserSetting(IJournal journal)
     }
 
     /// <summary>
-    /// Returns the value with an encrypted phrase added. It creates the key file if necessary, so call it only within <see cref="Change"/>.
+    /// Returns the setting's value with the encrypted recovery phrase <paramref name="masked"/> added.
+    /// It may create the key file, so call it only inside the callback of <see cref="Change"/>, which holds the write lock.
     /// </summary>
     public Literal.Map WithPhrase(Literal.Map stored, byte[] masked)
     {
         if (StoreKeyFile is not { } file) return stored.With(Secret, Convert.ToBase64String(masked));
         byte[] key = file.Read();
-        // Reuse an existing key, because another value may depend on it.
+        // Create a key only if the file has none. Replacing an existing key would destroy any stored phrase that was encrypted with it.
         if (!IsKey(key)) file.Write(key = NewKey());
         return WithHalf(stored, masked, key);
     }
@@ -85,7 +94,8 @@ internal sealed class UserSetting(IJournal journal)
     public static Literal.Map WithoutPhrase(Literal.Map stored) => stored.Without(Secret).Without(Half);
 
     /// <summary>
-    /// Returns the setting's bytes for a backup, with a whole phrase replaced by a half whose key is discarded. Returns null if no change is needed.
+    /// Returns a copy of the setting that is safe for a backup: its recovery phrase is encrypted with a random key that is then discarded.
+    /// Returns null if the setting can be backed up as it is.
     /// </summary>
     public static byte[]? ForBackup(byte[] setting)
     {
@@ -93,7 +103,7 @@ internal sealed class UserSetting(IJournal journal)
         return Decode(stored.Text(Secret)) is { } whole ? JsonText.Write(WithHalf(stored, whole, NewKey())) : null;
     }
 
-    /// <summary>Returns true if a value holds a whole phrase or a half of one.</summary>
+    /// <summary>Returns true if a value of the setting contains a recovery phrase, in either form: with or without the protection of a key file.</summary>
     public static bool HasPhrase(Literal.Map stored) => stored[Secret] is not null || stored[Half] is not null;
 
     /// <summary>Changes the setting. If the change removes the phrase, its traces are erased too.</summary>
@@ -110,12 +120,14 @@ internal sealed class UserSetting(IJournal journal)
         }
         catch (JournalException)
         {
-            // IsErasePending reports the failure.
+            // Ignore the failure here. Callers can see it in IsErasePending.
         }
     }
 
     /// <summary>
-    /// Finishes work that an older release or a crash has left: splits a whole phrase, and erases a deleted one. Call it when opening the store.
+    /// Finishes work that an older release or a crash has left undone.
+    /// It protects a stored recovery phrase with a key file if that is missing, and erases the traces of a deleted phrase.
+    /// Call it when opening the store.
     /// </summary>
     /// <param name="warn">Receives a warning if that fails. The store is usable anyway.</param>
     public void Recover(Action<string>? warn)
@@ -147,7 +159,7 @@ internal sealed class UserSetting(IJournal journal)
                 if (attempt == AttemptsMax) throw new JournalException(JournalFault.Locked, "Other nodes keep changing the user of this store. Try again.");
             }
             if (Value is not { } stored) return;
-            // A newly created key file is unused if another node has created the user first.
+            // If this call created a key file, but another node's user was stored first, the new key protects nothing and is erased.
             bool isUnused = !hadKey && HasKey && !MatchesKey(stored, StoreKeyFile!.Read());
             if (isUnused || HasLeftoverKey(stored)) StoreKeyFile!.Erase();
         }
@@ -164,14 +176,16 @@ internal sealed class UserSetting(IJournal journal)
             return true;
         }
         bool isHalfRemoved = before?[Half] is not null && !HasPhrase(next);
-        // Keep the key's hash after the half is deleted. After a crash, the hash identifies the file that must still be erased.
+        // When the phrase is deleted, keep the hash of its key file in the setting.
+        // If the process crashes before that file is erased, the next start uses the hash to recognize the file.
         if (!HasPhrase(next) && before?[Key] is { } key) next = next.With(Key, key);
         bool wasClean = bytes is null || before?[IsClean] is not null;
         bool isKeyElsewhere = isHalfRemoved && PhraseOf(before!) is null;
         bool staysClean = wasClean && !isKeyElsewhere && next[Secret] is null;
         next = staysClean ? next.With(IsClean, true) : next.Without(IsClean);
         if (!store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(next))) return false;
-        if (isHalfRemoved) StoreKeyFile?.Erase();   // Erase even a key that does not match, because a damaged key reveals most of the real key.
+        // Erase the key file even if its hash does not match. It may be a damaged copy of the real key, which would still reveal most of that key.
+        if (isHalfRemoved) StoreKeyFile?.Erase();
         return true;
     }
 
@@ -182,7 +196,8 @@ internal sealed class UserSetting(IJournal journal)
         store.EraseOldValues();
         lock (WriteLock)
         {
-            // Set the flag only if the value is unchanged. The writer of a newer value erases old values itself.
+            // Mark the store as free of old phrases only if the setting did not change during the erasure.
+            // If it did, the writer of the new value runs its own erasure.
             if (Bytes().AsSpan().SequenceEqual(bytes)) store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(stored.With(IsClean, true)));
         }
     }
@@ -191,8 +206,8 @@ internal sealed class UserSetting(IJournal journal)
 
     private bool NeedsSplit(Literal.Map stored) => StoreKeyFile is not null && Decode(stored.Text(Secret)) is not null;
 
-    // Returns true if the key file of a deleted phrase still exists. A valid key with another hash does not count,
-    // because it may belong to a store that was set aside.
+    // Returns true if the key file of a deleted recovery phrase still exists.
+    // A file with a different, valid key does not count, because it may protect the phrase of another store that was moved away from this folder.
     private bool HasLeftoverKey(Literal.Map stored)
     {
         if (HasPhrase(stored) || stored[Key] is null) return false;
@@ -211,7 +226,7 @@ internal sealed class UserSetting(IJournal journal)
 
     private static bool MatchesKey(Literal.Map stored, byte[] key) => IsKey(key) && stored.Text(Key) == ContentHash.Of(key).ToString();
 
-    // A file of zeros is no key: it remains from an interrupted erasure.
+    // Returns true if the bytes are a valid key. All zeros is not valid, because an erasure that was interrupted after overwriting the file leaves zeros.
     private static bool IsKey(byte[] key) => key.Length == KeyBytes && key.AsSpan().ContainsAnyExcept((byte)0);
 
     private static byte[] NewKey()

@@ -2,8 +2,11 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>An undo step that is in progress. It collects the entries that the current async flow writes through any handle.</summary>
-/// <param name="writer">The owner of the step; null for a call from a web page, which manages its own undo stack.</param>
+/// <summary>
+/// An undo step that is in progress: a group of writes that will be undone together.
+/// It collects the entries that the current async flow writes through any handle.
+/// </summary>
+/// <param name="writer">The owner of the step; null for a call from JavaScript, which manages its own undo stack.</param>
 internal sealed class ActiveUndoStep(Writer? writer)
 {
     private static readonly AsyncLocal<ActiveUndoStep?> Ambient = new();
@@ -12,7 +15,8 @@ internal sealed class ActiveUndoStep(Writer? writer)
     private readonly Lock _lock = new();
     private readonly OrderedDictionary<(IObjectHost Host, ContentHash Root), List<ContentHash>> _written = [];
     private readonly TaskCompletionSource _finished = new();
-    private int _activeCount = 1;   // Counts the work itself, plus its unfinished writes and nested steps.
+    // The number of activities that keep this undo step open: the caller's callback, its unfinished writes, and nested steps. The step is finished at 0.
+    private int _activeCount = 1;
 
     /// <summary>The writer's name; null to use the peer's name.</summary>
     public string? Name => _writer?.Name;
@@ -27,7 +31,8 @@ internal sealed class ActiveUndoStep(Writer? writer)
     }
 
     /// <summary>
-    /// Enters the caller's innermost unfinished step, which then stays open until <see cref="Leave"/>. Returns null if there is no such step.
+    /// Returns the innermost unfinished undo step of the current async flow, or null if there is none.
+    /// The step then cannot finish until the caller calls <see cref="Leave"/>.
     /// </summary>
     /// <param name="of">Only steps of this writer are considered; null for steps of any writer.</param>
     public static ActiveUndoStep? Enter(Writer? of = null)
@@ -37,10 +42,16 @@ internal sealed class ActiveUndoStep(Writer? writer)
         return step;
     }
 
-    /// <summary>Excludes the writes of the calling async method from all steps, because an undo must not revert the library's own writes.</summary>
+    /// <summary>
+    /// Keeps the writes of the calling async method out of all undo steps.
+    /// The library calls this before its internal writes, which a user's undo must not revert.
+    /// </summary>
     public static void SuppressRecording() => Ambient.Value = null;
 
-    /// <summary>Runs the work of a new step. It completes when all the step's writes have finished, including writes that the work did not await.</summary>
+    /// <summary>
+    /// Runs <paramref name="work"/> as a new undo step.
+    /// It completes when all the step's writes have finished, including writes that the callback did not await.
+    /// </summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> work)
     {
         try
@@ -53,7 +64,10 @@ internal sealed class ActiveUndoStep(Writer? writer)
         }
     }
 
-    /// <summary>Runs work inside a step that the caller has entered, and then leaves the step.</summary>
+    /// <summary>
+    /// Runs <paramref name="work"/> as part of this undo step, and then calls <c>Leave</c>.
+    /// The caller must have obtained the step from <c>Enter</c>, or have just created it.
+    /// </summary>
     public async Task<T> JoinAsync<T>(Func<Task<T>> work)
     {
         Ambient.Value = this;
@@ -95,7 +109,8 @@ internal sealed class ActiveUndoStep(Writer? writer)
         if (isLast) _finished.SetResult();
     }
 
-    // Returns the entries that do not support undo. Errors are ignored, because the writes are already stored and the step must not fail.
+    // Returns the entries that do not support undo, or an empty list if the query fails.
+    // The failure is ignored, because the user's writes are already stored and must not be reported as failed.
     // A later undo reports any problem with the object.
     private static async Task<IReadOnlyList<ContentHash>> NotUndoableAsync(ObjectHandle root, IReadOnlyList<ContentHash> entries)
     {
@@ -104,7 +119,8 @@ internal sealed class ActiveUndoStep(Writer? writer)
         return query.IsCompletedSuccessfully ? await query.ConfigureAwait(false) : [];
     }
 
-    // A task that the work started can outlive the step and still have it as its ambient step. Such a task must not enter the finished step.
+    // Keeps this undo step open for one more activity, or returns false if the step has finished.
+    // That happens when a task that was started inside the step outlives it and then writes.
     private bool TryEnter()
     {
         lock (_lock)
@@ -116,5 +132,5 @@ internal sealed class ActiveUndoStep(Writer? writer)
     }
 }
 
-/// <summary>Entries that a step has written into the log of one object.</summary>
+/// <summary>The entries that one undo step has written into the log of one object.</summary>
 internal sealed record UndoStepPart(ObjectHandle Root, IReadOnlyList<ContentHash> Entries);

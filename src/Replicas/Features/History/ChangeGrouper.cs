@@ -1,7 +1,10 @@
 namespace Hhs.Actors.Objects;
 
-/// <summary>Groups writes into the changes of the history. It splits at pauses, and around each large removal and each undo.</summary>
-/// <remarks>After an hour, a change ends at the next pause of one second. After two hours, it ends in any case. Source: docs/history.md.</remarks>
+/// <summary>
+/// Groups an object's writes into changes, the units that the history shows to users. A pause in writing ends a change.
+/// Each large removal and each undo is a change of its own.
+/// </summary>
+/// <remarks>A change that has lasted an hour ends at the next pause of one second. After two hours, it ends in any case. Source: docs/history.md.</remarks>
 /// <param name="writes">The writes, ordered by time.</param>
 internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
 {
@@ -26,8 +29,9 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
         return _changes;
     }
 
-    // Measures the group of writes at an index: one undo, one writer's consecutive removals, or a single other write.
-    // A script's removals stay one group even if other people write between them.
+    // Finds the writes from `start` that belong together: one undo, one writer's consecutive removals, or else a single write.
+    // Returns their end index and the amount that they removed.
+    // Removals less than a second apart, as from a script, stay together even if other people write between them.
     private (int End, long Removed) GroupAt(int start)
     {
         var first = writes[start];
@@ -43,17 +47,19 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
         return (end, removed);
     }
 
-    // Splits a range of writes at pauses. A write without a time joins a change if a timed write of that change follows it.
-    // Other untimed writes could be from any later day, so each writer's consecutive untimed writes form a change of their own.
+    // Splits a range of writes into changes at pauses.
+    // A write without a timestamp joins a change only if it lies between two timestamped writes of that change.
+    // Any other such write could have been made on any day, so each writer's consecutive writes without timestamps form a separate change.
     private void AddByPauses(int start, int end)
     {
-        int untimed = start;   // The index of the first write after the open change.
+        int untimed = start;   // The index just after the latest write that has a timestamp. The writes from here up to the current one have none.
         long duration = 0;
         for (int i = start; i < end; i++)
         {
             var (time, by) = (writes[i].Claimed, writes[i].By);
             if (time == 0) continue;
-            // Two clocks can differ by more than a pause, so the writer's own last time counts as well.
+            // Measure the pause before this write. Different writers' clocks can be minutes apart, which would look like a pause.
+            // So use the smaller of two gaps: since the previous write, and since this writer's own previous write.
             long gap = untimed == start ? Pause : Math.Min(Math.Abs(time - writes[untimed - 1].Claimed), Math.Abs(time - _latest.GetValueOrDefault(by)));
             duration += gap;
             if (gap >= Pause || duration >= (gap < ScriptPause ? 2 * MaxDuration : MaxDuration)) CloseBefore(i);
@@ -78,5 +84,7 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
 
     private const long MaxDuration = 60 * 60_000, RemovalPause = 30_000, ScriptPause = 1_000;
     private const int LargeRemovalWeight = 3 * EntryStamps.ItemWeight;
-    private const int OthersBetweenMax = 100;   // Without this limit, many writers within one second would cost O(n²).
+    // The maximum number of other people's writes to skip when looking for a writer's next removal.
+    // Without this limit, many writers within one second would make grouping take O(n²) time.
+    private const int OthersBetweenMax = 100;
 }

@@ -9,7 +9,9 @@ namespace Hhs.Actors.Objects;
 internal static class EffectiveEntries
 {
     /// <summary>Returns a predicate for whether an entry of the object takes effect, or null if all entries do.</summary>
-    /// <remarks>The predicate uses the latest version, because an earlier page of the history can lack the entry that revoked a permission.</remarks>
+    /// <remarks>
+    /// The predicate always judges by the latest version, even for old entries, because a revocation that arrives later can invalidate an earlier write.
+    /// </remarks>
     public static Func<int, bool>? Of(ReplicatedObject obj)
     {
         var log = obj.Scope.Log;

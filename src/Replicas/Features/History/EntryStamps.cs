@@ -27,15 +27,18 @@ internal sealed class EntryStamps
     private EntryStamps(ReplicatedObject obj) => _object = obj;
 
     /// <summary>The data that the history needs about one entry.</summary>
-    /// <param name="Claimed">The claimed Unix time in milliseconds, even if it is in the future; 0 if no time was recorded.</param>
+    /// <param name="Claimed">The Unix time in milliseconds that the writer recorded, even if it is in the future; 0 if no time was recorded.</param>
     /// <param name="By">The writer.</param>
-    /// <param name="Removed">The weight of the removed content: see <see cref="ItemWeight"/>.</param>
-    /// <param name="Undo">The mark of the revert or restore that wrote the entry; null for an ordinary write.</param>
+    /// <param name="Removed">A score for how much content the entry removed: see <see cref="ItemWeight"/>.</param>
+    /// <param name="Undo">An id of the revert or restore that wrote the entry; null for an ordinary write.</param>
     public readonly record struct Write(long Claimed, ChangeAuthor By, int Removed, string? Undo);
 
-    /// <summary>Returns the object's cache. The cache is shared, so finish using it before the next call sets a different current time.</summary>
+    /// <summary>
+    /// Returns the object's cache of writers and times.
+    /// All callers share one instance, and each call overwrites its current time, so finish using the result before calling again.
+    /// </summary>
     /// <param name="obj">The object.</param>
-    /// <param name="now">The current Unix time in milliseconds. Times more than five minutes later are ignored.</param>
+    /// <param name="now">The current Unix time in milliseconds. Entry times more than five minutes after it are ignored.</param>
     /// <exception cref="Model.Parts.NotHeldException">The object is a partial copy.</exception>
     public static EntryStamps Of(ReplicatedObject obj, long now)
     {
@@ -49,7 +52,11 @@ internal sealed class EntryStamps
     public (long Time, ChangeAuthor By) this[int entry] =>
         WriteOf(entry) is var write && write.Claimed <= _latestValidTime ? (write.Claimed, write.By) : (0, write.By);
 
-    /// <summary>Returns the history data of an entry. An entry with <see cref="Stamp.Shared"/> takes the stamp of the undo entry that follows it.</summary>
+    /// <summary>
+    /// Returns an entry's writer, time and other history data.
+    /// An entry that restores deleted data has the fixed stamp <see cref="Stamp.Shared"/>, without writer or time, so it takes the data of
+    /// the undo entry that follows it.
+    /// </summary>
     public Write WriteOf(int entry)
     {
         if (_cache.TryGetValue(entry, out var write)) return write;
@@ -64,7 +71,10 @@ internal sealed class EntryStamps
         return write;
     }
 
-    /// <summary>Loads entries into the cache in storage order. In any other order, reading one entry costs as much as reading all its neighbours.</summary>
+    /// <summary>
+    /// Loads entries into the cache in the order in which they are stored.
+    /// The store reads neighbouring entries together, so a random order would repeat that work for each entry.
+    /// </summary>
     public void Preload(IEnumerable<int> entries)
     {
         int[] unread = [.. entries.Where(entry => !_cache.ContainsKey(entry))];
@@ -92,7 +102,7 @@ internal sealed class EntryStamps
         return new(stamp.Time, by, int.CreateSaturating(RemovedBy(payload, _object)), stamp.IsUndo ? stamp.Mark : null);
     }
 
-    // Returns the first direct successor of an entry among the next few arrivals, or 0 if there is none.
+    // Returns the first entry that has this entry as a direct predecessor, or 0 if there is none. It searches only the next few entries in the log.
     private int SuccessorOf(int entry) => Enumerable.Range(entry + 1, Math.Min(ArrivalsBetweenMax, _object.Scope.Log.Count - entry - 1))
         .FirstOrDefault(next => _object.Scope.Log.PrevOf(next).Contains(entry));
 
@@ -106,7 +116,8 @@ internal sealed class EntryStamps
         _ => 0,
     };
 
-    // Returns a key only if the type has verified the signature, because an unverified payload can name any author.
+    // Returns the key id of an entry's author, or null if the object's type does not verify signatures.
+    // Without verification, a payload could name any author.
     private string? SignerOf(int entry) => _object switch
     {
         GuardedObject guarded => guarded.AuthorOf(entry),
@@ -115,7 +126,10 @@ internal sealed class EntryStamps
         _ => null,
     };
 
-    /// <summary>The weight of a removed item, field or element. It equals the weight of about 13 removed characters.</summary>
+    /// <summary>
+    /// The score for removing one item, field or element, which the history uses to detect large removals.
+    /// Removing about 13 characters of text scores the same.
+    /// </summary>
     public const int ItemWeight = 40;
 
     private const int CharacterWeight = 3;

@@ -4,7 +4,8 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Objects;
 
 /// <summary>
-/// One change in an object's history: a group of writes between two five-minute pauses, about an hour of writes, a large removal, or an undo.
+/// One change in an object's history: a group of writes that is shown as a unit.
+/// A group ends at a five-minute pause, or after about an hour. A large removal or an undo is a change of its own.
 /// </summary>
 /// <param name="Version">The version after this change.</param>
 /// <param name="Before">The version before this change, which is the version of the previous change.</param>

@@ -14,7 +14,7 @@ internal static class HistoryMessages
     /// <summary>A query for the latest changes. It returns a list of <see cref="HistoryChange"/>.</summary>
     public sealed record GetChanges(long Now) : IObjectQuery
     {
-        /// <summary>If this entry is in the returned page, the writes after it are omitted.</summary>
+        /// <summary>The hash of the last entry to include, or null. If that entry is among the returned changes, the writes after it are omitted.</summary>
         public ContentHash? UpTo { get; init; }
 
         /// <inheritdoc/>
@@ -84,7 +84,8 @@ internal static class HistoryMessages
             var authors = new Dictionary<string, Authorship>(StringComparer.Ordinal);
             foreach (string field in target.AllFieldNames)
             {
-                // The item's own field is enough, because each change to a property also writes that field.
+                // Look only at each item's main field, not at the fields of its properties.
+                // Every change to a property also writes the main field, so its last writer is the item's last writer.
                 if (ItemLayout.ParseField(field) is not ({ } key, "")) continue;
                 int[] writes = [.. view.LatestWrites(field).Where(entry => target.CandidateOf(entry, field).Value is not null)];
                 if (writes.Length > 0) authors.Add(key, stamps.AuthorshipOf(writes.MaxBy(entry => stamps[entry].Time)));

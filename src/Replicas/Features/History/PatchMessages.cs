@@ -14,7 +14,9 @@ namespace Hhs.Actors.Objects;
 /// </summary>
 internal static class PatchMessages
 {
-    /// <summary>A command that expands to a <see cref="Patch"/>. It cannot be combined with other commands.</summary>
+    /// <summary>
+    /// A command that reverts earlier changes by writing a <see cref="Patch"/> (a list of inverse operations). It cannot be combined with other commands.
+    /// </summary>
     public abstract record Patching : IObjectCommand
     {
         /// <inheritdoc/>
@@ -31,13 +33,18 @@ internal static class PatchMessages
     /// <summary>Restores the object's contents to those of a version.</summary>
     public sealed record Restore(Position Version) : Patching;
 
-    /// <summary>One operation of a patch or an edit. Each object on the path to a nested object signs it as that object's permissions require.</summary>
+    /// <summary>
+    /// A command that writes one prepared operation of an undo or an edit.
+    /// If the operation targets a nested object, each enclosing object wraps it, and signs it if that object's permissions require a signature.
+    /// </summary>
     /// <remarks>
     /// The operation is valid independently of the others in its batch. The permissions for the whole batch are checked before the first write.
     /// </remarks>
     public sealed record Planned(Literal.Map Payload) : IObjectCommand
     {
-        /// <summary>The action and the path to its target. Operations of the same kind need the same permissions.</summary>
+        /// <summary>
+        /// A text that identifies the operation's action and the nested object that it targets. Operations with the same text need the same permissions.
+        /// </summary>
         public string Kind => Inner is { } inner ? Payload.Text("elementHash") + inner.Kind : Payload.Text("action") ?? "";
 
         private Planned? Inner => Payload["updatePayload"] is Literal.Map inner ? new(inner) : null;
@@ -51,14 +58,14 @@ internal static class PatchMessages
         }
     }
 
-    /// <summary>A query for the given entries that do not support undo. It returns a list of <see cref="ContentHash"/>.</summary>
+    /// <summary>A query that returns those of the given entries that cannot be undone, as a list of <see cref="ContentHash"/>.</summary>
     public sealed record Lasting(IReadOnlyList<ContentHash> Entries) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) =>
             (IReadOnlyList<ContentHash>)[.. Entries.Where(hash => !target.Scope.Log.TryIndex(hash, out int entry) || !HasUndo(target, entry))];
 
-        // Uses only the entry's tags, because a payload would have to be read and decrypted.
+        // Returns whether an entry can be undone. It decides from the entry's index tags alone, which avoids reading and decrypting the payload.
         private static bool HasUndo(ReplicatedObject target, int entry)
         {
             var scope = target.Scope;

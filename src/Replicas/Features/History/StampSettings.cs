@@ -2,7 +2,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Settings for the stamps (writer name and time) on the writes of a peer or one of its pages. HOCON: <c>hhs.name</c>, <c>hhs.times</c>.</summary>
+/// <summary>
+/// Settings for the stamp (writer name and time) that is recorded with each write of a peer, or of a web page that writes through that
+/// peer. HOCON: <c>hhs.name</c>, <c>hhs.times</c>.
+/// </summary>
 /// <param name="name">The name that other people see in the history; null for no name.</param>
 /// <param name="includesTime">Whether stamps include the time of the write.</param>
 internal sealed class StampSettings(string? name, bool includesTime)

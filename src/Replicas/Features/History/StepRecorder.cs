@@ -11,11 +11,13 @@ internal static class StepRecorder
     {
         if (cancel.IsCancellationRequested || ActiveUndoStep.Enter() is not { } step)
             return handle.SendAsync<ObjectProtocol.Applied>(message, cancel);
-        // The caller may cancel the wait, but the step must still learn which entries were written.
+        // Cancellation ends only the caller's wait. The write itself continues, so that the undo step still records the entries that it wrote.
         return SendInStepAsync(handle, message, step).WaitAsync(cancel);
     }
 
-    /// <summary>Adds entries that an earlier attempt of the same call wrote to the caller's undo step, if there is one.</summary>
+    /// <summary>
+    /// Adds already written entries to the caller's undo step, if there is one. A retried call uses this for the entries that its earlier attempt wrote.
+    /// </summary>
     public static void AddToStep(ObjectHandle handle, IReadOnlyList<ContentHash> entries)
     {
         if (ActiveUndoStep.Enter() is not { } step) return;

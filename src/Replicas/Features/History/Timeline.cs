@@ -6,8 +6,9 @@ namespace Hhs.Actors.Objects;
 
 /// <summary>One page of an object's history: the latest entries at a version, ordered by time and grouped into changes.</summary>
 /// <remarks>
-/// No entry is ordered before its predecessors, and entries with equal times stay in arrival order. So every prefix of the order is a valid version.
-/// Each replica computes the order locally, so two replicas can differ for equal times or at a page boundary.
+/// An entry is never ordered before its predecessors, so the entries up to any point in the order form a valid version.
+/// Entries with equal times stay in the order in which they arrived locally.
+/// So two replicas may order such entries differently, and may cut pages at different places.
 /// </remarks>
 internal sealed class Timeline
 {
@@ -17,13 +18,16 @@ internal sealed class Timeline
     private readonly Func<int, bool>? _takesEffect;
     private readonly int _createEntry;   // The index of the entry that created the object.
     private readonly List<(long Time, int Entry)> _order = [];
-    private readonly List<Range> _spans = [];   // The changes that lie completely within this page.
+    // For each change (a group of writes) that lies completely within this page of the history, its index range in _order.
+    private readonly List<Range> _spans = [];
     private DagVersion _older;   // The version that contains everything before this page.
 
     /// <param name="obj">The object, which may be nested.</param>
-    /// <param name="at">The version at which the page ends.</param>
+    /// <param name="at">The version at which this page of the history ends.</param>
     /// <param name="now">The current Unix time in milliseconds.</param>
-    /// <param name="entries">The page size, counted from the last entry to arrive. It is doubled until the page contains a complete change.</param>
+    /// <param name="entries">
+    /// How many of the most recently received writes to load. The number is doubled until they contain at least one complete change (group of writes).
+    /// </param>
     public Timeline(ReplicatedObject obj, DagVersion at, long now, int entries = PageEntries)
     {
         (_scope, _log, _stamps) = (obj.Scope, obj.Scope.Log, EntryStamps.Of(obj, now));
@@ -32,11 +36,16 @@ internal sealed class Timeline
         while (!TryLoadPage(at, entries)) entries *= 2;
     }
 
-    /// <summary>Returns the changes, newest first. The next page is the timeline at the last change's <see cref="HistoryChange.Before"/>.</summary>
+    /// <summary>
+    /// Returns the changes on this page, newest first.
+    /// To get the next, older page, create a timeline at the <see cref="HistoryChange.Before"/> version of the last returned change.
+    /// </summary>
     /// <param name="upTo">An entry's index. If one of the changes contains that entry, all later writes are omitted.</param>
     public IReadOnlyList<HistoryChange> Changes(int? upTo = null)
     {
-        // Limit the size of the result: a version can have a head in each chain, and a peer can create thousands of chains.
+        // Return fewer changes if their versions would be large.
+        // Each change includes its versions as lists of heads, and a version can have one head for each chain (linear branch) of the log.
+        // A peer can create thousands of chains.
         int width = _order.Select(each => _log.ChainOf(each.Entry)).Distinct().Count() + _older.Tips.Length;
         var spans = _spans[Math.Max(0, _spans.Count - Math.Clamp(TipsMax / width, 1, ChangesMax))..];
         int start = spans is [var first, ..] ? first.Start.Value : 0;
@@ -58,7 +67,8 @@ internal sealed class Timeline
     [MemberNotNull(nameof(_older))]
     private bool TryLoadPage(DagVersion at, int entries)
     {
-        var latest = new List<int>();   // This includes entries of the other objects that share the log.
+        // The entries of this page. A nested object shares its log with other objects, so their entries are included too.
+        var latest = new List<int>();
         int cut = at.Tips.Length > 0 ? at.Tips[^1] : _createEntry;
         for (int writeCount = 0; cut > _createEntry && writeCount < entries; cut--)
         {
@@ -70,7 +80,8 @@ internal sealed class Timeline
         var below = latest.SelectMany(entry => _log.PrevOf(entry).ToArray()).Concat(at.Tips.ToArray()).Where(entry => entry <= cut);
         _older = cut <= _createEntry ? _log.VersionOf(_createEntry) : _log.MinimalVersionOf(below);
         SortByTime(latest);
-        // Entries before the page can belong to the first change that follows them in time, or to an earlier change. Such changes are omitted.
+        // Omit the changes (groups of writes) at the start of the page that may be incomplete.
+        // Entries on older pages may belong to any change up to the first one that is later than all of those entries.
         long olderMaxTime = _older.Tips.ToArray().Select(ClaimedTimeOf).DefaultIfEmpty().Max();
         int lastUncertainIndex = cut <= _createEntry ? -1 : _order.Count(each => each.Time < olderMaxTime);
         _spans.AddRange(new ChangeGrouper([.. _order.Select(each => _stamps.WriteOf(each.Entry))]).Group().Where(span =>
@@ -78,10 +89,11 @@ internal sealed class Timeline
         return _spans.Count > 0 || cut <= _createEntry;
     }
 
-    // A rejected write has changed nothing, so the history leaves it out.
+    // Returns true if an entry is a write that took effect. The history leaves out rejected writes, because they changed nothing.
     private bool IsEffectiveWrite(int entry) => IsWrite(entry) && _takesEffect?.Invoke(entry) != false;
 
-    // In a private object, the removal of a member is logged among the contents, but it is not a write to the contents.
+    // Returns true if an entry edits this object's contents.
+    // In a private object, the log also has entries that record the removal of a member, and those do not count.
     private bool IsWrite(int entry)
     {
         if (entry <= _createEntry) return false;
@@ -113,7 +125,8 @@ internal sealed class Timeline
 
     private HistoryChange ChangeOf(List<(long Time, int Entry)> entries, DagVersion before, DagVersion version)
     {
-        // Use the claimed times, not the sort times. In the sort order, one fast clock moves all later writes forward.
+        // Report the times that the writers recorded, not the adjusted times that are used for sorting.
+        // An adjusted time is never earlier than a predecessor's, so one writer's fast clock would shift all later writes.
         long[] claimedTimes = [.. entries.Select(each => _stamps[each.Entry].Time).Where(time => time != 0).DefaultIfEmpty()];
         var (began, ended) = (claimedTimes.Min(), claimedTimes.Max());
         ChangeAuthor[] by = [.. entries.Select(each => _stamps[each.Entry].By).Distinct()];
@@ -121,7 +134,9 @@ internal sealed class Timeline
         return new(_log.PositionOf(version), _log.PositionOf(before), EntryStamps.TimeOf(began), EntryStamps.TimeOf(ended), by, entries.Count, last);
     }
 
-    private const int PageEntries = 10_000;   // Paging lets the object handle other requests during a long history.
+    // The default number of writes in one page of the history. A long history is read in pages, so that the object can handle other requests in between.
+    private const int PageEntries = 10_000;
     private const int ChangesMax = 1_000;
-    private const int TipsMax = 100_000;   // The limit on the heads of all versions in one result.
+    // Limits the size of one result: the maximum total number of heads in the versions of all returned changes.
+    private const int TipsMax = 100_000;
 }

@@ -12,7 +12,10 @@ public interface IReplicatedFamily
 /// <summary>A family of maps on an app's server, with one map for each key.</summary>
 public interface IReplicatedMaps<T> : IReplicatedFamily where T : notnull
 {
-    /// <summary>Returns the collection that pages open as <c>FAMILY/KEY</c>. The collection is created on first use.</summary>
+    /// <summary>
+    /// Returns the collection for a key. Web pages open the same collection by the name <c>FAMILY/KEY</c>, where FAMILY is this family's
+    /// name. The collection is created on first use.
+    /// </summary>
     IReplicatedMap<T> this[string key] { get; }
 }
 
@@ -33,6 +36,9 @@ public interface IReplicatedLogs<T> : IReplicatedFamily where T : notnull
 /// <summary>A family of texts on an app's server, with one text for each key.</summary>
 public interface IReplicatedTexts : IReplicatedFamily
 {
-    /// <summary>Opens the text that pages open as <c>FAMILY/KEY</c>. The text is created on first use.</summary>
+    /// <summary>
+    /// Opens the text for a key. Web pages open the same text by the name <c>FAMILY/KEY</c>, where FAMILY is this family's name.
+    /// The text is created on first use.
+    /// </summary>
     Task<TextHandle> OpenAsync(string key, CancellationToken cancel = default);
 }

@@ -3,7 +3,10 @@ using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Finds stored objects that need another object to validate their entries. If that object were deleted, they would fetch it again.</summary>
+/// <summary>
+/// Finds the stored objects that need a given object, such as a permissions object, to validate their entries.
+/// Deleting the needed object would be pointless, because its dependents would fetch it again.
+/// </summary>
 internal static class Dependents
 {
     /// <summary>Returns the id of one object that depends on the given object, or null if there is none.</summary>

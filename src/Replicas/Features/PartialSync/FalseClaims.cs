@@ -5,7 +5,9 @@ using Hhs.Model.States;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Records the keys that have signed a false snapshot. Each key is stored with that snapshot, which together with the log is the proof.</summary>
+/// <summary>
+/// Records the keys that have signed a false snapshot, one that does not match the object's log. The signed snapshot is stored with each key as evidence.
+/// </summary>
 internal static class FalseClaims
 {
     /// <summary>Records a signed snapshot that the local log proves false.</summary>

@@ -12,8 +12,11 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>A local partial copy, independent of the runtime: its base snapshot, the entries since that snapshot, and the resulting object.</summary>
-/// <remarks>The object is an ordinary object whose log starts with a snapshot, so it accepts the same commands and queries as a full copy.</remarks>
+/// <summary>
+/// A local partial copy of an object: a snapshot of the selected data, the entries since that snapshot, and the object that results from
+/// both. It does not depend on actors or the browser runtime.
+/// </summary>
+/// <remarks>The resulting object is an ordinary one whose log starts with a snapshot, so it accepts the same commands and queries as a full copy.</remarks>
 internal sealed class LocalPart(
     ContentHash id, PartTerms terms, IJournal journal, TypeRegistry types, IForeignObjects foreign, SecretKey identity, IRandomSource random) : IPartReplica
 {
@@ -49,11 +52,12 @@ internal sealed class LocalPart(
 
     public IReadOnlyList<SnapshotRange> Held => _base?.Ranges ?? [];
 
-    // True if a wanted range is missing. The wanted ranges do not change while the partial copy is open.
+    // True if the current snapshot lacks some of the data that was selected for this partial copy. The selection does not change while the copy is open.
     public bool HasMissingRanges => _base is null || Wanted.Any(range => !_base.Ranges.Any(range.IsMetBy));
 
     /// <summary>
-    /// Returns the sync progress. It adds one waiting entry while the permissions object lacks needed entries, which blocks reads and writes.
+    /// Returns the sync progress. If reads and writes are blocked because entries of the permissions object are missing, it reports one
+    /// extra waiting entry, so that the copy does not appear to be synced.
     /// </summary>
     /// <param name="peerProgress">The progress that the sync with peers reports.</param>
     public SyncProgress ProgressOf(SyncProgress peerProgress) =>
@@ -83,12 +87,15 @@ internal sealed class LocalPart(
     {
         if (_stored.Read() is not var (found, since) || !TryOpenBase(found, out _)) return;
         observe(Object!.Replica.References);
-        Object.Replica.AssumeRulesOfPermissions();   // Local writes were signed with the rule set of the permissions object.
+        // Use the same rule set (variant of the validation rules) as the permissions object.
+        // This device's stored writes were signed under that rule set, and are validated again below.
+        Object.Replica.AssumeRulesOfPermissions();
         foreach (var (entry, isOwn) in since) ReplayEntry(entry, isOwn);
     }
 
     /// <summary>
-    /// Accepts the object's create entry and computes the wanted ranges. Returns null, or the reason why this partial copy is not possible.
+    /// Validates the object's first entry, which gives its type, and computes the ranges of data to request.
+    /// Returns null on success, or the reason why this partial copy is not possible.
     /// </summary>
     public Reject? AcceptCreateEntry(Entry create)
     {
@@ -137,7 +144,9 @@ internal sealed class LocalPart(
     public int Entries => Base is null ? 0 : Base.Entries + Object!.Replica.Log.Count - _baseCount;
 
     /// <summary>
-    /// Validates a peer's entries and stores the valid entries. Entries that do not build on this copy are deferred, because the next snapshot includes them.
+    /// Validates entries from a peer, and stores the valid ones.
+    /// An entry whose predecessors are not in this partial copy is reported as deferred instead of refused, because the next snapshot will
+    /// include it.
     /// </summary>
     public ObjectProtocol.Judged Judge(IReadOnlyList<Entry> offered)
     {
@@ -156,7 +165,7 @@ internal sealed class LocalPart(
     {
         LocalObject.WriteResult written = null!;
         if (!TryStore(() => written = Object!.Write(commands, identity, AdmitOwn, stamp), out var why)) return new([], default, new(why));
-        Object!.TakeUnstored();   // Discard the pending entries, because they are already stored in the journal's settings.
+        Object!.TakeUnstored();   // Clear the object's list of entries that still need storing. AdmitOwn has already stored them.
         Object.Durable.AdvanceTo(Object.Replica.Log.Count);
         return written;
     }
@@ -170,7 +179,8 @@ internal sealed class LocalPart(
         return verdict;
     }
 
-    // If the store fails, reloads the stored state. Otherwise the next write would build on entries that exist only in memory.
+    // Runs an action that writes to the store. If the store fails, it reloads the stored state and returns false.
+    // Without that reload, the next write would build on entries that exist only in memory.
     private bool TryStore(Action change, out Reject why)
     {
         why = default;
@@ -213,7 +223,8 @@ internal sealed class LocalPart(
         var judged = Object!.Judge([entry]);
         bool isAdmitted = Object.TakeUnstored().Count > 0;
         Object.Durable.AdvanceTo(Object.Replica.Log.Count);
-        // A local entry that cannot be validated yet is still sent, because peers may be able to validate it.
+        // Keep this device's own entry in the list of writes to send, unless it was refused.
+        // Even if it cannot be validated here yet, peers may be able to validate it.
         if (isOwn && judged.Refused.Count == 0) _own.Add(entry);
         return isAdmitted;
     }

@@ -45,7 +45,9 @@ internal sealed class PartMachine : ObjectMachineBase
         }
     }
 
-    /// <summary>Whether writes are paused because the full copy is taking over the local writes.</summary>
+    /// <summary>
+    /// Whether writes are paused. They are paused while a full copy of the object replaces this partial copy and takes over its local writes.
+    /// </summary>
     public bool AreWritesPaused { get; set; }
 
     /// <summary>Resumes from the stored snapshot. Without a snapshot, it searches peers for the object for as long as the machine runs.</summary>
@@ -62,7 +64,10 @@ internal sealed class PartMachine : ObjectMachineBase
     /// <summary>Passes a peer event or a timer event to the sync.</summary>
     public void Advance(SyncInput input) => Execute(_sync.Advance(input));
 
-    /// <summary>Returns the sync progress. Because a caller is waiting, it also asks peers earlier whether they have the local writes.</summary>
+    /// <summary>
+    /// Returns the sync progress. The call implies that somebody is waiting for the sync, so it also brings forward the next check of
+    /// whether peers have received the local writes.
+    /// </summary>
     public SyncProgress AskProgress()
     {
         if (_part.UnconfirmedWrites.Count > 0) Advance(new SyncInput.Awaited(Setup.Now()));
@@ -85,7 +90,8 @@ internal sealed class PartMachine : ObjectMachineBase
                 break;
             case ObjectProtocol.Open: Answer(sender, Status); break;
             case ObjectProtocol.ShareWith: Decline(sender, "only a part of the object is here: get a full copy"); break;
-            default: return base.Handle(request) || TryWait(request);   // The request waits, because the full copy may arrive and handle it.
+            // If this partial copy cannot handle the request, queue it. A full copy of the object may arrive later and handle it.
+            default: return base.Handle(request) || TryWait(request);
         }
         return true;
     }

@@ -55,7 +55,8 @@ public sealed record PartSelection
             case Kind.First when collection is StateNames.Fields: range = new StateRange.Places(0, Count); return true;
             case Kind.Names when collection is StateNames.Fields:
                 byte[] from = Encoding.UTF8.GetBytes(Count < 0 ? UpTo : From), upTo = Encoding.UTF8.GetBytes(UpTo);
-                // 'field NAME' selects exactly that name, 'item KEY' selects all fields of the item, and 'a..f' includes all names that start with f.
+                // 'field NAME' selects exactly one name. The other selections treat the upper bound as a prefix: 'item KEY' covers all
+                // fields of that item, and 'fields a..f' includes every name that starts with f.
                 bool isExactName = Count < 0 && UpTo == From;
                 range = new StateRange.Keys(from, isExactName ? upTo : [.. upTo, 0xff]);
                 return true;
@@ -80,7 +81,10 @@ public sealed record PartSelection
         }
     }
 
-    /// <summary>Returns the snapshot collection that holds the contents of an object type, or null if the type does not support partial copies.</summary>
+    /// <summary>
+    /// Returns the name of the snapshot section that holds the contents of an object type, and whether the items in that section have keys.
+    /// Returns null if the type does not support partial copies.
+    /// </summary>
     internal static (string Name, bool IsKeyed)? CollectionOf(string typeId) =>
         TypeRegistry.BuiltIn.Describe(typeId)?.Collection is { } name ? (name, name is not (StateNames.Items or StateNames.Runs)) : null;
 

@@ -14,6 +14,8 @@ public sealed record PartSummary(ContentHash Id, string Holds);
 /// <param name="Unconfirmed">The number of local entries that no signed snapshot is known to include yet.</param>
 public sealed record PartStatus(string Holds, KeyId ClaimedBy, DateTimeOffset TakenAt, int Unconfirmed)
 {
-    /// <summary>Whether the full copy is being downloaded, because the object was opened from a snapshot only to start faster.</summary>
+    /// <summary>
+    /// Whether a full copy is being downloaded to replace this partial copy. In that case, the partial copy only serves to make the object usable sooner.
+    /// </summary>
     public bool IsWholeComing { get; init; }
 }

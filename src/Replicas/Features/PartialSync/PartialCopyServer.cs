@@ -4,7 +4,8 @@ using Hhs.Protocols.Parts;
 namespace Hhs.Actors.Objects;
 
 /// <summary>
-/// Serves a full copy to the peers that hold partial copies. It runs a <see cref="PartServer"/> on the durable state, and measures the time spent.
+/// Answers the requests of peers that hold partial copies, using this node's full copy of the object.
+/// It runs a <see cref="PartServer"/> on the data that is already on disk, and measures the time spent.
 /// </summary>
 internal sealed class PartialCopyServer(LocalObject local, ObjectMachineSetup setup, Action<ObjectEffect> execute)
 {

@@ -4,9 +4,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Parts;
 
-/// <summary>Local changes that were written on top of a false snapshot, and that the real log refuses. They are stored until the object is deleted.</summary>
+/// <summary>
+/// Stores local changes that were lost because they were based on a forged or incorrect snapshot, so that the object's real log refuses
+/// them. They are kept until the object is deleted.
+/// </summary>
 /// <remarks>
-/// The writes were acknowledged, so they are saved for the user to redo. The log cannot hold them, so each operation is stored as a journal setting.
+/// The user was told that these writes succeeded, so they are saved for the user to redo.
+/// The log cannot hold them, so each operation is stored as a setting in the store.
 /// </remarks>
 internal sealed class SetAsideChanges(IJournal journal, ContentHash id)
 {

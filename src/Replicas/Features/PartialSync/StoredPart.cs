@@ -31,21 +31,29 @@ internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadO
     }
 }
 
-/// <summary>The base of a partial copy: a trusted signed snapshot, and the received ranges of its state.</summary>
+/// <summary>The snapshot that a partial copy starts from: its signed summary, and the parts of its data that were received.</summary>
 /// <param name="Create">The object's create entry.</param>
-/// <param name="Claim">The signed snapshot.</param>
-/// <param name="Ranges">The locally held ranges of the state.</param>
+/// <param name="Claim">The signed summary of the snapshot.</param>
+/// <param name="Ranges">The locally held ranges of the snapshot's data.</param>
 /// <param name="At">The time at which the snapshot was accepted.</param>
-/// <param name="Holds">The selections of this base, as text for users. A different selection may have been requested since.</param>
+/// <param name="Holds">
+/// The selections for which the data was fetched, as text for users, such as "last 100". A different selection may have been requested since.
+/// </param>
 internal sealed record PartBase(Entry Create, StateClaim Claim, IReadOnlyList<SnapshotRange> Ranges, DateTimeOffset At, string Holds)
 {
-    /// <summary>The object's rule set as far as it is known. See <see cref="Replica.StoredRuleSetName"/>.</summary>
+    /// <summary>
+    /// The name of the object's rule set (variant of the validation rules), or null if it is not known. See <see cref="Replica.StoredRuleSetName"/>.
+    /// </summary>
     public string? Rules { get; init; }
 }
 
-/// <summary>Stores a partial copy in the journal's settings, because the journal's log accepts an entry only together with its whole history.</summary>
+/// <summary>
+/// Stores a partial copy as key-value settings in the journal.
+/// The journal's log cannot hold it, because the log accepts an entry only together with its whole history.
+/// </summary>
 /// <remarks>
-/// The options, the base and each later entry are separate settings. A new base is written before the entries that it replaces are deleted.
+/// The copy's options, its snapshot, and each entry after the snapshot are separate settings.
+/// A new snapshot is written before the entries that it replaces are deleted.
 /// </remarks>
 internal sealed class StoredPart(IJournal journal, ContentHash id)
 {
@@ -64,7 +72,7 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         set => journal.PutSetting(StoreKeys.Part + id, value is null ? null : JsonText.Write(ToLiteral(value)));
     }
 
-    /// <summary>Reads the base and the entries since. Returns null if the base is missing or damaged.</summary>
+    /// <summary>Reads the partial copy's snapshot and the entries that follow it. Returns null if the snapshot is missing or damaged.</summary>
     public (PartBase Base, IReadOnlyList<(Entry Entry, bool IsOwn)> Since)? Read()
     {
         if (!journal.TryGetSetting(StoreKeys.PartBase + id, out var packed) || !TryUnpack(packed, out var found)) return null;
@@ -80,11 +88,11 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         return (found, since);
     }
 
-    /// <summary>The base without its ranges; null if the base is missing or damaged.</summary>
+    /// <summary>The partial copy's snapshot with only its metadata, without the data ranges; null if the snapshot is missing or damaged.</summary>
     public PartBase? Head =>
         journal.TryGetSetting(StoreKeys.PartBase + id, out var packed) && TryUnpack(packed, out var found, isHeadOnly: true) ? found : null;
 
-    /// <summary>Stores an entry that follows the base.</summary>
+    /// <summary>Stores an entry that follows the partial copy's snapshot. <paramref name="isOwn"/> is true if this device wrote it.</summary>
     public void Add(Entry entry, bool isOwn)
     {
         var fields = new List<Literal> { entry.Payload, entry.Header.PrevEntryHashes.ToLiteral(), isOwn };
@@ -93,7 +101,7 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         Put(EntryPrefix + _next++.ToString("d10", CultureInfo.InvariantCulture), text, ReferenceMarkers.MayContainReference(text));
     }
 
-    /// <summary>Stores a new base, and deletes the entries that followed the previous base.</summary>
+    /// <summary>Stores a new snapshot for the partial copy, and deletes the entries that followed the previous snapshot.</summary>
     public void ReplaceBase(PartBase to)
     {
         Put(StoreKeys.PartBase + id, Pack(to), to.Ranges.Any(range => range.Items.Any(item => ReferenceMarkers.MayContainReference(item.Value.Span))));
@@ -192,7 +200,9 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
             ranges.Add(new(System.Text.Encoding.UTF8.GetString(name.Span), wanted, held, before, size));
         }
         if (Entry.RebuildFirst(payload, id) is not { } first) return false;
-        // Releases that supported only one rule set did not store its name. The rule set has no effect on this library's own types.
+        // Read the name of the rule set (variant of the validation rules).
+        // Older releases stored no name, because they supported only D3c0937.
+        // That default is harmless for this library's own types, which do not depend on the rule set.
         string? rules = BinaryFields.TryReadLengthPrefixed(ref rest, out var known) ? System.Text.Encoding.UTF8.GetString(known.Span) : RuleSet.D3c0937.Name;
         if (rules.Length == 0 || isHeadOnly) rules = null;
         part = new(first, claim, ranges, DateTimeOffset.FromUnixTimeSeconds(seconds), System.Text.Encoding.UTF8.GetString(holds.Span)) { Rules = rules };
@@ -202,5 +212,6 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     private string EntryPrefix => $"{StoreKeys.PartEntry}{id}/";
 
     private const long SecondsMax = 253_402_300_799;   // The end of the year 9999.
-    private const int EntryBytesMax = 5 * Limits.PayloadBytesMax;   // This is enough for a payload and the longest header.
+    // The maximum size of a stored entry in bytes. It is enough for the largest payload plus the longest header.
+    private const int EntryBytesMax = 5 * Limits.PayloadBytesMax;
 }

@@ -15,11 +15,15 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     /// <summary>The id by which other objects refer to this permissions object.</summary>
     public ContentHash Id => handle.Id;
 
-    /// <summary>Returns the rules that put a new object under these permissions. They name the permission that each operation needs.</summary>
+    /// <summary>
+    /// Returns the rules to pass when creating an object that this permissions object should govern. They name the permission that each operation needs.
+    /// </summary>
     /// <param name="operations">
     /// Pairs of an operation, such as <c>add</c> or <c>all</c>, and its permission. Every enrolled identity may use unlisted operations.
     /// </param>
-    /// <exception cref="InvalidOperationException">These are the permissions of a space, which apply only to that space.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// These are the permissions of a space (a group of objects with shared transactions), which cannot govern other objects.
+    /// </exception>
     public AuthorityRules Require(params IReadOnlyList<(string Operation, string Capability)> operations)
     {
         if (handle.TypeId == SpaceType.Id)

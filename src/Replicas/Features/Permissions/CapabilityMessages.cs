@@ -17,7 +17,10 @@ public static class CapabilityMessages
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) => CapabilityPayloads.AddIdentity(Key);
     }
 
-    /// <summary>Creates a permission. <c>ManagedBy</c> lists the permissions whose holders may grant and revoke it, or <c>creator</c>.</summary>
+    /// <summary>
+    /// Creates a permission. <c>ManagedBy</c> says who may grant and revoke it: each element is the name of a permission whose holders may,
+    /// or the word <c>creator</c> for the object's creators.
+    /// </summary>
     public sealed record CreateCap(string CapName, IReadOnlyList<string> ManagedBy) : Command
     {
         internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) => CapabilityPayloads.CreateCap(CapName, ManagedBy);
@@ -45,7 +48,8 @@ public static class CapabilityMessages
     }
 
     /// <summary>
-    /// A <see cref="Revoke"/> for user requests. It refuses creators and unknown keys, for which the log would accept a revocation without effect.
+    /// A <see cref="Revoke"/> with extra checks, for requests from users. It fails if the key is a creator or is not enrolled.
+    /// A plain revocation of such a key would be accepted, but would have no effect.
     /// </summary>
     internal sealed record RevokeKnown(KeyId Grantee, string CapName) : IObjectCommand
     {
@@ -61,7 +65,11 @@ public static class CapabilityMessages
         }
     }
 
-    /// <summary>Applies the latest locally known state of the permissions object to the object that receives this command.</summary>
+    /// <summary>
+    /// A command for an object that a permissions object governs.
+    /// It records the latest locally known version of the permissions object in the governed object, so that new grants and revocations
+    /// take effect there.
+    /// </summary>
     public sealed record AdvanceReference : IObjectCommand
     {
         /// <inheritdoc/>
@@ -107,7 +115,10 @@ public static class CapabilityMessages
         }
     }
 
-    /// <summary>An operation on a permissions object, or on the permissions of a space. The node's identity signs it.</summary>
+    /// <summary>
+    /// An operation on a permissions object, or on the permissions built into a space (a group of objects with shared transactions).
+    /// The node's identity signs it.
+    /// </summary>
     public abstract record Command : IObjectCommand
     {
         /// <inheritdoc/>

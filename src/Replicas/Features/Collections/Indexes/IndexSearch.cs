@@ -45,7 +45,7 @@ internal sealed class IndexSearch
     /// <summary>The matching rows, in order.</summary>
     public List<IndexRow> Found { get; } = [];
 
-    /// <summary>The rows that may match, but that only the app can evaluate.</summary>
+    /// <summary>The rows that may match, but whose JSON alone does not decide it. The caller must deserialize these items and check them.</summary>
     public List<IndexRow> Undecided { get; } = [];
 
     // True if the rows of a scanned range are already in the order of the result.

@@ -43,7 +43,7 @@ internal sealed class ItemCondition
 
     private ReadOnlySpan<byte> Bound => Test == ItemTest.StartsWith ? Values[0].AsSpan(..^1) : Values[0];
 
-    /// <summary>Creates a condition from the untyped values of a web page's query.</summary>
+    /// <summary>Creates a condition from untyped JSON values, as a query from JavaScript supplies them.</summary>
     public static ItemCondition Of(ItemField field, ItemTest test, params Literal[] values)
     {
         var key = new SortKey();
@@ -57,7 +57,10 @@ internal sealed class ItemCondition
         return new(field, test, keys);
     }
 
-    /// <summary>Returns true if an item's JSON meets all conditions, false if it fails one, and null if only the app can decide.</summary>
+    /// <summary>
+    /// Returns true if an item's JSON meets all conditions, and false if it fails one.
+    /// Returns null if the answer is known only after deserializing the item into the app's type.
+    /// </summary>
     public static bool? AllHold(ItemCondition[] conditions, byte[] item, SortKey scratch)
     {
         bool isSure = true;

@@ -2,10 +2,13 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A queried property with the semantics of a web page: its name is case-sensitive, and a missing property is null.</summary>
+/// <summary>
+/// A property that a query filters or sorts by, read as JavaScript queries expect: its name is case-sensitive, and a missing property counts as null.
+/// </summary>
 internal class ItemField
 {
-    private readonly byte[][] _names = [];   // The names of the path as they appear in an item's JSON, with quotes and colon.
+    // For each step of the path to the property, its name as it appears in an item's JSON, with quotes and colon: "name":
+    private readonly byte[][] _names = [];
 
     /// <param name="path">The names of the enclosing objects, followed by the name of the property.</param>
     public ItemField(string[] path)
@@ -23,7 +26,10 @@ internal class ItemField
     /// <summary>An id that is equal for all fields that read the same values, so that their queries share indexes.</summary>
     public string Id { get; } = "";
 
-    /// <summary>Appends the property's value in an item's JSON to a sort key. Returns false if only the app can determine the value.</summary>
+    /// <summary>
+    /// Reads this property from an item's JSON, and appends its value to a sort key.
+    /// Returns false if the value is known only after deserializing the item into the app's type.
+    /// </summary>
     public virtual bool TryAdd(ReadOnlySpan<byte> item, SortKey key)
     {
         foreach (byte[] name in _names)
@@ -41,7 +47,9 @@ internal class ItemField
     {
         int at = json[0] == '{' ? json.IndexOf(name) : -1;
         if (at < 0) return default;
-        // In interpreted code, two searches are much cheaper than enumerating the members. A quote between a comma and a letter always starts a string.
+        // Fast path: check that the match is a top-level member.
+        // It is if it follows ',' or '{', starts with a quote and a letter (so that quote opens a string), and no nested object starts
+        // before it. In the browser's interpreter, these searches are much cheaper than enumerating the members.
         bool isTopLevel = json[at - 1] is (byte)',' or (byte)'{' && char.IsAsciiLetter((char)name[1]) && !json[1..at].Contains((byte)'{');
         if (isTopLevel) return json.Slice(at + name.Length, JsonMembers.EndOf(json[(at + name.Length)..]));
         var members = new JsonMembers(json);

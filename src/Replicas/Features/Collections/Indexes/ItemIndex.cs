@@ -5,13 +5,15 @@ namespace Hhs.Actors.Collections;
 /// <summary>An index of a map's items, sorted by some properties and then by key.</summary>
 /// <remarks>
 /// A change only marks its item as outdated. The next query that uses the index updates it, so writes never wait for indexes.
-/// The code that builds a row is optimized immediately, because the first index is complete before tiered compilation would optimize that code.
+/// The methods that build a row use <c>AggressiveOptimization</c>.
+/// Otherwise the first index would be built entirely by unoptimized code, before tiered compilation starts.
 /// </remarks>
 internal sealed class ItemIndex
 {
     private readonly ItemOrder[] _columns;
     private readonly SortKey _scratch = new();
-    // The old JSON text by which each changed item is still sorted, by key. An empty text means that the item did not exist.
+    // The items that changed since the index was last refreshed: each key with the item's old JSON text, which is needed to find its old
+    // row. An empty text means that the item did not exist.
     private readonly Dictionary<string, byte[]?> _outdated = new(StringComparer.Ordinal);
 
     /// <param name="columns">The properties to sort by.</param>
@@ -31,7 +33,10 @@ internal sealed class ItemIndex
 
     public SortedRows Rows { get; }
 
-    /// <summary>The JSON texts of the items whose sort position only the app can determine, by key.</summary>
+    /// <summary>
+    /// The items that have no row, because their sort values are known only after deserializing them into the app's type.
+    /// It maps each key to the item's JSON text.
+    /// </summary>
     public Dictionary<string, byte[]?> Undecided { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The number of items that have changed since the last query that used this index.</summary>
@@ -45,7 +50,10 @@ internal sealed class ItemIndex
         return true;
     }
 
-    /// <summary>Marks an item as changed. Its previous text may be null only if the item is already marked.</summary>
+    /// <summary>
+    /// Marks an item as changed, and remembers its old JSON text <paramref name="before"/>.
+    /// That text may be null only if the item is already marked, in which case it is ignored.
+    /// </summary>
     public void Outdate(string key, byte[]? before) => _outdated.TryAdd(key, before);
 
     public void Refresh(Func<string, byte[]> textOf)

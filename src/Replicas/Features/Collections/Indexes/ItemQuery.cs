@@ -12,7 +12,11 @@ internal record ItemQuery(ItemCondition[] Where, ItemOrder[] OrderBy, int Skip =
     /// <summary>The sort position after which the result starts (see <see cref="RowOf"/>), or null to start with the first item.</summary>
     public virtual IndexRow? After => null;
 
-    /// <summary>Builds the sort position of an item. The callback appends the item's value for each index of <see cref="OrderBy"/>.</summary>
+    /// <summary>
+    /// Builds a row that represents an item's position in the sort order.
+    /// <paramref name="add"/> is called with the position of each element of <see cref="OrderBy"/>, and must append the item's value for
+    /// that element.
+    /// </summary>
     public IndexRow RowOf(string key, Action<int, SortKey> add)
     {
         var sort = new SortKey();
@@ -49,7 +53,9 @@ internal record ItemQuery(ItemCondition[] Where, ItemOrder[] OrderBy, int Skip =
 }
 
 /// <summary>
-/// A query that continues after an item. It is a separate type, so that other queries keep their wire format in a cluster that mixes two releases.
+/// A query for the items that follow a given item.
+/// It is a subtype instead of a new field of <c>ItemQuery</c>, so that ordinary queries keep their wire format, and cluster nodes with an
+/// older release can still read them.
 /// </summary>
 internal sealed record NextItems(ItemQuery Query, IndexRow Last) : ItemQuery(Query.Where, Query.OrderBy, Query.Skip, Query.Take)
 {

@@ -21,7 +21,7 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
         return true;
     }
 
-    /// <summary>Returns true if a value is the marker that represents null.</summary>
+    /// <summary>Returns true if a JSON value is <c>{"null":true}</c>. Stored JSON cannot contain null, so that object stands for it.</summary>
     public static bool IsNull(ReadOnlySpan<byte> value) => value[0] == '{' && value.SequenceEqual("""{"null":true}"""u8);
 
     /// <summary>Decodes a JSON string.</summary>
@@ -39,7 +39,8 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
                 case (byte)'{' or (byte)'[': depth++; break;
                 case (byte)'}' or (byte)']': depth--; break;
                 case (byte)'"':
-                    // A vectorized search pays off only in a long string, especially in a browser.
+                    // Find the end of the string. Scan the first 32 bytes one by one, because a vectorized search is faster only for long
+                    // strings, especially in a browser.
                     for (int far = at + 32; json[at] != '"'; at += json[at] == '\\' ? 2 : 1)
                         if (at > far && json[at] != '\\') at += json[at..].IndexOfAny((byte)'"', (byte)'\\') - 1;
                     at++;

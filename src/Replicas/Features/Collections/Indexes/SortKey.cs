@@ -37,7 +37,9 @@ internal sealed class SortKey
 
     public void Add(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Reserve(bytes.Length));
 
-    /// <summary>Appends a value from its JSON text, with the semantics of a web page.</summary>
+    /// <summary>
+    /// Appends a value from its JSON text. No .NET type is involved: the JSON alone decides whether it sorts as a string, number, Boolean or null.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddJson(ReadOnlySpan<byte> json)
     {
@@ -68,14 +70,14 @@ internal sealed class SortKey
         BinaryPrimitives.WriteInt64BigEndian(Reserve(sizeof(long)), bits < 0 ? ~bits : bits | long.MinValue);
     }
 
-    /// <summary>Appends UTF-8 text, encoded so that it sorts by UTF-16 units.</summary>
+    /// <summary>Appends UTF-8 text, encoded so that its bytes sort like an ordinal comparison of .NET (UTF-16) strings.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddText(Kind kind, ReadOnlySpan<byte> utf8)
     {
         var buffer = Reserve(utf8.Length + 2);
         buffer[0] = (byte)kind;
-        // Each byte is incremented, because 0 terminates the text.
-        // In UTF-16, U+E000 to U+FFFF sort after the surrogate pairs, so their lead bytes EE and EF move above F0 to F4.
+        // Add 1 to each byte, so that 0 is free to mark the end of the text. Add 8 to the lead bytes EE and EF (U+E000 to U+FFFF) instead.
+        // They then sort after the lead bytes F0 to F4 (surrogate pairs), as those characters do in UTF-16.
         for (int i = 0; i < utf8.Length; i++)
         {
             int unit = utf8[i];
@@ -99,7 +101,7 @@ internal sealed class SortKey
         return new(_bytes, _length - count, count);
     }
 
-    // Parses small integers directly, because they are common and the general parser is slow in interpreted code.
+    // Parses a JSON number. Small integers are parsed by hand, because they are common and the general parser is slow in the browser's interpreter.
     private static double NumberOf(ReadOnlySpan<byte> json)
     {
         long whole = 0;

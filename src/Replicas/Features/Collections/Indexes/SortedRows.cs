@@ -40,7 +40,8 @@ internal sealed class SortedRows
     public long Next(long position) => (int)position + 1 < _blocks[(int)(position >> 32)].Count ? position + 1 : ((position >> 32) + 1) << 32;
 
     /// <summary>
-    /// Returns the position of the first row that starts with the bound or with greater bytes. <paramref name="isPast"/> excludes the bound itself.
+    /// Returns the position of the first row whose sort key starts with <paramref name="bound"/> or is greater.
+    /// If <paramref name="isPast"/> is true, rows that start with the bound are skipped too.
     /// </summary>
     public long Seek(byte[] bound, bool isPast) => FirstNot(row =>
     {

@@ -3,9 +3,12 @@ using System.Text;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A queried property with the semantics of the app's .NET type.</summary>
+/// <summary>
+/// A property that a query filters or sorts by. It reads from an item's JSON the value that deserializing into the app's .NET type would give.
+/// </summary>
 /// <remarks>
-/// It yields a value only if that value is certain. The app deserializes all other items itself, so the result always agrees with the type.
+/// If that value is not certain, it yields none, and the caller deserializes the item instead.
+/// So the query's result always agrees with the deserialized items.
 /// </remarks>
 /// <param name="steps">The path from the item to the property.</param>
 /// <param name="kind">The kind of the property's type.</param>

@@ -30,7 +30,10 @@ internal static class TypedValues
         _ => null,
     };
 
-    /// <summary>Encodes the operand of a comparison. Returns null for NaN and for a string with a lone surrogate, which only C# can compare.</summary>
+    /// <summary>
+    /// Encodes the operand of a comparison as a sort key.
+    /// Returns null for NaN and for a string with a lone surrogate, because an index cannot compare those as C# does.
+    /// </summary>
     public static byte[]? OperandOf(object? value, SortKey scratch)
     {
         if (value is double.NaN or float.NaN || (value is string text && Surrogates.FirstLone(text) >= 0)) return null;
@@ -63,7 +66,10 @@ internal static class TypedValues
         }
     }
 
-    /// <summary>Returns the value that System.Text.Json would read from some JSON, if it can read it. Returns null if the value is not certain.</summary>
+    /// <summary>
+    /// Parses a JSON value as System.Text.Json would for a property of the given kind.
+    /// Returns null if this method cannot be sure what System.Text.Json would read.
+    /// </summary>
     /// <param name="kind">The kind of the property.</param>
     /// <param name="json">The JSON text.</param>
     /// <param name="isSameZone">True if the app has this machine's time zone, on which the meaning of some times depends.</param>
@@ -110,7 +116,7 @@ internal static class TypedValues
         if (number < 0) key.Invert(start);
     }
 
-    // The number of bytes comes first, so a longer number is greater.
+    // Appends an unsigned integer as its byte count, followed by its big-endian bytes. The count comes first so that a number with more bytes sorts higher.
     private static void AddWhole(UInt128 number, SortKey key)
     {
         Span<byte> all = stackalloc byte[16];

@@ -5,9 +5,9 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A source that follows the change batches of a map, list or log, and resumes from the version of the last batch.</summary>
+/// <summary>Feeds a live list from the change batches of a map, list or log. After an interruption, it resumes from the version of the last batch.</summary>
 /// <param name="stored">The object that stores the collection. It is null for an app's own implementation, which is read from the start each time.</param>
-/// <param name="delta">The delta from which the collection makes its batches.</param>
+/// <param name="delta">The request that computes the collection's changes between two versions.</param>
 internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IObjectDelta delta) : LiveSource<T>
 {
     private string? _version;
@@ -19,7 +19,8 @@ internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IO
         {
             _version = null;
             Clear();
-            // An empty collection has no first batch. Neither has a joined collection that has not arrived, or whose encryption key is missing.
+            // Count the items to learn whether a first batch will come.
+            // None comes for an empty collection, or for a collection joined by invitation whose data or encryption key has not arrived yet.
             hasChanges = await CollectionObject.OrDefaultAsync(CountAsync(cancel)).ConfigureAwait(false) > 0;
             if (hasChanges == false) order.ReplaceAll([]);
         }
@@ -39,7 +40,10 @@ internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IO
     /// <summary>Forgets all items, because the next batch contains every item.</summary>
     protected abstract void Clear();
 
-    /// <summary>Applies a batch. At the first batch, the order may still have entries that this source does not know.</summary>
+    /// <summary>
+    /// Applies a batch of changes to <paramref name="order"/>, the live list's sorted items.
+    /// If <paramref name="isFirst"/> is true, that list may still hold items from an earlier read, which must be replaced.
+    /// </summary>
     protected abstract ValueTask ApplyAsync(IReadOnlyList<TChange> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel);
 
     // Returns whether the collection has changed since the last batch, or null if there is no version to resume from.
@@ -54,7 +58,9 @@ internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IO
         }
         catch (HhsException)
         {
-            return null;   // After a join, the version belongs to another object. A lasting failure is thrown again when the caller counts the items.
+            // The saved version may be unusable: joining by invitation replaces the underlying object. So start over.
+            // If the failure has another, lasting cause, the caller's next query throws it again.
+            return null;
         }
     }
 }

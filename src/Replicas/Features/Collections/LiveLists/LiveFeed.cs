@@ -2,10 +2,13 @@ using System.Threading.Channels;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>One attempt to follow a collection. It reads changes on the thread pool, and merges them until the UI thread takes them.</summary>
+/// <summary>
+/// Carries a collection's changes to a live list, until reading fails or ends.
+/// It reads changes on the thread pool, and merges them until the UI thread takes them.
+/// </summary>
 /// <remarks>
-/// A write can return before its change reaches a subscriber. So <see cref="WhenCurrentAsync"/> interrupts and resumes the source,
-/// whose first step then includes all stored changes. All members are thread-safe.
+/// A write can return before its change notification arrives. So <see cref="WhenCurrentAsync"/> interrupts the reader (the source) and restarts it.
+/// The first result after a restart includes all stored changes. All members are thread-safe.
 /// </remarks>
 internal sealed class LiveFeed<T>
 {
@@ -13,7 +16,9 @@ internal sealed class LiveFeed<T>
     private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource? _nextWaiter;   // All callers of WhenCurrentAsync since the source was last resumed share this task.
-    private CancellationTokenSource? _interrupt;   // This is null during the source's first step, so that frequent waiters cannot prevent progress.
+    // Lets WhenCurrentAsync interrupt and restart the reading of changes.
+    // It is null until each restart has produced its first result, because otherwise frequent calls could interrupt every read before it finishes.
+    private CancellationTokenSource? _interrupt;
     private LiveUpdate<T>? _pending;
 
     /// <summary>Follows a source until the source ends or fails.</summary>
@@ -45,7 +50,7 @@ internal sealed class LiveFeed<T>
         }
     }
 
-    /// <summary>Completes when the view has shown all changes that are stored now. It fails if this attempt ends before that.</summary>
+    /// <summary>Completes when the view has shown all changes that are stored now. It fails if this feed stops before that.</summary>
     public async Task WhenCurrentAsync(CancellationToken cancel)
     {
         Task shown;
@@ -58,14 +63,15 @@ internal sealed class LiveFeed<T>
         await first.ConfigureAwait(false);
     }
 
-    /// <summary>Fails all current and future waiters.</summary>
+    /// <summary>Makes all pending and future calls of <c>WhenCurrentAsync</c> fail with the given exception.</summary>
     public void End(Exception failure)
     {
         _ended.TrySetException(failure);
-        _ = _ended.Task.Exception;   // Observe the exception, because most feeds have no waiter and it would be reported as unobserved.
+        // Mark the exception as observed. Usually nobody awaits this task, and .NET would then report an unobserved task exception.
+        _ = _ended.Task.Exception;
     }
 
-    // Returns true if a waiter has interrupted the source.
+    // Publishes the source's changes until it stops. Returns true if it stopped because WhenCurrentAsync interrupted it, so that it must be restarted.
     private async Task<bool> FollowAsync(LiveSource<T> source, LiveOrder<T> order, CancellationToken cancel)
     {
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(cancel);

@@ -28,7 +28,7 @@ public sealed class LiveItem<T> : INotifyPropertyChanged
     }
 }
 
-/// <summary>One state of an item in a live list. An unchanged item keeps the same entry object.</summary>
+/// <summary>An immutable pair of key and item in a live list. A changed item gets a new instance, and an unchanged item keeps its instance.</summary>
 internal class LiveEntry<T>(string key, T item)
 {
     public string Key => key;
@@ -46,7 +46,8 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
 {
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile LiveFeed<T> _feed = new();   // The feed of the current attempt, or of the next one after a failure.
+    // The feed that currently delivers the collection's changes. After a failure, it is the new feed that the retry will use.
+    private volatile LiveFeed<T> _feed = new();
 
     internal LiveList(Func<LiveSource<T>> newSource) : base(new LiveRows<T>()) => _ = FollowAsync(newSource);
 
@@ -97,7 +98,8 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
 
     private LiveRows<T> Rows => (LiveRows<T>)Items;
 
-    // The awaits in this method continue in the caller's synchronization context, so that a view receives each event on its own thread.
+    // Follows the collection, and retries after failures.
+    // The awaits continue in the caller's synchronization context, so that the list raises its events on the UI thread.
     private async Task FollowAsync(Func<LiveSource<T>> newSource)
     {
         await Task.Yield();   // Let the view subscribe before the first event.
@@ -116,7 +118,7 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
             }
             catch (ObjectDisposedException closed)
             {
-                Report(feed, closed);   // A closed peer never opens again, so there is no retry.
+                Report(feed, closed);   // The local peer that hosts the collection was closed. It cannot be reopened, so do not retry.
                 break;
             }
             catch (Exception failure)
@@ -158,7 +160,7 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
         bool hasChanged = !update.IsEmpty || Error is not null || !Loaded.IsCompleted;
         var selected = Selected;
         Rows.Apply(update, selected);
-        // A view may clear its selection at a Move or a Reset.
+        // Restore the selection, because a UI control may clear it when it receives a Move or Reset event.
         if ((Selected ?? selected) is { } row) Selected = Find(row.Key);
         SetError(null);
         _loaded.TrySetResult();

@@ -4,8 +4,10 @@ namespace Hhs.Actors.Collections;
 internal sealed class LiveListSource<T>(IReplicatedList<T> list)
     : LiveBatchSource<T, ListChange<T>>((list.Items as ReplicatedMap<T>)?.Stored, new ListMessages.Changes()) where T : notnull
 {
-    private readonly List<string> _keys = [];   // The keys include unreadable items, because the indexes in changes count them.
-    private readonly Dictionary<string, LiveEntry<T>?> _byKey = new(StringComparer.Ordinal);   // The entry of an unreadable item is null.
+    // The keys of all items in list order. Items that cannot be deserialized are included, because the positions in change notifications count them too.
+    private readonly List<string> _keys = [];
+    // The live list's entry for each key. It is null for an item that cannot be deserialized.
+    private readonly Dictionary<string, LiveEntry<T>?> _byKey = new(StringComparer.Ordinal);
 
     protected override Task<int> CountAsync(CancellationToken cancel) => list.Items.CountAsync(cancel);
 

@@ -6,7 +6,8 @@ namespace Hhs.Actors.Collections;
 internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
     : LiveBatchSource<T, LogItem<T>>((log as ReplicatedLog<T>)?.Stored, new ObjectMessages.Changes()) where T : notnull
 {
-    private readonly List<(ContentHash Id, LiveEntry<T>? Entry)> _items = [];   // An unreadable item has no entry.
+    // The log's items in order. Entry is null for an item that cannot be deserialized.
+    private readonly List<(ContentHash Id, LiveEntry<T>? Entry)> _items = [];
 
     protected override Task<int> CountAsync(CancellationToken cancel) => log.CountAsync(cancel);
 
@@ -18,7 +19,7 @@ internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
     protected override async ValueTask ApplyAsync(IReadOnlyList<LogItem<T>> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel)
     {
         var (unchangedCount, tail) = await ReadTailAsync(changes, cancel).ConfigureAwait(false);
-        // An earlier read may already have returned items of this batch.
+        // Skip the items that are already known. The previous call read to the end of the log, so it may have seen items of this batch.
         int known = tail.TakeWhile((item, offset) => IsAt(unchangedCount + offset, item)).Count();
         unchangedCount += known;
         bool isAppend = !isFirst && unchangedCount == _items.Count;
@@ -32,7 +33,8 @@ internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
         if (!isAppend) order.ReplaceAll([.. _items.Select(item => item.Entry).OfType<LiveEntry<T>>()]);
     }
 
-    // A batch does not report removed items. So the end of the log is read again, starting at an item that still has its old index.
+    // Reads the end of the log again, because a change batch reports only added items, not removed ones.
+    // It starts just before the first change if the item there still has its old index, and otherwise reads the whole log.
     private async Task<(int Start, IReadOnlyList<LogItem<T>> Items)> ReadTailAsync(IReadOnlyList<LogItem<T>> changes, CancellationToken cancel)
     {
         int start = Math.Min(_items.Count, changes.Select(item => item.Index).DefaultIfEmpty().Min()) - 1;

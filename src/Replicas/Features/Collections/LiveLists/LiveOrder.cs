@@ -3,7 +3,10 @@ namespace Hhs.Actors.Collections;
 /// <summary>One change of the rows. <c>From</c> is -1 for an insertion, and <c>To</c> is -1 for a removal. Equal indexes change a row in place.</summary>
 internal readonly record struct LiveEdit<T>(int From, int To, LiveEntry<T> Entry);
 
-/// <summary>The entries of a live list in their order, and the edits that lead to them. A <see cref="LiveSource{T}"/> changes it off the UI thread.</summary>
+/// <summary>
+/// The background copy of a live list's items, in display order. It also records each edit, so that the UI thread can repeat it.
+/// A <see cref="LiveSource{T}"/> changes it off the UI thread.
+/// </summary>
 /// <param name="shown">The entries that the view has at the start.</param>
 internal sealed class LiveOrder<T>(IEnumerable<LiveEntry<T>> shown)
 {
@@ -51,7 +54,8 @@ internal sealed class LiveOrder<T>(IEnumerable<LiveEntry<T>> shown)
         if (unmatched.Count + changed.Count <= LiveRows<T>.SingleEventsMax)
         {
             foreach (var gone in unmatched.Values) RemoveAt(IndexOf(gone));
-            // Unchanged entries keep their order, so each other entry only has to follow its predecessor.
+            // Put each new or changed entry right after the entry that precedes it in `wanted`.
+            // That is enough as long as the unchanged entries keep their relative order.
             foreach (var (index, old) in changed) PlaceAfter(index == 0 ? null : wanted[index - 1], old, wanted[index]);
         }
         _isReplaced |= !_entries.SequenceEqual(wanted);
@@ -78,5 +82,6 @@ internal sealed class LiveOrder<T>(IEnumerable<LiveEntry<T>> shown)
         Place(from, from >= 0 && from < to ? to - 1 : to, entry);
     }
 
-    private const int PendingEditsMax = 1000;   // A snapshot replaces any larger number of edits, so that a blocked view needs bounded memory.
+    // If more edits than this are waiting for the UI thread, they are replaced by one copy of the whole list. This bounds memory use while the UI is blocked.
+    private const int PendingEditsMax = 1000;
 }

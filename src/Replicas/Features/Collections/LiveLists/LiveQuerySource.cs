@@ -2,11 +2,14 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Keeps the latest result of a query. An item whose stored form is unchanged keeps its entry.</summary>
+/// <summary>
+/// Feeds a live list with the latest result of a query.
+/// If an item's serialized form is unchanged, its entry object is reused, so that its row is not updated.
+/// </summary>
 internal sealed class LiveQuerySource<T>(MapQuery<T> query) : LiveSource<T> where T : notnull
 {
     private Dictionary<string, (StoredItem Stored, LiveEntry<T> Entry)> _last = new(StringComparer.Ordinal);
-    // The stream is created once, so that resuming does not read the query's variables again.
+    // The stream of query results. It is created only once, so that a restart after an interruption does not read the query's captured variables again.
     private IAsyncEnumerable<List<QueryMatch<T>>>? _results;
 
     public override async IAsyncEnumerable<bool> FollowAsync(LiveOrder<T> order, [EnumeratorCancellation] CancellationToken cancel)

@@ -3,7 +3,7 @@ using System.Collections.Specialized;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>The rows of a live list. They apply updates on the UI thread, and choose the events that a view receives.</summary>
+/// <summary>The observable rows of a live list. This class applies updates on the UI thread, and decides which change events the view receives.</summary>
 internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
 {
     /// <summary>The maximum number of insertions, removals and moves that one update reports singly. A larger update raises one Reset.</summary>
@@ -14,7 +14,7 @@ internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
 
     public LiveItem<T>? Find(string key) => _byKey.GetValueOrDefault(key);
 
-    /// <summary>Applies an update. If an event handler throws, the rows are still a valid start for the next attempt.</summary>
+    /// <summary>Applies an update to the rows. If an event handler throws, the rows stay consistent, so the live list can retry from them.</summary>
     public void Apply(LiveUpdate<T> update, LiveItem<T>? selected)
     {
         var latest = new Dictionary<LiveItem<T>, LiveEntry<T>>();
@@ -26,7 +26,7 @@ internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
         _suppressesEvents = false;
         if (isReset)
         {
-            // Views crash when a list is cleared and then filled, so one event reports both.
+            // Raise a single Reset after all rows are in place. Reporting it in two steps, as a clear and then a refill, crashes some UI controls.
             OnPropertyChanged(new(nameof(Count)));
             OnCollectionChanged(new(NotifyCollectionChangedAction.Reset));
         }
@@ -76,12 +76,14 @@ internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
         }
     }
 
-    // Avalonia deselects a row that a Move event names. So the other rows move around a row that is selected, or probably selected.
+    // Moves a row to another index. The Avalonia UI framework deselects a row when it gets a Move event for that row.
+    // So if the row is selected, or probably selected, the rows in between are moved past it instead.
     private void MoveRow(int from, int to, LiveItem<T>? selected)
     {
         int distance = Math.Abs(to - from);
         bool isSelected = this[from] == selected;
-        // In a swap either row can move, and the edited row is more likely to be selected.
+        // Two neighbours can be swapped by moving either one.
+        // Move the row that was not edited, because the edited row is more likely to be selected, and moving it could deselect it.
         bool swapsWithUnselected = distance == 1 && this[to] != selected;
         bool movesOthers = (isSelected || swapsWithUnselected) && distance <= SingleEventsMax;
         if (!movesOthers)

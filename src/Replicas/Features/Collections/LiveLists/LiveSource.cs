@@ -1,8 +1,15 @@
 namespace Hhs.Actors.Collections;
 
-/// <summary>Reads a collection into the order of a live list. A source serves one attempt, and runs off the UI thread.</summary>
+/// <summary>
+/// Reads a collection and its changes, off the UI thread, and keeps a live list's sorted items up to date.
+/// After a failure, the live list creates a new source.
+/// </summary>
 internal abstract class LiveSource<T>
 {
-    /// <summary>Yields once when the order has all stored changes, and then after each further batch. A later call resumes an ended one.</summary>
+    /// <summary>
+    /// Applies the collection's changes to <paramref name="order"/>.
+    /// It yields once when all stored changes are applied, and then after each further batch.
+    /// After the enumeration has ended, a new call continues where it stopped.
+    /// </summary>
     public abstract IAsyncEnumerable<bool> FollowAsync(LiveOrder<T> order, CancellationToken cancel);
 }

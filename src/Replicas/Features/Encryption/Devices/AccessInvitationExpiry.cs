@@ -5,21 +5,25 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Expiry of the user's access invitations. It closes expired invitations, and stores the guest's name when an invitation is closed.</summary>
+/// <summary>
+/// Closes the user's invitations to private objects when they expire.
+/// Once an invitation is closed, it also saves the name that the user chose for the invited guest.
+/// </summary>
 /// <remarks>Source: docs/sharing.md#invitations.</remarks>
 /// <param name="journal">The store.</param>
 /// <param name="objects">The host that runs the objects.</param>
-/// <param name="notes">The user's notes about invitations.</param>
+/// <param name="notes">The saved expiry times and guest names of the invitations.</param>
 internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objects, OwnNotes notes)
 {
     private readonly ConcurrentDictionary<KeyId, long> _sizeAtLastCheck = [];   // For each invitation, the stored size of its object at the last check.
 
-    /// <summary>Checks every invitation that has a note, and closes the expired ones.</summary>
+    /// <summary>Checks every invitation that has a saved expiry time or guest name, and closes the expired ones.</summary>
     /// <remarks>
-    /// Closing locks out guests who joined in time, but whose entries have not arrived. So an invitation stays open until the object has synced with a peer.
+    /// A guest may have joined in time with an entry that this device has not received yet, and closing the invitation would lock that
+    /// guest out. So an invitation stays open until the object has synced with a peer.
     /// </remarks>
     /// <param name="now">The current time.</param>
-    /// <param name="timeout">How long to wait for a peer, because an object that was passivated has not synced yet.</param>
+    /// <param name="timeout">How long to wait for the object to sync with a peer. An object that was just loaded has not synced yet.</param>
     /// <param name="cancel">Cancels the check.</param>
     /// <returns>True if there was no invitation to check.</returns>
     public async Task<bool> CheckAsync(DateTimeOffset now, TimeSpan timeout, CancellationToken cancel)
@@ -37,7 +41,8 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
         {
             await CheckAsync(note, now, timeout, cancel).ConfigureAwait(false);
         }
-        // This device is no manager of the object, or the object did not respond. The note stays for the next check, and for the user's other devices.
+        // This device may not manage the object's invitations, or the object did not respond.
+        // The invitation's expiry time stays saved, so the next check or another of the user's devices can close it.
         catch (HhsException)
         {
         }
@@ -47,7 +52,8 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
     {
         bool isDue = note.ExpiresAt <= now;
         long size = journal.BytesOf(note.Id);
-        // Nothing has changed, so the object can stay passivated.
+        // If the invitation has not expired, and its object is absent or unchanged since the last check, there is nothing to do.
+        // Returning here avoids loading an idle object.
         if (!isDue && (size == 0 || _sizeAtLastCheck.GetValueOrDefault(note.Link) == size)) return;
         var handle = new ObjectHandle(objects, note.Id);
         var link = size == 0 ? null : (await handle.AllInvitationsAsync(cancel).ConfigureAwait(false)).Find(note.Link);
@@ -63,6 +69,7 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
     }
 
     private const int BatchSize = 64;
-    // This long after its expiry, an invitation that never reached this device is left to the device that created it.
+    // How long after an invitation's expiry this device keeps its saved expiry time, if the invitation itself never synced to this device.
+    // After that, closing it is left to the device that created it.
     private static readonly TimeSpan UnknownInvitationRetention = TimeSpan.FromDays(30);
 }

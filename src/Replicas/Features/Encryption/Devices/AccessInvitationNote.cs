@@ -4,22 +4,28 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Note about an invitation that the user has created. It is stored in the field <c>link KEYID</c> of the user's home object.</summary>
+/// <summary>
+/// The guest name and expiry time of an invitation that the user has created.
+/// They are stored in the field <c>link KEYID</c> of the home object (a private record that only the user's devices share).
+/// </summary>
 /// <param name="Id">The object that the invitation gives access to.</param>
 /// <param name="Link">The invitation's key id.</param>
 /// <param name="GuestName">The user's name for the guest, or null.</param>
 /// <param name="ExpiresAt">The time at which the invitation expires, or null for never.</param>
 internal sealed record AccessInvitationNote(ContentHash Id, KeyId Link, string? GuestName, DateTimeOffset? ExpiresAt)
 {
-    /// <summary>The name of the note's field in the home object.</summary>
+    /// <summary>The name of the field that stores this data in the home object (the user's private record of devices and objects).</summary>
     public string Field => $"{Kind} {Link}";
 
-    /// <summary>The value of the note's field in the home object.</summary>
+    /// <summary>The value that stores this data in the home object (the user's private record of devices and objects).</summary>
     public Literal.Map Value => Literal.Map.Of(("object", Id.ToString()))
         .WithIf("for", GuestName is null ? null : (Literal)GuestName)
         .WithIf("ends", ExpiresAt is { } end ? (Literal)end.ToUnixTimeSeconds() : null);
 
-    /// <summary>Returns all invitation notes in a home object. The guest's name is ignored if a revoked device wrote the note.</summary>
+    /// <summary>
+    /// Returns the guest name and expiry time of each invitation in the home object (the user's private record).
+    /// A guest name that a revoked device wrote is ignored.
+    /// </summary>
     public static IEnumerable<AccessInvitationNote> In(HomeRecord home)
     {
         foreach (var field in home.Of(Kind))
@@ -33,11 +39,11 @@ internal sealed record AccessInvitationNote(ContentHash Id, KeyId Link, string? 
         }
     }
 
-    // The value is untrusted, because another device may have written anything.
+    // Converts Unix seconds to a time, or returns null if the value is invalid. The value must be checked, because another device may have written anything.
     private static DateTimeOffset? ReadTime(Literal? seconds) =>
         seconds is Literal.Number { Value: >= 0 and <= SecondsMax } number ? DateTimeOffset.FromUnixTimeSeconds((long)number.Value) : null;
 
-    /// <summary>First word of the names of these fields.</summary>
+    /// <summary>The prefix of the field names under which invitation data is stored, as in <c>link KEYID</c>.</summary>
     public const string Kind = "link";
 
     private const double SecondsMax = 253_402_300_799;   // This is the end of the year 9999.

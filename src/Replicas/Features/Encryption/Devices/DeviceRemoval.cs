@@ -5,7 +5,9 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Revocation of a lost device in all private objects of a user. Each result is verified by reading the object afterwards.</summary>
+/// <summary>
+/// Revokes a lost device in all private objects of a user. Afterwards it reads each object's members, to verify that the device has no access any more.
+/// </summary>
 /// <param name="host">The node or browser tab.</param>
 /// <param name="home">The user's home object on that host.</param>
 /// <param name="phraseKey">The key of the user's recovery phrase.</param>
@@ -20,7 +22,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     /// <exception cref="HhsException">The key is not a device of this user. The message says whose key it is.</exception>
     public async Task<RemovalResult> RunAsync(KeyId device, CancellationToken cancel = default)
     {
-        // Sync first, because the revoked device's changes only count if this device has received them before the revocation.
+        // Sync first. The revocation invalidates every change by the revoked device that this device has not received yet.
         await _fetch.CatchUpAsync().ConfigureAwait(false);
         var homeId = HomeFirstEntries.Create(_person).Hash;
         if (home.Id == homeId) await home.UpdateAsync().ConfigureAwait(false);
@@ -28,7 +30,8 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
             : HomeRecord.Empty;
         var keys = SameDevice.KeysOf(record, device);
         var revokedKeys = await RequireOwnKeysAsync(keys, device, record).ConfigureAwait(false);
-        // Fetch the missing objects first, because the lost device may be the only one of the user's devices that has them.
+        // Fetch the user's objects that are not stored here, so that the device can be revoked in them too.
+        // The lost device may be the user's only device that has them, in which case no other device would apply the revocation.
         await _fetch.FetchAsync(record.Objects.Where(_fetch.ShouldFetch)).ConfigureAwait(false);
         await _fetch.NameAllAsync(record).ConfigureAwait(false);
         cancel.ThrowIfCancellationRequested();
@@ -90,15 +93,17 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     {
         var obj = await host.FollowAsync(id).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
-        // Ignore the device in other users' home objects. A node that is also a relay stores the home object that the device had as a guest.
+        // Check whether the lost device is a member, but skip home objects (a user's private list of devices and objects).
+        // If this node is also a relay, it may store the home object from when that device had a separate user, and that object is not this
+        // user's concern.
         bool isMember = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
         if (!isMember && !members.Any(one => one.Person == phraseKey.KeyId)) return null;
         var links = await obj.LinksAsync().ConfigureAwait(false);
-        // A device that joined by invitation before it got the recovery phrase is a separate member of the object.
+        // If the device joined by invitation before it became one of this user's devices, the object lists it as a separate user. Remove that user too.
         foreach (var guest in members.Where(one => one.Person != phraseKey.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))
             await OwnDevices.TryApplyAsync(obj, new LinkMessages.SendAway(guest.Person.ToString())).ConfigureAwait(false);
         await RevokeAsync(obj, revokedKeys).ConfigureAwait(false);
-        // This closes the invitations that the revoked device created.
+        // Run the object's automatic maintenance, which closes the invitations that the revoked device created.
         await OwnDevices.TryApplyAsync(obj, new LinkMessages.Tend()).ConfigureAwait(false);
 
         var open = await obj.LinksAsync().ConfigureAwait(false);
@@ -127,8 +132,11 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
 
     /// <summary>Result of revoking a device.</summary>
     /// <param name="Objects">The result for each local object.</param>
-    /// <param name="Elsewhere">The objects that the home object lists, but this device lacks. The devices that have them apply the revocation.</param>
-    /// <param name="Written">The home object's fields that the revoked device wrote. A thief may have set names or added objects.</param>
+    /// <param name="Elsewhere">The user's objects that are not on this device. The devices that have them apply the revocation.</param>
+    /// <param name="Written">
+    /// The fields that the revoked device wrote in the home object (the user's private list of devices and objects).
+    /// A thief may have set names or added objects there.
+    /// </param>
     public sealed record RemovalResult(IReadOnlyList<ObjectRemoval> Objects, IReadOnlyList<HomeObject> Elsewhere, IReadOnlyList<HomeField> Written);
 
     /// <summary>Result of revoking a device in one object.</summary>

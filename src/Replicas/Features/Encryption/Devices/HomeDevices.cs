@@ -5,8 +5,13 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>A user's devices according to the log of the home object: the cards of added devices, and the revocations of lost ones.</summary>
-/// <remarks>The recovery phrase has signed the cards and revocations, so any of the user's devices can copy them into other objects at any time.</remarks>
+/// <summary>
+/// A user's devices, as recorded in the home object (the user's private list of devices and objects).
+/// It holds a certificate (card) for each added device, and a revocation for each lost one.
+/// </summary>
+/// <remarks>
+/// The cards and revocations are already signed with the recovery phrase, so any of the user's devices can copy them into other objects without the phrase.
+/// </remarks>
 internal sealed class HomeDevices
 {
     private readonly KeyId _person;
@@ -18,7 +23,7 @@ internal sealed class HomeDevices
     {
     }
 
-    /// <summary>Reads the devices from the log of a home object.</summary>
+    /// <summary>Reads the devices from the log of the home object (the user's private list of devices and objects).</summary>
     public HomeDevices(PrivateLog home)
     {
         _person = home.Owners[0];
@@ -27,7 +32,9 @@ internal sealed class HomeDevices
             _revocations[KeyId.Parse(revocation.Device)] = revocation;
     }
 
-    /// <summary>Total number of cards and revocations. It never decreases, so it serves as a version number.</summary>
+    /// <summary>
+    /// The total number of device certificates and revocations. It grows with each change to the device list, so it serves as a version number.
+    /// </summary>
     public int Version => _cards.Count + _revocations.Count;
 
     /// <summary>All devices, including revoked ones, sorted by key.</summary>
@@ -36,7 +43,7 @@ internal sealed class HomeDevices
     /// <summary>Returns whether the user has revoked a device.</summary>
     public bool IsRemoved(KeyId device) => _revocations.ContainsKey(device);
 
-    /// <summary>Copies the cards and revocations into another object that lacks them.</summary>
+    /// <summary>Copies the user's device certificates (cards) and device revocations into a private object that lacks them.</summary>
     /// <param name="obj">The object.</param>
     /// <param name="own">The member keys of this device.</param>
     /// <returns>True on success, false if it must be retried later, or null if the user or this device is not a member of the object.</returns>
@@ -50,7 +57,8 @@ internal sealed class HomeDevices
             if (!members.SelectMany(one => one.Devices).Intersect(own).Any()) return null;
             foreach (var card in _cards.Values.Where(card => !IsRemoved(card.Device.KeyId) && !known.Contains(card.Device.KeyId)))
                 await TryWriteAsync(obj, new Change.AddDevice(card)).ConfigureAwait(false);
-            // A device never revokes its current key. But a device that was lost and found again does revoke its former key.
+            // Copy the revocations, except one of this device's current key.
+            // A revocation of an earlier key of this device is copied: that case arises when a lost device is found and added again with a new key.
             foreach (var (_, revocation) in _revocations.Where(one => known.Contains(one.Key) && one.Key != own[^1]))
                 await TryWriteAsync(obj, new Change.Strikes(revocation)).ConfigureAwait(false);
             return true;
@@ -67,7 +75,7 @@ internal sealed class HomeDevices
         {
             await obj.ApplyAsync(new MemberMessages.Decide(change)).ConfigureAwait(false);
         }
-        // The object's rules refuse the change because of another member's decision, and that decision wins.
+        // The object refuses the change because it conflicts with another member's membership change. That member's change stands, so ignore the error.
         catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)
         {
         }

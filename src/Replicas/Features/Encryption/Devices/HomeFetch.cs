@@ -6,7 +6,10 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Fetcher of the objects that the user's home object lists. It also gives them their local names.</summary>
+/// <summary>
+/// Fetches the user's private objects from peers, and gives them their local names.
+/// The objects are listed in the home object, a private record that the user's devices share.
+/// </summary>
 /// <param name="host">The node or browser tab.</param>
 /// <param name="home">The user's home object on that host.</param>
 internal sealed class HomeFetch(IPersonHost host, PersonHome home)
@@ -16,7 +19,10 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     /// <summary>Receives the progress of each fetch.</summary>
     public Action<ObjectFetchProgress>? OnProgress { get; init; }
 
-    /// <summary>Whether the last naming pass left the copy of a moved object unnamed, because the old object's move notice had not arrived.</summary>
+    /// <summary>
+    /// True if the last call of <c>NameAllAsync</c> could not pass an object's name to the copy that replaces it.
+    /// The name is passed only after the owner's notice of the replacement has arrived in the old object.
+    /// </summary>
     public bool IsWaitingForMoveNotice { get; private set; }
 
     /// <summary>Returns whether an object is stored on this device.</summary>
@@ -26,7 +32,8 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public Task<ObjectHandle> OpenAsync(ContentHash id) => host.FollowAsync(id);
 
     /// <summary>
-    /// Returns whether an object is fetched automatically: an unrevoked device has listed it, and the user has not deleted it from this device.
+    /// Returns whether one of the user's objects should be fetched automatically.
+    /// It should if a device that is not revoked has reported having it, and the user has not deleted it from this device.
     /// </summary>
     public bool ShouldFetch(HomeObject one) => one.IsTrusted && !host.Journal.TryGetSetting(StoreKeys.DroppedPrivate + one.Id, out _);
 
@@ -67,7 +74,10 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         return missing;
     }
 
-    /// <summary>Requests all objects that are fetched automatically, without waiting for them, and names the objects that have arrived.</summary>
+    /// <summary>
+    /// Requests the user's objects that are missing on this device and should be fetched automatically, without waiting for them.
+    /// It also names the objects that have already arrived.
+    /// </summary>
     public async Task FollowAllAsync(HomeRecord record)
     {
         await NameAllAsync(record).ConfigureAwait(false);
@@ -85,13 +95,15 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     }
 
     /// <summary>
-    /// Finds the object that has a name on another device of the user, and starts to fetch it without waiting. Returns null if there is no such object.
+    /// Finds the object that is called <paramref name="name"/> on another of the user's devices, and starts to fetch it without waiting.
+    /// Returns null if there is no such object.
     /// </summary>
     public async Task<ObjectHandle?> FollowNamedAsync(string name)
     {
         var record = await home.ReadAsync().ConfigureAwait(false);
         var matches = record.Objects.Where(one => ShouldFetch(one) && one.Name is not null && NameNormalizer.AreSame(one.Name, name));
-        // Prefer an object that has not moved, because a moved object keeps its name on devices that do not know about the move yet.
+        // Several objects can match, because an object that was replaced by a copy keeps its name on devices that do not know this yet.
+        // Prefer one that has not been replaced.
         if (matches.OrderBy(one => record.MoveOf(one.Id) is not null).FirstOrDefault() is not { } found) return null;
         SaveInviter(found);
         return await FollowAsync(found).ConfigureAwait(false);
@@ -106,7 +118,8 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         foreach (var old in named.ToArray())
         {
             if (record.MoveOf(old) is not { } move || !IsStored(move.To) || !named.Add(move.To)) continue;
-            // The copy gets the old name only once the owner's move notice in the old object agrees, because a stolen device can write to the home object.
+            // The home object (the user's list of objects) says that a copy replaces this object, but a stolen device could have written
+            // that. So pass the name to the copy only if the old object also has its owner's notice that names the same copy.
             var notes = IsStored(old) ? (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Moves : [];
             if (notes.Any(note => note.To == move.To)) await TransferNamesAsync(old, move.To).ConfigureAwait(false);
             else IsWaitingForMoveNotice = true;
@@ -118,7 +131,7 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         }
     }
 
-    /// <summary>Switches this device from a moved object to its copy, and records the move for the user's other devices.</summary>
+    /// <summary>Switches this device from an object to the copy that replaces it, and records the replacement for the user's other devices.</summary>
     public async Task FollowMoveAsync(ContentHash old, ContentHash copy)
     {
         var at = (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Frontier;
@@ -128,14 +141,14 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         await home.UpdateAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Transfers the names of a moved object to its copy. The old object is renamed to <c>NAME-old</c>.</summary>
+    /// <summary>Transfers the local names of an object to the copy that replaces it. The old object is renamed to <c>NAME-old</c>.</summary>
     public async Task TransferNamesAsync(ContentHash old, ContentHash copy)
     {
         var all = new LocalNames(host.Journal).All;
         if (all.Any(name => name.Id == copy)) return;
         string[] names = [.. all.Where(name => name.Id == old).Select(name => name.Name)];
         if (names.Length == 0) return;
-        // Rename the old object first, so that it still has a name after a crash.
+        // Give the old object its new name before taking its other names away, so that a crash in between cannot leave it without a name.
         string oldName = $"{names[0]}-old";
         if (!names.Any(IsOldName)) await NameAsync(oldName, old).ConfigureAwait(false);
         foreach (string name in names.Where(name => !IsOldName(name))) await host.NameAsync(name, copy).ConfigureAwait(false);

@@ -5,7 +5,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Field of the home object that records the move of an object to a new copy.</summary>
+/// <summary>
+/// Records that an object was replaced by a copy after a change of the recovery phrase.
+/// It is stored as a field of the home object (the user's private list of devices and objects).
+/// </summary>
 /// <param name="To">The copy.</param>
 /// <param name="At">The version of the old object that was copied.</param>
 internal sealed record HomeMove(ContentHash To, Position At)
@@ -32,11 +35,11 @@ internal sealed record HomeMove(ContentHash To, Position At)
         }
         ContentHash[] late = [.. entries.Where(one => one.IsContent && !copied.Contains(one.Hash)).Select(one => one.Hash)];
         if (late.Length == 0) return 0;
-        // The move notice is also encrypted content, but it is not an operation, so it is not counted.
+        // Count only entries that decrypt to an edit. The notice that the object was replaced is also an encrypted entry, but it must not count as a change.
         var operations = await old.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(late)).ConfigureAwait(false);
         return operations.Count(operation => operation is not null);
     }
 
-    /// <summary>First word of the names of these fields.</summary>
+    /// <summary>The prefix of the field names under which replacements of objects are stored, as in <c>moved OBJECTID</c>.</summary>
     public const string Kind = "moved";
 }

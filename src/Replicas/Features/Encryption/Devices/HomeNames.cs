@@ -5,7 +5,9 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Names that the user gives to other people and to devices. They are stored in the home object, so only the user's devices see them.</summary>
+/// <summary>
+/// Names that the user gives to other people and to devices. They are stored in the home object, a private record that only the user's devices can read.
+/// </summary>
 /// <remarks>Source: docs/protocol/private.md#home.</remarks>
 /// <param name="home">The contents of the home object.</param>
 internal sealed class HomeNames(HomeRecord home)
@@ -22,13 +24,13 @@ internal sealed class HomeNames(HomeRecord home)
         return People(name).Union(Devices(name)).Any(other => other != key) ? $"{name} ({ShortId(key)})" : name;
     }
 
-    /// <summary>Returns the people who have a name. There can be several if two devices assigned the name concurrently.</summary>
+    /// <summary>Returns the people who have the given name. There can be several if two devices assigned that name concurrently.</summary>
     public IReadOnlyList<KeyId> People(string name) => KeysNamed(Person, name);
 
-    /// <summary>Returns the user's devices that have a name, except revoked devices.</summary>
+    /// <summary>Returns the user's devices that have the given name, except revoked devices.</summary>
     public IReadOnlyList<KeyId> Devices(string name) => [.. KeysNamed(Device, name).Where(device => !home.Devices.IsRemoved(device))];
 
-    /// <summary>Returns the keys of one kind, people or devices, that have a name. The comparison ignores case.</summary>
+    /// <summary>Returns the keys of the people or the devices (depending on <paramref name="kind"/>) that have the given name, ignoring case.</summary>
     public IReadOnlyList<KeyId> KeysNamed(string kind, string name)
     {
         var found = new List<KeyId>();
@@ -82,20 +84,21 @@ internal sealed class HomeNames(HomeRecord home)
     /// <summary>Returns the first characters of a key, which are displayed if the key has no name.</summary>
     public static string ShortId(KeyId key) => key.ToString()[..ShortLength];
 
-    // The value is untrusted, because another device may have written anything.
+    // Returns the name in a field's value, or null if it is missing or invalid. It must be validated, because another device may have written anything.
     private static string? ReadName(Literal.Map? value) => value?.Text("name") is { } name && Validate(name) is null ? NameNormalizer.Clean(name) : null;
 
     private static bool AreSame(string name, string other) =>
         string.Equals(NameNormalizer.Spellings(name)[^1], NameNormalizer.Spellings(other)[^1], StringComparison.OrdinalIgnoreCase);
 
-    // Zero-width joiners are allowed, because emoji and Persian words need them.
+    // Returns true for invisible characters, which names must not contain.
+    // The zero-width joiner and non-joiner are exceptions, because emoji and Persian words need them.
     private static bool IsHidden(char unit) =>
         char.IsControl(unit) || (char.GetUnicodeCategory(unit) == UnicodeCategory.Format && unit is not ('\u200c' or '\u200d'));
 
-    /// <summary>First word of the fields that store the names of people.</summary>
+    /// <summary>The prefix of the field names under which people's names are stored, as in <c>person KEYID</c>.</summary>
     public const string Person = "person";
 
-    /// <summary>First word of the fields that store the names of the user's devices.</summary>
+    /// <summary>The prefix of the field names under which the names of the user's devices are stored, as in <c>device KEYID</c>.</summary>
     public const string Device = "device";
 
     /// <summary>Maximum length of a name, in UTF-16 code units.</summary>

@@ -5,21 +5,27 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Node;
 
 /// <summary>Snapshot of a user's home object, the private record that lists the user's objects, devices and names.</summary>
-/// <remarks>A field's name has two words: a kind and a key, or an object id and a device. Source: docs/protocol/private.md#home.</remarks>
+/// <remarks>
+/// Each field name has two words. They are either a kind and a key, as in <c>person KEYID</c>, or an object's id and a device that has that
+/// object. Source: docs/protocol/private.md#home.
+/// </remarks>
 /// <param name="Fields">All fields, sorted by name.</param>
 /// <param name="Devices">The user's devices, according to the object's log.</param>
 internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices Devices)
 {
-    /// <summary>The contents to use if the device has no home object.</summary>
+    /// <summary>An instance without fields or devices, for a device that has no home object (the user's private list of devices and objects).</summary>
     public static readonly HomeRecord Empty = new([], new());
 
     /// <summary>The names that the user has given to people and devices.</summary>
     public HomeNames Names => new(this);
 
-    /// <summary>Reads a locally stored home object. The result has no fields while this device lacks the object's key.</summary>
+    /// <summary>
+    /// Reads the local copy of a home object (the user's private list of devices and objects).
+    /// The result has no fields while this device lacks the key to decrypt them.
+    /// </summary>
     public static async Task<HomeRecord> ReadAsync(ObjectHandle home)
     {
-        // Read the fields before the log, so that the log contains the entry of every field.
+        // Read the fields first and the log second. Each field's author is looked up in the log, so the log must be at least as new as the fields.
         var fields = await FieldsAsync(home).ConfigureAwait(false);
         var log = await PrivateLog.ReadAsync(home).ConfigureAwait(false);
         var read = new List<HomeField>();
@@ -40,10 +46,12 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     /// <summary>Returns whether the device that wrote a field has not been revoked.</summary>
     public bool IsTrusted(HomeField field) => !Devices.IsRemoved(field.Device);
 
-    /// <summary>Returns an object's move to a copy after a change of the recovery phrase, or null if the object has not moved.</summary>
+    /// <summary>
+    /// Returns the record of the copy that replaced an object after a change of the recovery phrase, or null if the object was not replaced.
+    /// </summary>
     public HomeMove? MoveOf(ContentHash id) => ValueOf(HomeMove.Kind, id.ToString()) is { } value ? HomeMove.Read(value) : null;
 
-    /// <summary>The private objects that the home object lists, sorted by id.</summary>
+    /// <summary>The user's private objects that this record lists, sorted by id.</summary>
     public IReadOnlyList<HomeObject> Objects =>
     [
         .. Fields.Where(one => one.Object is not null).GroupBy(one => one.Kind).OrderBy(of => of.Key, StringComparer.Ordinal)
@@ -70,7 +78,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     }
 }
 
-/// <summary>Field of the user's home object.</summary>
+/// <summary>A field of the home object (the user's private record of devices, objects and names). Its name consists of two words.</summary>
 /// <param name="Kind">The first word of the field's name.</param>
 /// <param name="Key">The second word of the field's name.</param>
 /// <param name="Value">The field's value.</param>
@@ -80,16 +88,16 @@ internal sealed record HomeField(string Kind, string Key, Literal.Map Value, Key
     /// <summary>The field's full name.</summary>
     public string Name => $"{Kind} {Key}";
 
-    /// <summary>The object that this field lists, or null for other kinds of field.</summary>
+    /// <summary>The id of the private object that this field describes, or null if the field holds something else, such as a name.</summary>
     public ContentHash? Object => ContentHash.TryParse(Kind, out var id) ? id : null;
 }
 
-/// <summary>Private object, as the user's home object lists it.</summary>
+/// <summary>One of the user's private objects, as it is listed in the home object (the record of objects that the user's devices share).</summary>
 /// <param name="Id">The object's id.</param>
 /// <param name="Name">The object's name on a device that has it, or null if it has none.</param>
 /// <param name="From">The invitation by which a device joined the object, or null.</param>
 internal sealed record HomeObject(ContentHash Id, string? Name, string? From)
 {
-    /// <summary>False if only revoked devices have listed the object, in which case a thief may have added it.</summary>
+    /// <summary>False if only revoked devices have added the object to the user's list of objects. A thief may then have added it.</summary>
     public bool IsTrusted { get; init; } = true;
 }

@@ -35,7 +35,7 @@ internal interface IPersonHost
     /// <summary>Stores locally made entries, and validates them as if a peer had sent them.</summary>
     Task ImportAsync(ContentHash id, IReadOnlyList<Entry> entries);
 
-    /// <summary>Gives a local object a name. If another object has that name, it loses the name.</summary>
+    /// <summary>Gives a local object a name. Any other object that had this name loses it.</summary>
     Task NameAsync(string name, ContentHash id);
 
     /// <summary>Deletes an object from this device.</summary>

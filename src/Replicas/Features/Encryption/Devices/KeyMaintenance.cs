@@ -6,15 +6,16 @@ using Hhs.Actors.Private;
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// Background upkeep of private objects, including passivated ones. It hands out keys to members who requested them, and closes invitations.
+/// Background maintenance of all private objects, including those that are not loaded.
+/// It distributes encryption keys to members who requested them, and closes expired or used-up invitations.
 /// </summary>
 /// <remarks>
-/// A loaded object does this itself a few seconds after new entries arrive, but the node may stop before then. So the store records each object's entry count
-/// at which no work was pending, and objects with a different count are checked. Source: docs/protocol/private.md#who-lacks-a-key.
+/// A loaded object does this itself a few seconds after new entries arrive, but the node may stop before then. So whenever an object has no work left,
+/// this class saves its entry count, and checks the object again once the count differs. Source: docs/protocol/private.md#who-lacks-a-key.
 /// </remarks>
 /// <param name="host">The device.</param>
 /// <param name="objects">The host that runs the objects.</param>
-/// <param name="notes">The user's notes about invitations.</param>
+/// <param name="notes">The saved expiry times and guest names of invitations.</param>
 /// <param name="clock">The clock.</param>
 /// <param name="wakeUp">Signals new work. If it is null, the checks run periodically even when nothing has happened.</param>
 internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnNotes notes, TimeProvider clock, WakeUp? wakeUp = null)
@@ -24,7 +25,7 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
     private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
 
-    /// <summary>The user's notes, which hold the expiry times of invitations.</summary>
+    /// <summary>The user's private data about members and invitations, which includes the expiry times of invitations.</summary>
     public OwnNotes Notes => notes;
 
     /// <summary>Starts the periodic checks. The first check runs after a short delay.</summary>
@@ -39,12 +40,13 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         if (!_running.IsCompleted) await Task.WhenAny(_running, Task.Delay(StopTimeout)).ConfigureAwait(false);
     }
 
-    /// <summary>Closes the expired invitations of objects that sync with a peer within the timeout.</summary>
+    /// <summary>Closes expired invitations. It closes one only if its object syncs with a peer within <paramref name="timeout"/>.</summary>
     /// <returns>True if there was no invitation to check.</returns>
     public Task<bool> CloseLinksAsync(TimeSpan timeout, CancellationToken cancel = default) => _links.CheckAsync(clock.GetUtcNow(), timeout, cancel);
 
     /// <summary>
-    /// Writes the pending upkeep entries in each private object that has grown since the last check. Returns false if an object must be checked again.
+    /// Distributes missing keys and closes used-up invitations in each private object that has new entries since the last check.
+    /// Returns false if an object must be checked again.
     /// </summary>
     public async Task<bool> MaintainAsync(CancellationToken cancel = default)
     {
@@ -56,7 +58,7 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
             byte[] count = new byte[sizeof(long)];
             BinaryPrimitives.WriteInt64BigEndian(count, one.EntryCount);
             if (marks.Remove(StoreKeys.UpkeepDone + one.ObjectId, out var mark) && mark.Span.SequenceEqual(count)) continue;
-            // This node only hosts the object as a relay.
+            // Skip an object that this node only stores as a relay for other people.
             if (!named.Contains(one.ObjectId) && host.Journal.TryGetSetting(StoreKeys.Relay + one.ObjectId, out _)) continue;
             if (await MaintainObjectAsync(one.ObjectId, cancel).ConfigureAwait(false)) host.Journal.PutSetting(StoreKeys.UpkeepDone + one.ObjectId, count);
             else isDone = false;
@@ -65,8 +67,8 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         return isDone;
     }
 
-    // Does an object's upkeep, and returns true if nothing was written.
-    // One write can enable another, so only a pass without writes proves that no work is pending.
+    // Distributes an object's missing keys and closes its used-up invitations. Returns true if there was nothing to write.
+    // One write can make another necessary, so the object is finished only after a pass that writes nothing.
     private async Task<bool> MaintainObjectAsync(ContentHash id, CancellationToken cancel)
     {
         try
@@ -110,8 +112,11 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         }
     }
 
-    private const int RoundsBetweenMaintenance = 10;   // After the first pass, another pass only matters if a cluster node has failed with work pending.
-    private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(2);   // After this delay, peers are connected and most short commands have ended.
+    // The number of timer rounds between two scans of all objects. Scans can be rare, because loaded objects maintain themselves.
+    // After the first scan, another finds work only if a cluster node has failed before finishing its own.
+    private const int RoundsBetweenMaintenance = 10;
+    // The delay before the first check. It gives peers time to connect, and lets most short CLI commands exit before the check starts.
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(50);
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);

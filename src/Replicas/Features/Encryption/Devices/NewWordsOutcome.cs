@@ -13,7 +13,7 @@ public sealed record NewWordsOutcome(ContentHash Id, string? Name)
     /// <summary>Whether the old phrase can still decrypt future changes.</summary>
     public bool OldWordsOpen { get; init; } = true;
 
-    /// <summary>The copy that replaces the object, or null if the object has not moved.</summary>
+    /// <summary>The id of the copy that replaces the object, or null if the object was not replaced.</summary>
     public ContentHash? MovedTo { get; init; }
 
     /// <summary>The members of the old object who were not added to its copy.</summary>

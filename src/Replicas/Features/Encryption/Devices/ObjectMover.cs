@@ -7,7 +7,9 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Mover of private objects to copies that a new recovery phrase owns, and that the old phrase cannot decrypt.</summary>
+/// <summary>
+/// Replaces private objects with copies after a change of the recovery phrase. The new phrase owns the copies, and the old phrase cannot decrypt them.
+/// </summary>
 /// <param name="host">The node or browser tab, which already belongs to the new phrase.</param>
 /// <param name="home">The new home object.</param>
 /// <param name="pending">The phrase change that is in progress.</param>
@@ -18,17 +20,21 @@ internal sealed class ObjectMover(
 {
     private readonly HomeFetch _fetch = home.Fetch;
 
-    /// <summary>Deletes a copy that a crash has left incomplete. The home object records a move only after its copy is complete.</summary>
+    /// <summary>
+    /// Deletes the copy that was being written when the process crashed, if it is incomplete.
+    /// A copy is entered in <paramref name="record"/> (the user's list of objects) only when it is complete, so a copy without such an
+    /// entry is deleted.
+    /// </summary>
     public async Task DropIncompleteAsync(HomeRecord record)
     {
         if (pending.Copying is not { } copy || !_fetch.IsStored(copy)) return;
         if (!record.Of(HomeMove.Kind).Any(field => HomeMove.Read(field.Value)?.To == copy)) await host.DropAsync(copy).ConfigureAwait(false);
     }
 
-    /// <summary>Moves an object to a copy, or finishes an interrupted move.</summary>
+    /// <summary>Replaces an object with a copy that the new recovery phrase owns, or finishes such a replacement after an interruption.</summary>
     /// <param name="old">The object.</param>
-    /// <param name="before">The outcome to report if the object cannot be moved.</param>
-    /// <param name="move">The move, if the home object already records one.</param>
+    /// <param name="before">The outcome to report if the object cannot be replaced.</param>
+    /// <param name="move">The record of a copy that was already made, or null to make the copy now.</param>
     public async Task<NewWordsOutcome> MoveAsync(ObjectHandle old, NewWordsOutcome before, HomeMove? move)
     {
         try
@@ -63,7 +69,8 @@ internal sealed class ObjectMover(
     private async Task<HomeMove> CopyAsync(ObjectHandle old)
     {
         ActiveUndoStep.SuppressRecording();
-        // Read the version before the contents, so that a change in between is counted as late instead of being missed.
+        // Read the version before the contents. A change that arrives between the two reads is then reported to the user as possibly
+        // missing from the copy. In the opposite order, it would be lost unnoticed.
         var at = (await old.StatusAsync().ConfigureAwait(false)).Frontier;
         var contents = await old.AskAsync<ObjectCopy>(new ObjectCopy.GetWithOldSpellings()).ConfigureAwait(false);
         var create = Entry.Make(new DeviceUser(host.Journal, host.Identity).Seal(contents.Create), Position.Empty);
@@ -92,7 +99,8 @@ internal sealed class ObjectMover(
             .Where(one => one.Person != pending.Person && !former.Contains(one.Person.ToString())).ToArray();
         if (members.Length == 0) return [];
         var cards = (await PrivateLog.ReadAsync(old).ConfigureAwait(false)).Cards.DistinctBy(card => (card.Person.KeyId, card.Device.KeyId)).ToArray();
-        // A member who has since been removed from the copy is not added again.
+        // Find the people who were ever added to the copy, and skip them below.
+        // Otherwise repeating this step would bring back a member who was removed from the copy.
         var decided = (await PrivateLog.ReadAsync(copy).ConfigureAwait(false)).Cards.Select(card => card.Person.KeyId).ToHashSet();
         foreach (var member in members.Where(one => !decided.Contains(one.Person) && shouldAddMember(one, _fetch.WithLocalName(copy.Id))))
         {
@@ -105,13 +113,15 @@ internal sealed class ObjectMover(
         return [.. members.Select(one => one.Person).Except(added).Except(decided)];
     }
 
-    // Makes the old object read-only, because the old phrase can still decrypt it. This device may lack the right to do so, and refusals are ignored here.
+    // Makes the old object read-only, so that nobody writes new data that the old recovery phrase could decrypt.
+    // If this device lacks the permission for that, the refusals are ignored.
     private static async Task MakeReadOnlyAsync(ObjectHandle old, ContentHash copy)
     {
         await OwnDevices.TryApplyAsync(old, new MoveMessages.Move(copy)).ConfigureAwait(false);
         var closings = (await old.LinksAsync().ConfigureAwait(false)).Select(link => (Change)new Change.Closes(link.Link.ToString()));
         var members = await old.MembersAsync().ConfigureAwait(false);
-        // Use a separate entry for managers: only an owner can take their rights, and one refused change would refuse the whole entry.
+        // Take write access from writers and from managers in two separate entries.
+        // Only an owner may demote a manager, and in a single entry that refusal would also block the other changes.
         await DecideAsync([.. closings, .. RightRemovals(MemberRight.Write)]).ConfigureAwait(false);
         await DecideAsync([.. RightRemovals(MemberRight.Manage)]).ConfigureAwait(false);
 

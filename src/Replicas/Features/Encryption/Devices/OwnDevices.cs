@@ -16,7 +16,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     /// <summary>Receives the progress of each fetch.</summary>
     public Action<HomeFetch.ObjectFetchProgress>? OnProgress { get; init; }
 
-    /// <summary>Whether the user's home object was found, either locally or at a peer.</summary>
+    /// <summary>Whether the home object (the user's private list of devices and objects) was found, either locally or at a peer.</summary>
     public bool HasFoundHome { get; private set; }
 
     /// <summary>Returns the user's devices, with this device first. The list is empty if this device has no user identity yet.</summary>
@@ -41,8 +41,10 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return found.Key;
     }
 
-    /// <summary>Makes this device one of the user's devices, and fetches all private objects that the user's home object lists.</summary>
-    /// <returns>Each object with the reason why this device is not a member of it, or with null if it is a member.</returns>
+    /// <summary>
+    /// Makes this device one of the devices of the user with the recovery phrase <paramref name="words"/>, and fetches all of that user's private objects.
+    /// </summary>
+    /// <returns>Each object, with null if this device is now a member of it, and otherwise with the reason why not.</returns>
     /// <exception cref="HhsException">The device belongs to another user, whose recovery phrase would be lost.</exception>
     public async IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> AddAsync(SecretKey words)
     {
@@ -63,7 +65,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         await home.UpdateAsync().ConfigureAwait(false);
     }
 
-    // Throws if objects would be lost, because switching to another phrase destroys the phrase that is stored on this device.
+    // Throws if switching to the recovery phrase `words` would lose objects.
+    // The switch destroys the phrase that is stored on this device, so objects that the stored phrase owns could no longer be recovered.
     private void RequireNoLoss(SecretKey words, HomeRecord record, IReadOnlyList<UnusedObjects.Unused> unused)
     {
         if (_own.Secret is not { PublicKey: var before }) return;
@@ -76,21 +79,23 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     }
 
     /// <summary>
-    /// Makes this device one of the user's devices, and adds it to the home object. Returns that object's contents, which are empty if it was not found.
+    /// Assigns this device to the user of a recovery phrase, and adds it to the home object (the user's private list of devices and
+    /// objects). Returns the home object's contents, which are empty if it was not found.
     /// </summary>
     /// <param name="words">The key of the recovery phrase.</param>
     /// <param name="timeout">How long to wait for peers to deliver the home object.</param>
     public async Task<HomeRecord> SwitchUserAsync(SecretKey words, TimeSpan timeout)
     {
         string? name = (await ListAsync().ConfigureAwait(false)) is [var own, ..] ? own.Name : null;
-        // In an object, a device key always stays with its first user. So a device that changes users needs a new key.
+        // A private object permanently ties each device key to the first user who added it.
+        // So a device that has private objects needs a new key when it switches to another user.
         bool belongsToOtherUser = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.In(host.Journal).Count > 0;
         await home.SwitchUserAsync(words, belongsToOtherUser, name).ConfigureAwait(false);
         if (await home.FindAsync(timeout).ConfigureAwait(false) is { } found)
         {
             HasFoundHome = true;
             var devices = new HomeDevices(await PrivateLog.ReadAsync(found).ConfigureAwait(false));
-            // A revoked key is never used again, because a thief may have a copy of it.
+            // If this device was revoked earlier, give it a new key. The revoked key is never used again, because a thief may have a copy of it.
             if (devices.IsRemoved(_own.Known!.Value.Card.Device.KeyId)) await home.SwitchUserAsync(words, withNewKey: true, name).ConfigureAwait(false);
             await JoinAsync(found.Id, new(words)).ConfigureAwait(false);
         }
@@ -108,8 +113,10 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         Reject? refusal = null;
         if (!member.Devices.Contains(card.Device.KeyId))
             refusal = await TryApplyAsync(handle, new MemberMessages.Decide(new Change.AddDevice(card)) { By = person }).ConfigureAwait(false);
-        // The user's own key can decrypt the object's keys only if the user is an owner. Otherwise the phrase's virtual "paper" device may have them.
-        // An existing member device can also lack keys, if a lost device created them and its entries arrived late.
+        // Pass the object's encryption keys to this device, using a key from the recovery phrase.
+        // For an owner, the user's own key can decrypt them.
+        // For other members, only the virtual "paper" device that is derived from the phrase may have them.
+        // Do this even if this device is already a member, because it can lack keys that a lost device created.
         var holder = member.Right == MemberRight.Own ? person : PaperDeviceOf(person);
         if (holder == person || member.Devices.Contains(holder.Signing.KeyId))
             await TryApplyAsync(handle, new MemberMessages.Decide() { By = holder }).ConfigureAwait(false);
@@ -118,7 +125,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     }
 
     /// <summary>
-    /// Returns the virtual "paper" device of a recovery phrase. Members give it keys like any other device, so the phrase alone can decrypt their objects.
+    /// Returns the key of the "paper" device, a virtual device that is derived from the recovery phrase.
+    /// Private objects share their encryption keys with it as with a real device, so the phrase alone can decrypt them.
     /// </summary>
     public static MemberSecret PaperDeviceOf(MemberSecret person) => new(SecretKey.FromSeed(person.Derive("paper")));
 
@@ -160,7 +168,10 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return done;
     }
 
-    /// <summary>Returns the rejection for an object that is not fetched automatically, because only a revoked device has listed it.</summary>
+    /// <summary>
+    /// Returns the error for an object that is not fetched automatically, because only a revoked device, possibly a stolen one, has added
+    /// it to the user's list of objects.
+    /// </summary>
     public static Reject UntrustedRejection(ContentHash id) =>
         new(RejectCode.Declined, $"only a removed device has listed it as yours. {MessageHints.JoinById} {id}");
 

@@ -8,10 +8,10 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>The user's own notes about members and invitations: names for people, expiry times of invitations, and revoked devices.</summary>
+/// <summary>The user's private data about members and invitations: names for people, expiry times of invitations, and revoked devices.</summary>
 /// <remarks>Source: docs/sharing.md#names.</remarks>
 /// <param name="host">The host that runs the objects.</param>
-/// <param name="home">The user's home object on that host.</param>
+/// <param name="home">The home object (the private record that the user's devices share) on that host.</param>
 /// <param name="clock">The clock by which invitations expire.</param>
 internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider clock) : IOwnNotes
 {
@@ -19,10 +19,13 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     private readonly AccessInvitationTimes _times = new(host.Journal);
     private CachedHome? _cached;
 
-    /// <summary>Whether the store is read on the caller's thread. A web page needs this to run its calls in order.</summary>
+    /// <summary>
+    /// Whether the store is read on the caller's thread instead of the thread pool.
+    /// The browser build sets this, so that calls from JavaScript run in the order in which they were made.
+    /// </summary>
     public bool ReadsOnCallerThread { get; init; }
 
-    /// <summary>Returns the notes of the device that hosts an object.</summary>
+    /// <summary>Returns the instance that belongs to the device on which <paramref name="obj"/> runs.</summary>
     public static OwnNotes Of(ObjectHandle obj) => (OwnNotes)obj.Host.Notes;
 
     /// <inheritdoc/>
@@ -34,7 +37,7 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     /// <inheritdoc/>
     public async Task<Func<KeyId, string?>> NamesAsync(ObjectHandle obj) => (await AllNamesAsync(obj).ConfigureAwait(false)).Of;
 
-    /// <summary>Gives a person a name, and returns the name as read back from the home object.</summary>
+    /// <summary>Gives a person a name that only the user's devices see. Returns the name as it was stored, which may be normalized.</summary>
     /// <exception cref="HhsException">The name is invalid, another key has it, or the key belongs to this device.</exception>
     public async Task<string> NameAsync(KeyId person, string name)
     {
@@ -44,7 +47,11 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
             ?? throw HhsException.Invalid("the name was stored, but this device cannot read it back");
     }
 
-    /// <summary>Returns the names in the local home object, plus the names of an object's new guests that are not stored yet.</summary>
+    /// <summary>
+    /// Returns the names that the user has given to people and devices.
+    /// It includes names that were chosen in an invitation to <paramref name="obj"/>, for guests who have just joined and whose names are
+    /// not saved yet.
+    /// </summary>
     public async Task<HomeNames> AllNamesAsync(ObjectHandle obj)
     {
         HomeRecord record;
@@ -52,7 +59,8 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         {
             record = await ReadAsync().ConfigureAwait(false);
         }
-        catch (HhsException)   // Members must remain listable and removable by key, even if the home object cannot be read.
+        // If the names cannot be read, continue without them. The user must still be able to list members and remove them by key.
+        catch (HhsException)
         {
             record = HomeRecord.Empty;
         }
@@ -74,12 +82,14 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         }
         catch (HhsException refused) when (name is null && refused.Why.Code is RejectCode.InvalidOperation or RejectCode.Declined)
         {
-            // Without a writable home object, only this device will close the invitation.
+            // The expiry time could not be shared with the user's other devices. It is saved locally, so this device will still close the invitation.
         }
     }
 
     /// <summary>
-    /// Returns the notes about all invitations, from the home object and the local store. If they have different expiry times, the earlier time wins.
+    /// Returns the guest name and expiry time of each invitation.
+    /// It merges the data that the user's devices share with the times in the local store.
+    /// If the two give different expiry times, the earlier one wins.
     /// </summary>
     public async Task<IReadOnlyList<AccessInvitationNote>> LinksAsync()
     {
@@ -89,8 +99,11 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
             same.First() with { ExpiresAt = same.Min(note => note.ExpiresAt) })];
     }
 
-    /// <summary>Deletes the note of an invitation that has ended. If exactly one guest joined, that guest gets the name from the note.</summary>
-    /// <param name="note">The note.</param>
+    /// <summary>
+    /// Deletes the saved guest name and expiry time of an invitation that has ended.
+    /// If exactly one guest joined, that name becomes the user's permanent name for the guest.
+    /// </summary>
+    /// <param name="note">The saved guest name and expiry time.</param>
     /// <param name="link">The invitation, or null if this device does not know it.</param>
     public async Task FinishInvitationAsync(AccessInvitationNote note, LinkList.Listed? link)
     {
@@ -102,8 +115,9 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         await home.WriteAsync(fields).ConfigureAwait(false);
     }
 
-    // Returns provisional names for guests. A name is displayed as soon as the guest joins, but stored only when the invitation is closed,
-    // because until then another guest may turn out to have used the invitation too.
+    // Returns provisional names for guests, taken from the invitations that they joined with.
+    // Such a name is saved permanently only when the invitation is closed.
+    // Until then, a second guest may use the same invitation, and it would be unclear whose name it is.
     private static async Task<Dictionary<KeyId, string>> GuestsAsync(HomeRecord record, ObjectHandle obj)
     {
         AccessInvitationNote[] notes = [.. AccessInvitationNote.In(record).Where(note => note.Id == obj.Root && note.GuestName is not null)];
@@ -118,7 +132,8 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         return guests;
     }
 
-    // Returns the guest who gets the note's name. With several guests it returns null, because the intended guest is unknown.
+    // Returns the guest who should get the name that the user chose when creating the invitation, or null.
+    // If several guests used the invitation, it returns null, because the intended one is unknown.
     private static KeyId? GuestOf(AccessInvitationNote note, LinkList.Listed? link, HomeNames names)
     {
         if (note.GuestName is null || link is not { Guests: [var only] }) return null;
@@ -126,7 +141,8 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         return names.Of(guest) is null && names.CheckUnused(note.GuestName, guest) is null ? guest : null;
     }
 
-    // Caches the result by version, because every member listing calls this method, and a read goes through the home object's whole log.
+    // Reads the home object (the user's private record of names, devices and objects).
+    // The result is cached until that object changes, because a read scans its whole log, and every listing of members needs it.
     private async Task<HomeRecord> ReadAsync()
     {
         if (home.Id is not { } id || !host.Journal.Contains(id, id)) return HomeRecord.Empty;

@@ -4,14 +4,16 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Unfinished change of the recovery phrase. It is stored on this device until it is done, so that it can resume after a crash.</summary>
+/// <summary>An unfinished change of the recovery phrase. It is stored on this device until it is done, so that the change can resume after a crash.</summary>
 /// <param name="Person">The user key id of the new phrase.</param>
 /// <param name="From">The user key id of the old phrase.</param>
-/// <param name="FromHome">The old home object, or null if there was none.</param>
-/// <param name="Moves">Whether objects are moved to copies.</param>
+/// <param name="FromHome">The id of the old phrase's home object (its list of devices and objects), or null if there was none.</param>
+/// <param name="Moves">Whether objects are replaced by copies that the old phrase cannot decrypt.</param>
 internal sealed record PendingPhrase(KeyId Person, KeyId From, ContentHash? FromHome, bool Moves)
 {
-    /// <summary>The copy that is being written, and so may be incomplete.</summary>
+    /// <summary>
+    /// The id of the replacement object that was most recently being filled with a copy of an old object's data. After a crash, it may be incomplete.
+    /// </summary>
     public ContentHash? Copying { get; init; }
 
     /// <summary>Reads the unfinished change from a store. Returns null if there is none.</summary>

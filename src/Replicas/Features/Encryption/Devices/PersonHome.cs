@@ -26,25 +26,30 @@ internal sealed class PersonHome(IPersonHost host)
     private readonly DeviceUser _own = new(host.Journal, host.Identity);
     private readonly SemaphoreSlim _gate = new(1, 1);
     private readonly HashSet<ContentHash> _objects = [];
-    private long _nextObjectNumber;                            // Number of the next stored object to examine.
-    private long _bytesAtLastRead = -1;                      // Stored size of the home object when it was last read.
+    // The store numbers its objects in sequence. This is the number of the first object that has not been examined yet.
+    private long _nextObjectNumber;
+    // The stored size of the home object (the user's list of objects) when it was last read. A different size shows that it has changed.
+    private long _bytesAtLastRead = -1;
     private Literal.Map _writtenFields = Literal.Map.Empty;
     private bool _isBehind, _hasFetched;
-    private string? _name;                         // This device's name under its former key.
+    // The name that this device had before it switched to another user or key. It is reused when the device registers its name again.
+    private string? _name;
 
-    /// <summary>The home object's id, or null if this device has no home object.</summary>
+    /// <summary>The id of the home object (the user's private list of devices and objects), or null if this device has none.</summary>
     public ContentHash? Id => _own.Home is [var create, ..] ? create.Hash : null;
 
-    /// <summary>Whether every listed object is fetched as soon as a peer has it. <c>hhs serve</c> turns this on.</summary>
+    /// <summary>Whether this device fetches all of the user's private objects as soon as a peer has them. <c>hhs serve</c> turns this on.</summary>
     public bool FetchesAll { get; set; }
 
-    /// <summary>The private objects on this device, except home objects.</summary>
+    /// <summary>The private objects on this device, except home objects (the internal lists of a user's devices and objects).</summary>
     public IReadOnlyList<ContentHash> Objects => [.. PrivateObjects.In(host.Journal).Except(PrivateObjects.HomesIn(host.Journal))];
 
-    /// <summary>The fetcher for the objects that the home object lists.</summary>
+    /// <summary>The helper that fetches the user's private objects from peers.</summary>
     public HomeFetch Fetch => LazyInitializer.EnsureInitialized(ref field, () => new(host, this));
 
-    /// <summary>Switches this device to the user of a recovery phrase, and so to that user's home object.</summary>
+    /// <summary>
+    /// Switches this device to the user of a recovery phrase. From then on it uses that user's home object (the private list of devices and objects).
+    /// </summary>
     /// <param name="words">The key of the recovery phrase.</param>
     /// <param name="withNewKey">Whether the device gets a new member key.</param>
     /// <param name="name">The device's current name, or null if it has none.</param>
@@ -53,7 +58,8 @@ internal sealed class PersonHome(IPersonHost host)
         await _gate.WaitAsync().ConfigureAwait(false);
         try
         {
-            // The old home object stays stored, for other devices that do not know the new one yet.
+            // Remember the id of the previous user's home object (the list of devices and objects).
+            // That object stays stored, because devices that have not switched to the new recovery phrase yet still sync it.
             if (Id is { } old && !_own.Known!.Value.Card.Person.Equals(words.PublicKey) && host.Journal.Contains(old, old))
                 host.Journal.PutSetting(StoreKeys.FormerHome + old, ReadOnlyMemory<byte>.Empty);
             if (withNewKey) new MemberKeys(host.Journal, host.Identity).Add();
@@ -66,7 +72,10 @@ internal sealed class PersonHome(IPersonHost host)
         }
     }
 
-    /// <summary>Adds the local objects to the home object, and copies the user's devices into those objects.</summary>
+    /// <summary>
+    /// Records this device's private objects in the home object (the user's shared list of devices and objects).
+    /// It also copies the user's device list into each of those private objects.
+    /// </summary>
     /// <remarks>If there are no private objects and <see cref="FetchesAll"/> is false, no home object is created.</remarks>
     /// <param name="onlyIfChanged">Whether to skip the work if no private object was added and the home object is unchanged since the last call.</param>
     /// <exception cref="HhsException">The home object could not be written.</exception>
@@ -84,7 +93,8 @@ internal sealed class PersonHome(IPersonHost host)
             _hasFetched = FetchesAll;
             var home = await OpenAsync(initialEntries).ConfigureAwait(false);
             var record = await HomeRecord.ReadAsync(home).ConfigureAwait(false);
-            // Copy the unencrypted cards and revocations first, because a thief could withhold the key for the encrypted fields.
+            // First copy the user's device certificates and revocations into the local objects.
+            // They are unencrypted, so this works even if a thief withholds the encryption key that the later steps need.
             await PropagateDevicesAsync(home.Id, record.Devices, [.. localFields.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)])
                 .ConfigureAwait(false);
             if (FetchesAll) await Fetch.FollowAllAsync(record).ConfigureAwait(false);
@@ -94,7 +104,8 @@ internal sealed class PersonHome(IPersonHost host)
             var changed = localFields.Entries.ToArray().Where(field => !field.Value.Equals(before.GetValueOrDefault(field.Key)))
                 .Select(field => (field.Key, (Literal.Map?)field.Value));
             await WriteAsync(home, [.. changed, .. DeviceFields(record)]).ConfigureAwait(false);
-            // Store the size from before the write, so that concurrent changes by other devices are read next time.
+            // Remember the size from before the write. The size after it could include another device's concurrent change, which the next
+            // call would then not notice.
             (_writtenFields, _bytesAtLastRead) = (localFields, bytes);
         }
         finally
@@ -103,7 +114,10 @@ internal sealed class PersonHome(IPersonHost host)
         }
     }
 
-    /// <summary>Returns the home object, after syncing it with peers if there are any. Returns null if it is not found.</summary>
+    /// <summary>
+    /// Returns the home object (the user's private list of devices and objects), after syncing it with peers if there are any.
+    /// Returns null if it is not found.
+    /// </summary>
     /// <param name="timeout">How long to wait for peers to deliver it, or null for the host's usual timeout.</param>
     public async Task<ObjectHandle?> FindAsync(TimeSpan? timeout = null)
     {
@@ -114,14 +128,20 @@ internal sealed class PersonHome(IPersonHost host)
         return !canAsk || await WaitForObjectAsync(home, timeout ?? host.PeerTimeout).ConfigureAwait(false) ? home : null;
     }
 
-    /// <summary>Reads the local copy of the home object, without waiting for peers. The result is empty if there is no copy.</summary>
+    /// <summary>
+    /// Reads the local copy of the home object (the user's private list of devices and objects), without waiting for peers.
+    /// The result is empty if there is no copy.
+    /// </summary>
     public async Task<HomeRecord> ReadAsync()
     {
         if (Id is not { } id || !host.Journal.Contains(id, id)) return HomeRecord.Empty;
         return await HomeRecord.ReadAsync(await host.FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
-    /// <summary>Writes fields to the home object, and removes the fields whose value is null. Creates the home object if it is not stored yet.</summary>
+    /// <summary>
+    /// Writes fields to the home object (the user's private record of devices and objects), and removes the fields whose value is null.
+    /// Creates that object if it is not stored yet.
+    /// </summary>
     /// <exception cref="HhsException">This device has no home object, or was revoked.</exception>
     public async Task WriteAsync(IReadOnlyList<(string Field, Literal.Map? Value)> fields)
     {
@@ -155,8 +175,8 @@ internal sealed class PersonHome(IPersonHost host)
 
         async Task<bool> IsStalledAsync(SyncProgress progress)
         {
-            // Stop if no peer syncs the object. But keep waiting if it has an inviter and a peer is connected, because the inviter may just
-            // be slow to respond.
+            // Stop waiting if no peer syncs the object. The exception is an object that was joined by invitation, while some peer is
+            // connected: that peer may be the inviter, and just slow to respond.
             if (progress.Peers + progress.Unheard == 0 && sinceProgress.Elapsed > PeerJoinTimeout
                 && !(hasInviter && await host.IsConnectedAsync().ConfigureAwait(false))) return true;
             int now = (await handle.StatusAsync().ConfigureAwait(false)).Entries;
@@ -167,7 +187,10 @@ internal sealed class PersonHome(IPersonHost host)
         }
     }
 
-    /// <summary>Records that an object was deleted from this device. The home object keeps listing it while another device has it.</summary>
+    /// <summary>
+    /// Records in the home object (the user's shared list of objects) that an object was deleted from this device.
+    /// The object stays in the list while another device has it.
+    /// </summary>
     /// <exception cref="HhsException">The home object could not be written.</exception>
     public async Task RemoveObjectAsync(ContentHash id)
     {
@@ -190,7 +213,7 @@ internal sealed class PersonHome(IPersonHost host)
         }
     }
 
-    // The member key on this device's card.
+    // This device's current key in private objects, as named in its certificate (card).
     private KeyId Device => _own.Known!.Value.Card.Device.KeyId;
 
     private static async Task WriteAsync(ObjectHandle home, IReadOnlyList<(string Field, Literal.Map? Value)> fields)
@@ -211,18 +234,21 @@ internal sealed class PersonHome(IPersonHost host)
             yield return SameDevice.CreateField(host.Identity, new MemberKeys(host.Journal, host.Identity).Find(device)!.Signing);
     }
 
-    // Copies the user's cards and revocations into each object, once for each change of the device list.
+    // Copies the user's device certificates (cards) and revocations into each object.
+    // An object is skipped if the current device list was already copied into it.
     private async Task PropagateDevicesAsync(ContentHash home, HomeDevices devices, IReadOnlyList<ContentHash> objects)
     {
         var own = new MemberKeys(host.Journal, host.Identity).Ids;
-        // The progress marker is stored locally, not in the home object, where a thief could mark the work as done.
+        // This marker records which version of the device list was copied into an object. It is kept in the local store.
+        // If it were shared among the user's devices, a stolen device could fake it to stop its own revocation from being copied.
         byte[] marker = Encoding.ASCII.GetBytes($"{home} {devices.Version}");
         _isBehind = false;
         if (devices.Version <= 1) return;
         foreach (var id in objects)
         {
             if (host.Journal.TryGetSetting(StoreKeys.AppliedDevices + id, out var stored) && stored.Span.SequenceEqual(marker)) continue;
-            if (!host.Journal.Contains(id, id)) continue;   // The object was deleted in the meantime, and following it would fetch it again.
+            // Skip an object that was deleted in the meantime, because FollowAsync would download it again.
+            if (!host.Journal.Contains(id, id)) continue;
             bool? isCopied = await devices.CopyIntoAsync(await host.FollowAsync(id).ConfigureAwait(false), own).ConfigureAwait(false);
             if (isCopied == true) host.Journal.PutSetting(StoreKeys.AppliedDevices + id, marker);
             _isBehind |= isCopied == false;
@@ -234,7 +260,8 @@ internal sealed class PersonHome(IPersonHost host)
         var id = initialEntries[0].Hash;
         if (!host.Journal.Contains(id, id)) await host.ImportAsync(id, initialEntries).ConfigureAwait(false);
         var home = await host.FollowAsync(id).ConfigureAwait(false);
-        // The home object may have come from a peer that did not know this device yet.
+        // If the home object (the user's list of devices and objects) was downloaded from a peer, it may not include this device yet.
+        // Then import the entries that add this device.
         if (!(await home.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Contains(Device)))
             await host.ImportAsync(id, initialEntries).ConfigureAwait(false);
         return home;
@@ -254,7 +281,7 @@ internal sealed class PersonHome(IPersonHost host)
         return _objects.Count > before;
     }
 
-    // Returns this device's fields for the home object: one for each local private object.
+    // Returns one field for each private object on this device, to be written into the home object (the user's shared list of objects).
     private Literal.Map LocalObjectFields()
     {
         var names = new LocalNames(host.Journal).All.GroupBy(name => name.Id).ToDictionary(of => of.Key, of => of.First().Name);

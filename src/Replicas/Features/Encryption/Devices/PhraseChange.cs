@@ -7,15 +7,17 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// Change to a new recovery phrase. The new phrase is added to all objects. After a theft, the objects also move to copies that the new phrase owns.
+/// Switches the user to a new recovery phrase, and gives that phrase access to all objects.
+/// If the old phrase was stolen, each object is also replaced by a copy that the new phrase owns.
 /// </summary>
 /// <remarks>
-/// An owner cannot be removed from an object, so the old phrase can decrypt the old objects forever. If two devices move an object at the same time,
-/// they create two copies. Each step first checks the current state, so the change can be repeated after a crash or on another device.
+/// The copies are needed because an owner cannot be removed from an object, so the old phrase can decrypt the old objects forever.
+/// If two devices copy an object
+/// at the same time, they create two copies. Each step first checks the current state, so the change can be repeated after a crash or on another device.
 /// Source: docs/recovery.md.
 /// </remarks>
 /// <param name="host">The node or browser tab.</param>
-/// <param name="home">The user's home object on that host.</param>
+/// <param name="home">The home object (the user's private list of devices and objects) on that host.</param>
 internal sealed class PhraseChange(IPersonHost host, PersonHome home)
 {
     private readonly DeviceUser _own = new(host.Journal, host.Identity);
@@ -29,11 +31,15 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     public Action<NewWordsOutcome>? OnObjectDone { get; init; }
 
     /// <summary>
-    /// Decides whether a member of a moved object is added to its copy. The decision is needed because a thief with the old phrase may have added anybody.
+    /// Decides whether a member of an old object is also added to the copy that replaces it.
+    /// Members are not copied automatically, because a thief with the old recovery phrase may have added anybody.
     /// </summary>
     public Func<ObjectMember, HomeObject, bool> ShouldAddMember { get; init; } = (_, _) => false;
 
-    /// <summary>Returns the new phrases that devices have announced in the local home object. A thief with the old phrase can also announce one.</summary>
+    /// <summary>
+    /// Returns the announcements by the user's devices that they have switched to a new recovery phrase.
+    /// They cannot be fully trusted, because a thief with the old phrase can also write one.
+    /// </summary>
     public async Task<IReadOnlyList<Announced>> AnnouncedAsync()
     {
         var record = await home.ReadAsync().ConfigureAwait(false);
@@ -66,7 +72,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         foreach (var one in old.Objects.Where(one => !one.IsTrusted && !fetch.IsStored(one.Id)))
             Report(new(one.Id, one.Name) { Problem = $"It was not fetched: {OwnDevices.UntrustedRejection(one.Id).Detail}. Then repeat this." });
         await fetch.NameAllAsync(record).ConfigureAwait(false);
-        // Use the old home object's names but not its moves, because a thief with the old phrase may have written those.
+        // Also take object names from the old phrase's list of objects.
+        // Leave out its records of which copy replaces which object, because a thief with the old phrase may have forged those.
         await fetch.NameAllAsync(old with { Fields = [.. old.Fields.Where(field => field.Object is not null)] }).ConfigureAwait(false);
 
         var person = new MemberSecret(words);
@@ -107,7 +114,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         var pending = PendingPhrase.Load(host.Journal);
         if (pending?.Person != words.KeyId)
         {
-            // The current phrase is accepted only to continue a change that was started earlier, or on another device.
+            // Refuse the current phrase as the new one, unless the user has changed phrases before.
+            // In that case this call may be continuing a change that was started earlier, or on another device.
             if (currentUser == words.KeyId && !record.Of(Former).Any())
                 throw HhsException.Invalid("this is the recovery phrase that you have had so far, not a new one");
             pending = new(words.KeyId, currentUser, currentUser == words.KeyId ? null : home.Id, move) { Copying = pending?.Copying };
@@ -117,10 +125,13 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         return pending;
     }
 
-    // Switches to the new phrase's home object, copies the trusted fields into it, and returns its contents.
+    // Switches to the new phrase's home object (the user's private list of devices and objects).
+    // It copies the trustworthy fields from the old home object, and returns the contents of the new one.
     private async Task<HomeRecord> ChangeHomeAsync(SecretKey words, PendingPhrase pending, HomeRecord old)
     {
-        // Another device may have created the new phrase without announcing it: because a thief had revoked that device, or as the second of two changes.
+        // Another device may already have created the new phrase's home object (the user's list of devices and objects), so ask the peers
+        // for it. Wait longer if another device has announced a new phrase.
+        // Ask even without an announcement: a thief may have revoked that device, or this may be the second of two changes.
         bool isAnnounced = old.Of(Phrase).Any(field => !_keys.Has(field.Device));
         var record = await _devices.SwitchUserAsync(words, isAnnounced ? host.PeerTimeout : UnannouncedTimeout).ConfigureAwait(false);
         var fields = old.Fields.Where(field => IsCarriedOver(field, old)).Select(field => (field.Name, field.Value)).ToList();
@@ -134,8 +145,9 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         return await home.ReadAsync().ConfigureAwait(false);
     }
 
-    // Returns whether a field is copied to the new home object. Only this device's own moves are copied,
-    // because a thief with the old phrase could redirect an object to a copy that the thief owns.
+    // Returns whether a field of the old home object (the user's list of devices and objects) is copied to the new one.
+    // A record that a copy replaces an object is kept only if this device wrote it.
+    // Otherwise a thief with the old phrase could redirect an object to a copy that the thief owns.
     private bool IsCarriedOver(HomeField field, HomeRecord old) => field.Kind switch
     {
         HomeNames.Person or Link or Former => old.IsTrusted(field) || _keys.Has(field.Device),
@@ -143,7 +155,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         _ => false,
     };
 
-    // Announces the new phrase in the old home object. If this device was revoked there, the write is refused, and the other devices are not notified.
+    // Tells the user's other devices about the new phrase, by writing its key id into the record that they still share (the old home
+    // object). If this device was revoked there, the write is refused, and they are not told.
     private async Task AnnounceAsync(PendingPhrase pending)
     {
         var announcement = Literal.Map.Of(("person", pending.Person.ToString()));
@@ -151,7 +164,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         await OwnDevices.TryApplyAsync(await host.FollowAsync(pending.FromHome!.Value).ConfigureAwait(false), set).ConfigureAwait(false);
     }
 
-    // Adds the new phrase to an object as a member. It becomes a manager only if this device is an owner's, because only owners can grant that right.
+    // Adds the user of the new recovery phrase to an object as a member.
+    // That user becomes a manager if this device belongs to an owner, and otherwise a writer, because only owners can appoint managers.
     private async Task AddPhraseAsync(ObjectHandle obj, Card paper)
     {
         var members = await obj.MembersAsync().ConfigureAwait(false);
@@ -185,16 +199,17 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     private async Task<HomeRecord> ReadAsync(ContentHash? id) => id is { } old && host.Journal.Contains(old, old)
         ? await HomeRecord.ReadAsync(await host.FollowAsync(old).ConfigureAwait(false)).ConfigureAwait(false) : HomeRecord.Empty;
 
-    /// <summary>New recovery phrase that a device has announced.</summary>
+    /// <summary>A device's announcement that it has switched to a new recovery phrase.</summary>
     /// <param name="Person">The user key id of the new phrase.</param>
     /// <param name="Device">The display name of the announcing device.</param>
-    /// <param name="Moves">Whether objects were moved to copies.</param>
+    /// <param name="Moves">Whether objects were replaced by copies that the old phrase cannot decrypt.</param>
     public sealed record Announced(KeyId Person, string Device, bool Moves);
 
-    /// <summary>First word of the home object's fields that list the user key ids of earlier phrases.</summary>
+    /// <summary>The prefix of the field names that record the user's earlier recovery phrases, as in <c>former KEYID</c>.</summary>
     public const string Former = "former";
 
-    // This timeout is short, because an unannounced phrase is usually new, and no peer has its home object.
+    // How long to wait for peers to deliver the new phrase's list of objects (its home object), if no other device has announced the
+    // phrase. It is short, because such a phrase is usually brand new, so no peer has that list.
     private static readonly TimeSpan UnannouncedTimeout = TimeSpan.FromSeconds(3);
 
     private const string Link = "link", Phrase = "phrase";

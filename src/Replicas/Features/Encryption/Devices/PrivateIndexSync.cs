@@ -1,6 +1,8 @@
 namespace Hhs.Actors.Node;
 
-/// <summary>Background task that keeps the user's home object up to date while a node or browser tab runs.</summary>
+/// <summary>
+/// Background task that keeps the home object (the user's private list of devices and objects) up to date while a node or browser tab runs.
+/// </summary>
 /// <remarks>It runs soon after a local change, and periodically to process changes from other devices.</remarks>
 /// <param name="home">The user's home object.</param>
 /// <param name="onError">Receives errors. The failed work is retried.</param>
@@ -17,14 +19,14 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> onErro
     /// <param name="stopped">Cancelled if the host of the objects stops by itself.</param>
     public void Start(CancellationToken stopped = default) => _running = RunAsync(CancellationTokenSource.CreateLinkedTokenSource(_end.Token, stopped).Token);
 
-    /// <summary>Requests an update, because a local change affects the home object.</summary>
+    /// <summary>Asks the background task to update the home object (the user's private list of devices and objects) after a local change.</summary>
     public void RequestUpdate()
     {
         _due.Release();
         wakeUp?.Signal();
     }
 
-    /// <summary>Fetches all objects that the home object lists, now and in the future.</summary>
+    /// <summary>Makes this device fetch all of the user's private objects, including those that other devices add later.</summary>
     public void FetchAll()
     {
         home.FetchesAll = true;
@@ -58,7 +60,8 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> onErro
                 while (await _due.WaitAsync(0, CancellationToken.None).ConfigureAwait(false)) isDue = true;
                 bool isDone = await TryAsync(() => home.UpdateAsync(onlyIfChanged: !isDue)).ConfigureAwait(false);
                 if (isDone && next is not null) await next.WaitAsync(end).ConfigureAwait(false);
-                // Restore the request, so that a shutdown during the next delay still sees it.
+                // Wait for an update request or the next interval. Waiting consumes the request, so put it back.
+                // Otherwise a shutdown during the next delay would skip the update.
                 if (await _due.WaitAsync(Interval, end).ConfigureAwait(false)) RequestUpdate();
             }
         }
@@ -67,10 +70,12 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> onErro
         }
     }
 
-    /// <summary>Updates the home object now. Errors are reported to the callback, not thrown.</summary>
+    /// <summary>
+    /// Updates the home object (the user's private list of devices and objects) now. Errors go to the <c>onError</c> callback, and are not thrown.
+    /// </summary>
     public Task UpdateAsync() => TryAsync(() => home.UpdateAsync());
 
-    /// <summary>Records in the home object that an object was deleted from this device.</summary>
+    /// <summary>Records in the home object (the user's shared list of objects) that an object was deleted from this device.</summary>
     public Task RemoveObjectAsync(ContentHash id) => TryAsync(() => home.RemoveObjectAsync(id));
 
     private async Task<bool> TryAsync(Func<Task> work)

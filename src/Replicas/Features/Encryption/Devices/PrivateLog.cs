@@ -4,7 +4,10 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Unencrypted part of a private object's log, which every peer can read: owners, device cards, revocations and authors.</summary>
+/// <summary>
+/// The unencrypted part of a private object's log, which every peer can read: the owners, the device certificates (cards), the device
+/// revocations, and the author of each entry.
+/// </summary>
 internal sealed class PrivateLog
 {
     private readonly Dictionary<ContentHash, KeyId> _authors = [];
@@ -14,7 +17,7 @@ internal sealed class PrivateLog
     /// <summary>The key ids of the object's owners.</summary>
     public IReadOnlyList<KeyId> Owners { get; private set; } = [];
 
-    /// <summary>All device cards, including those of guests and of revoked devices.</summary>
+    /// <summary>The certificates (cards) of all devices that were ever added, including guests' devices and revoked devices.</summary>
     public IReadOnlyList<Card> Cards => _cards;
 
     /// <summary>All device revocations.</summary>

@@ -33,9 +33,12 @@ public sealed class PrivateMembers
     public Task<MemberUndo> PreviewRestoreTextsAsync(ContentHash id, ContentHash removal, CancellationToken cancel = default) =>
         RunUndoAsync(id, undoer => undoer.RestoreTextsAsync([removal], commit: false, cancel), cancel);
 
-    /// <summary>Restores the changes that a removed member wrote before learning of the removal. The member stays removed, and gets no key.</summary>
+    /// <summary>
+    /// Restores the changes that a removed member wrote before learning of the removal, which are otherwise ignored.
+    /// The member stays removed, and gets no new encryption key.
+    /// </summary>
     /// <remarks>
-    /// It restores the changes that have arrived so far. For later changes, call it again with the result's <see cref="MemberUndo.Entry"/>.
+    /// It restores the changes that have arrived so far. For changes that arrive later, call it again with the result's <see cref="MemberUndo.Entry"/>.
     /// </remarks>
     /// <param name="id">The private object.</param>
     /// <param name="removal">The entry that <see cref="ObjectHandle.RemoveMemberAsync"/> or <see cref="ObjectHandle.CloseLinkAsync"/> returned.</param>
@@ -45,7 +48,7 @@ public sealed class PrivateMembers
         RunUndoAsync(id, undoer => undoer.RestoreTextsAsync([removal], commit: true, cancel), cancel);
 
     /// <summary>
-    /// Returns the outcome that <see cref="UndoAsync"/> would have: the resulting members, and the changes that would count. Changes nothing.
+    /// Previews <see cref="UndoAsync"/> without changing anything. Returns the resulting members, and the edits that would become valid or be ignored.
     /// </summary>
     /// <param name="id">The private object.</param>
     /// <param name="who">The key id of a person, or of one of that person's devices.</param>

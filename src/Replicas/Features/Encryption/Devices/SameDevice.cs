@@ -4,9 +4,12 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Proof in the home object that a member key and a node key belong to one device, so that revoking either key revokes both.</summary>
+/// <summary>
+/// A signed proof that two keys belong to one device: its node key, and a key that it uses in private objects. Revoking either key then revokes both.
+/// </summary>
 /// <remarks>
-/// Both keys sign the proof. Otherwise a stolen device could get other devices revoked along with it. Source: docs/protocol/private.md#home.
+/// Both keys must sign the proof. Otherwise a stolen device could claim another device's key as its own, and revoking the stolen device
+/// would revoke that device too. Source: docs/protocol/private.md#home.
 /// </remarks>
 internal static class SameDevice
 {
@@ -36,7 +39,7 @@ internal static class SameDevice
         return isSigned ? (node.KeyId, member.KeyId) : null;
     }
 
-    /// <summary>First word of the names of these fields.</summary>
+    /// <summary>The prefix of the field names under which these proofs are stored, as in <c>key KEYID</c>.</summary>
     public const string Kind = "key";
 
     private const string Protocol = "hhs-actors/same-device/v1";

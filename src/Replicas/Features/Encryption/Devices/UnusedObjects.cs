@@ -10,10 +10,13 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Finds and replaces the empty private objects that an app has created before its user types a recovery phrase.</summary>
+/// <summary>
+/// Finds the empty private objects that an app created on a new device before the user entered a recovery phrase, and replaces them with that user's objects.
+/// </summary>
 /// <remarks>
-/// An object is unused if this device has created it, and it has a name, no write, no initial value, no invitation, no other user and no other holder.
-/// Objects without a name never count, because the app could not find their replacement.
+/// An object is unused if this device created it and it has a name, but it has no write, initial value, invitation or other member, and no
+/// other device has it.
+/// An object without a name is never replaced, because the app finds the replacement by name.
 /// </remarks>
 /// <param name="host">The node or page.</param>
 /// <param name="home">The user's list of private objects.</param>
@@ -21,8 +24,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
 {
     private readonly MemberKeys _keys = new(host.Journal, host.Identity);
 
-    /// <summary>Returns the unused objects on this device.</summary>
-    /// <param name="record">The home object of the current phrase, which tells which objects other devices have.</param>
+    /// <summary>Returns the private objects on this device that were never written or shared.</summary>
+    /// <param name="record">The current user's list of objects, which tells which objects other devices have.</param>
     public async Task<IReadOnlyList<Unused>> FindAsync(HomeRecord record)
     {
         var elsewhere = record.Fields.Where(field => !_keys.Has(field.Device)).Select(field => field.Object).OfType<ContentHash>();
@@ -38,9 +41,12 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         return found;
     }
 
-    /// <summary>Replaces an unused object with the object of the same name from another device, or else with a new object that the phrase owns.</summary>
-    /// <param name="unused">The unused object.</param>
-    /// <param name="record">The home object of the phrase that was typed.</param>
+    /// <summary>
+    /// Replaces an empty local object with the object of the same name from another of the user's devices.
+    /// If there is none, it makes sure that the entered recovery phrase owns the object, by creating a new one if necessary.
+    /// </summary>
+    /// <param name="unused">The empty object.</param>
+    /// <param name="record">The list of objects (the home object) of the entered recovery phrase.</param>
     /// <param name="person">The user key id of that phrase.</param>
     /// <param name="enterAsync">Makes this device a member of an object. Returns null on success.</param>
     public async Task ReplaceAsync(Unused unused, HomeRecord record, KeyId person, Func<ContentHash, Task<Reject?>> enterAsync)
@@ -65,7 +71,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
     private async Task<Unused?> ReadAsync(string name, ObjectHandle handle)
     {
         if (await CountContentsAsync(handle, 1).ConfigureAwait(false) > 0) return null;
-        // A damaged store can hide writes. A record without an object's id can belong to any object.
+        // Do not treat the object as empty if the store has a damaged record that may be one of its writes.
+        // A damaged record without an object id could belong to any object.
         if (host.Journal.Quarantine.Any(record => record.ObjectId == handle.Id || record.ObjectId == default)) return null;
         var log = await PrivateLog.ReadAsync(handle).ConfigureAwait(false);
         if (!_keys.Has(log.AuthorOf(handle.Id))) return null;
@@ -78,25 +85,28 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
 
     private static bool IsEmpty(Literal.Map create)
     {
-        // An app's own type can keep its initial value in any field.
+        // An app-defined type may keep its initial value in any field of the create payload, so such an object is never assumed to be empty.
         if (TypeRegistry.BuiltIn.Describe(create.Text("type") ?? "") is null) return false;
         return !create.Has("initial") && !create.Has("initialElements");
     }
 
     private static async Task<bool> CanReplaceAsync(ObjectHandle other, Unused unused, bool isOwned)
     {
-        // Two devices of one user would otherwise exchange their empty objects.
+        // If the user already owns the local empty object, do not replace it with another empty one.
+        // Otherwise two of the user's devices could each switch to the other's object.
         if (isOwned && await CountContentsAsync(other, 1).ConfigureAwait(false) == 0) return false;
         string type = (await other.StatusAsync().ConfigureAwait(false)).TypeId;
-        return type == unused.Create.Text("type") || type == SealedType.Id;   // Without the object's key, its real type is not visible.
+        // Require the same type. SealedType is accepted too, because an encrypted object reports that type until this device has its key.
+        return type == unused.Create.Text("type") || type == SealedType.Id;
     }
 
     private async Task MoveAsync(Unused unused, ObjectHandle next)
     {
         var old = unused.Handle;
         await host.NameAsync(unused.Name, next.Id).ConfigureAwait(false);
-        // The move notice makes the object read-only, so no write can happen between the count and the deletion.
-        // The notice itself counts as one content entry.
+        // Write a notice that the old object was replaced.
+        // The notice makes it read-only, so no write can slip in between the count below and the deletion.
+        // A count of 1 means that the notice is its only content.
         bool isReadOnly = await OwnDevices.TryApplyAsync(old, new MoveMessages.Move(next.Id)).ConfigureAwait(false) is null;
         if (isReadOnly && await CountContentsAsync(old, 2).ConfigureAwait(false) == 1)
         {
@@ -116,7 +126,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         }
         catch (HhsException refused) when (OwnDevices.IsFinal(refused.Why))
         {
-            // The object is not a collection, or the user may only read the replacement. The writes stay in NAME-old.
+            // The items cannot be copied, because the object is not a collection, or the user may only read the replacement.
+            // They stay in the old object, which is now named NAME-old.
         }
     }
 
@@ -124,7 +135,7 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
     private static ValueTask<int> CountContentsAsync(ObjectHandle handle, int limit) =>
         handle.LogAsync().Where(entry => entry.Hash != handle.Id && ((Literal.Map)entry.Payload).Has("content")).Take(limit).CountAsync();
 
-    /// <summary>An object that was unused when it was found.</summary>
+    /// <summary>A private object that had never been written or shared when it was found.</summary>
     /// <param name="Name">Its name on this device.</param>
     /// <param name="Handle">The object.</param>
     /// <param name="Owner">Its only user.</param>

@@ -14,7 +14,8 @@ public sealed class UserDevices
     internal UserDevices(IPersonHost host, PrivateIndexSync index, Action throwIfStopped) => (_host, _index, _throwIfStopped) = (host, index, throwIfStopped);
 
     /// <summary>
-    /// Returns this device's card. Other people pass the card to <see cref="ObjectHandle.AddMemberAsync"/> to add the device to their private objects.
+    /// Returns this device's card, a text with its public keys and the proof that it is yours.
+    /// Other people pass the card to <see cref="ObjectHandle.AddMemberAsync"/> to add the device to their private objects.
     /// </summary>
     public Task<string> CardAsync(CancellationToken cancel = default) => WithPersonAsync(own => CardText.Write(own.GetOrCreate().Card), cancel);
 

@@ -5,9 +5,13 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// Expiry times of access invitations, stored on the device that created them. An object's log has no clock, so it cannot expire them itself.
+/// The expiry times of invitations, stored on the device that created the invitations.
+/// An object's log has no clock, so a device must close each invitation when its time is up.
 /// </summary>
-/// <remarks>The user's home object also has these times, but the local values still apply if a stolen device changes that object.</remarks>
+/// <remarks>
+/// The times are also kept in a record that the user's devices share (the home object).
+/// This local copy still applies if a stolen device tampers with that record.
+/// </remarks>
 /// <param name="journal">The device's store.</param>
 internal sealed class AccessInvitationTimes(IJournal journal)
 {

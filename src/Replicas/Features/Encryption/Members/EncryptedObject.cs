@@ -9,10 +9,11 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The encrypted write and read of a private object. <see cref="LocalObject"/> delegates to this class.</summary>
+/// <summary>Encrypts the writes to a private object, and decrypts it for queries. <see cref="LocalObject"/> delegates to this class.</summary>
 /// <remarks>
 /// A private object has two logs. The outer log is stored and synced: it holds member changes, wrapped keys and ciphertext.
-/// The contents have a log of their own, which a member decrypts from the outer log. Callers always name versions of the outer log.
+/// The inner log holds the plain operations, and a member builds it by decrypting the outer log.
+/// The versions that callers pass always refer to the outer log.
 /// </remarks>
 /// <param name="local">The object, whose type must be <see cref="SealedObject"/>.</param>
 internal sealed class EncryptedObject(LocalObject local)
@@ -32,8 +33,8 @@ internal sealed class EncryptedObject(LocalObject local)
         }
     }
 
-    /// <summary>Returns the decrypted contents at a version of the outer log, or null if this device cannot decrypt them.</summary>
-    /// <remarks>A removed device keeps showing the last version in which it was a member, instead of any later version.</remarks>
+    /// <summary>Returns the decrypted contents at a version of the encrypted log, or null if this device cannot decrypt them.</summary>
+    /// <remarks>If this device was removed, any later version gives the last version in which the device was a member.</remarks>
     public (ReplicatedObject Object, DagVersion At)? ContentsAt(DagVersion version)
     {
         if (Members is not { } members) return null;
@@ -41,9 +42,11 @@ internal sealed class EncryptedObject(LocalObject local)
         return members.At(version);
     }
 
-    /// <summary>Writes a command, together with any key entries that it needs. Returns the reason for a refusal, or null on success.</summary>
+    /// <summary>
+    /// Writes a command, together with any entries that distribute the encryption keys that it needs. Returns the reason for a refusal, or null on success.
+    /// </summary>
     /// <param name="command">An edit of the contents, or a change of members or invitations.</param>
-    /// <param name="on">The version of the outer log that the command is based on.</param>
+    /// <param name="on">The version of the encrypted log that the command is based on.</param>
     /// <param name="author">The key that the edit is built with.</param>
     /// <param name="batch">Appends the entries.</param>
     public Reject? Write(IObjectCommand command, DagVersion on, SecretKey author, LocalObject.Batch batch)
@@ -56,7 +59,9 @@ internal sealed class EncryptedObject(LocalObject local)
             : WriteEdit(command, members, on, author, batch);
     }
 
-    /// <summary>Runs a query at a version of the outer log. Returns <see cref="ObjectProtocol.Answered"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
+    /// <summary>
+    /// Runs a query at a version of the encrypted log. Returns <see cref="ObjectProtocol.Answered"/> or <see cref="ObjectProtocol.Refused"/>.
+    /// </summary>
     public object Answer(IObjectQuery query, DagVersion version)
     {
         bool needsNoKey = query is MemberMessages.GetMembers or LinkMessages.GetLinks or ObjectMessages.Counting;
@@ -65,14 +70,15 @@ internal sealed class EncryptedObject(LocalObject local)
         var readable = query is AccessMessages.AsMembersSee ? Members?.At(version) : ContentsAt(version);
         if (readable is not var (contents, at))
         {
-            // The subscriber stays at its version, so that it receives all changes once this device becomes a member.
+            // This device cannot decrypt the object yet. Answer a request for changes with "no change" and the caller's own version, so
+            // that the caller gets all changes once this device becomes a member.
             if (query is ObjectMessages.Since { Version: var unchanged })
                 return new ObjectProtocol.Answered(new ObjectMessages.Changed(null, unchanged));
             return new ObjectProtocol.Refused(LocalObject.NoReadAccess);
         }
         if (query is not ObjectMessages.Since since) return new ObjectProtocol.Answered(query.Answer(contents, at));
 
-        // Translate the caller's version from the outer log to the log of the contents.
+        // The caller's version refers to the encrypted log. Convert it to the matching version of the decrypted contents.
         if (local.WhyNoVersion(since.Version, out var before) is { } unknown) return new ObjectProtocol.Refused(unknown);
         if (before.Tips.Length > 0) before = ContentsAt(since.WasFrontier ? Members!.VersionShownAt(before) : before)!.Value.At;
         var change = since.Delta.Between(contents, before, at);
@@ -103,11 +109,13 @@ internal sealed class EncryptedObject(LocalObject local)
 
     private AccessTracker.AccessState CurrentAccess => Members?.AccessAt(local.VisibleVersion) ?? AccessTracker.AccessState.NeverMember;
 
-    // A removed device may try this too, because it can rejoin, or write with the recovery phrase.
+    // Writes a change of members or invitations. Unlike an edit, this is allowed on a removed device, which may be rejoining by invitation,
+    // or signing with the recovery phrase.
     private Reject? WriteMemberChange(IMemberCommand command, MemberView members, DagVersion on, LocalObject.Batch batch)
     {
         var removed = members.AccessAt(Log.FrontierVersion).End;
-        // The command may have nothing to write. Its acknowledgement then names the create entry.
+        // The response to a write names the last entry written.
+        // This command may write nothing, so default to the object's id, which is the hash of its first entry.
         if (batch.Last == default) batch.Last = local.Replica.Id;
         Reject why = default;
         if (AppendAll(now => command.Entries(members, now, out why) ?? [], on, batch) is { } refusal)
@@ -120,7 +128,8 @@ internal sealed class EncryptedObject(LocalObject local)
         if (members.AccessAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
         if (ContentsAt(on) is not var (contents, at)) return LocalObject.NoReadAccess;
         if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
-        // Check the latest permissions: an edit on an earlier version would be admitted, but ignored at once.
+        // Check the write permission at the latest version, not at the edit's own version.
+        // If the permission was lost in between, the log would accept the edit, but every member would ignore it.
         if (!members.MayWrite) return NoWriter;
 
         if (LocalObject.Build(command, contents, at, author, out var why) is not Literal.Map operation) return why;
@@ -128,15 +137,16 @@ internal sealed class EncryptedObject(LocalObject local)
             return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberView.OperationBytesMax:N0} bytes");
         if (contents.Check(operation, at) is Verdict.Refused(var refused)) return refused;
 
-        // Write new keys on the latest version, even for an edit on an earlier one. A device that receives such a key
-        // then knows all earlier removals, and does not pass the key to a removed member.
+        // If the edit is based on an earlier version, first write any new encryption key as a successor of the latest version.
+        // A device that receives the key has then also received all earlier member removals, so it will not pass the key to a removed member.
         var latest = LimitHeads(Log.FrontierVersion);
         bool isOnLatest = Log.Includes(on, latest);
         if (!isOnLatest && AppendAll(now => members.Entries(null, [], now), latest, batch) is { } keysRefused) return keysRefused;
         return AppendAll(now => members.Entries(operation, [], now), on, batch);
     }
 
-    // The payloads are created lazily, because each one is based on the entry that was appended before it.
+    // Appends each payload to the log, and returns the reason if one is refused.
+    // The payloads are enumerated lazily, because each one is built on the entry that was appended before it.
     private Reject? AppendAll(Func<Func<DagVersion>, IEnumerable<Literal.Map>> payloads, DagVersion on, LocalObject.Batch batch)
     {
         foreach (var payload in payloads(() => on))

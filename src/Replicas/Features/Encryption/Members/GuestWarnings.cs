@@ -2,12 +2,17 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Warnings about guests of a private object whom a manager must add or remove. Each warning is given once, and only to a manager.</summary>
+/// <summary>
+/// Warns a manager of a private object about guests who need a decision: those who used an invitation beyond its limit, or used a revoked
+/// one. Each warning is given once, and only on a manager's device.
+/// </summary>
 internal sealed class GuestWarnings(LocalObject local, Action<ObjectEffect> emit)
 {
     private string _extra = "", _late = "";
 
-    /// <summary>Gives each warning whose list of guests has changed since the last check.</summary>
+    /// <summary>
+    /// Warns about guests who used an invitation beyond its limit, or used a revoked one. A warning is repeated only if its list of guests has changed.
+    /// </summary>
     public void Check()
     {
         var (obj, at) = (local.Members!.Sealed, local.Replica.Log.FrontierVersion);

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Node;
 /// <summary>This device's information about members and invitations that is not in an object's own log.</summary>
 internal interface IOwnNotes
 {
-    /// <summary>Returns the device revocations from all private objects in the store, including the user's home object.</summary>
+    /// <summary>Returns the device revocations from all private objects in the store, including the internal object that lists the user's devices.</summary>
     Task<IReadOnlyList<DeviceRevocation>> RevocationsAsync();
 
     /// <summary>Returns a function that gives the user's name for a member of an object, or null if the member has no name.</summary>

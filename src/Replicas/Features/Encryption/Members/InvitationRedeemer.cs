@@ -48,21 +48,25 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         }
     }
 
-    /// <summary>Cancels the attempt to join an object. An attempt that kept waiting would fetch a deleted object again.</summary>
+    /// <summary>
+    /// Cancels the background attempt to join an object. Call it when the object is deleted, because a waiting attempt would download the object again.
+    /// </summary>
     public void Cancel(ContentHash id)
     {
         lock (_attempts) if (_attempts.Remove(id, out var attempt)) _ = attempt.End.CancelAsync();
     }
 
     /// <summary>
-    /// Waits until an object has arrived. For a private object, it also waits until the object can be read, or nothing more can give this device access.
+    /// Waits until an object has arrived. For a private object, it then waits until this device can read it, or until joining and syncing
+    /// have finished without giving it access.
     /// </summary>
     /// <exception cref="HhsException">The invitation does not give this device access.</exception>
     public async Task WaitForAccessAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
         if (handle.TypeId == SealedType.Id) Resume(handle);
-        // Give up only after two idle polls, because a peer may not yet have announced the entry that adds this device.
+        // Poll while the object is still unreadable. Give up only after two polls in a row find no sync or join in progress, because a peer
+        // may be just about to announce the entry that makes this device a member.
         for (int idle = 0; handle.TypeId == SealedType.Id && idle < 2;)
         {
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
@@ -93,7 +97,8 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         }
         await host.WithStoreAsync(() =>
         {
-            // Another invitation may have been stored in the meantime, possibly by another cluster node. That invitation has its own attempt.
+            // Record the outcome only if the stored invitation is still the one that this attempt used.
+            // A newer one may have replaced it, possibly from another cluster node, and is handled by its own attempt.
             if (!host.Journal.TryGetSetting(StoreKeys.Link + id, out var now) || !now.Span.SequenceEqual(stored.Span)) return;
             if (reason is not null) host.Journal.PutSetting(StoreKeys.LinkRefused + id, Encoding.UTF8.GetBytes(reason));
             host.Journal.PutSetting(StoreKeys.Link + id, null);
@@ -109,7 +114,8 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         ? "the invitation is used up or revoked, so this device is no member: ask for a new one"
         : $"the invitation does not give this device access: {refusal}";
 
-    // Encrypts or decrypts an invitation's secret with the device's identity, because the identity can have a passphrase, but the store has none.
+    // Encrypts or decrypts an invitation's secret with the device's key.
+    // The store itself has no passphrase, but the device's key can have one, which then protects the stored secret too.
     private byte[] Mask(ReadOnlySpan<byte> seed, ContentHash id) => KeyDerivation.Xor(seed, new MemberSecret(host.Identity).Derive("link", id.ToBytes()));
 
     private async Task<bool> IsInProgressAsync(ObjectHandle handle, CancellationToken cancel)
@@ -117,7 +123,7 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         if (AttemptFor(handle.Root) is { } attempt)
         {
             if (!attempt.IsCompleted) return true;
-            // The attempt has failed, for example on a full store. Awaiting it rethrows the error.
+            // The attempt has ended but its invitation is still stored, so it failed, for example on a full disk. Awaiting it rethrows the error.
             if (Pending.Contains(handle.Root)) await attempt.ConfigureAwait(false);
         }
         var progress = await handle.ProgressAsync(cancel).ConfigureAwait(false);

@@ -5,16 +5,18 @@ using Hhs.Actors.Objects;
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// Early distribution of the keys that a private object's next write would hand out. Presence needs the keys, and cannot wait for that write.
+/// Distributes a private object's new encryption key right away, instead of with the next edit.
+/// Presence messages (live data such as cursor positions) are encrypted with that key, so they cannot wait for an edit.
 /// </summary>
 /// <remarks>
-/// An invitation is closed soon after its guest joins, and that requires a new key.
-/// Without this class, host and guest would not see each other until one writes.
-/// All present members notice the missing key at once. So each waits a random time, with back-off, and usually finds that another has handed out the key.
+/// For example, an invitation is closed soon after its guest joins, and that requires a new key.
+/// Without this class, inviter and guest would not see each other until one of them edits.
+/// All online members notice the missing key at the same time.
+/// So each waits a random time, with back-off, and usually finds that another member has already distributed the key.
 /// </remarks>
 internal sealed class KeyHandOut(ObjectHandle root, CancellationToken cancel)
 {
-    private int _pendingRequests;   // Number of requests that no attempt has covered yet.
+    private int _pendingRequests;   // The number of calls of Request that the background loop has not handled yet.
     private int _delayMsMax = WindowMsMin;
     private long? _lastWrite;
 
@@ -46,7 +48,8 @@ internal sealed class KeyHandOut(ObjectHandle root, CancellationToken cancel)
     {
         try
         {
-            // A decision without changes writes only the keys. If there is nothing to write, the command returns the object's id.
+            // A Decide command without membership changes only distributes missing encryption keys.
+            // If it has nothing to write, it returns the object's id instead of a new entry's hash.
             return await root.ApplyAsync(new MemberMessages.Decide(), cancel).ConfigureAwait(false) == root.Id;
         }
         catch (HhsException)   // The disk may be full, for example. The next incoming entry triggers another attempt.

@@ -8,14 +8,17 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and queries for the access invitations of a private object, and for the upkeep that members' nodes do automatically.</summary>
+/// <summary>
+/// Commands and queries for the invitations to a private object, and for the automatic maintenance that distributes keys and closes used-up invitations.
+/// </summary>
 internal static class LinkMessages
 {
     /// <summary>
-    /// Command that joins this device to the object with an invitation. It writes nothing if the device already has the invitation's right.
+    /// Command that makes this device a member of the object by using an invitation.
+    /// It writes nothing if the device already has the access level that the invitation grants.
     /// </summary>
     /// <param name="Link">The invitation's 32 secret bytes.</param>
-    /// <param name="Card">The device's card.</param>
+    /// <param name="Card">The certificate that ties the device to its user.</param>
     public sealed record ComeIn(byte[] Link, Card Card) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -25,7 +28,8 @@ internal static class LinkMessages
             string device = Card.Device.KeyId.ToString();
             var judge = obj.JudgeFrom(at);
             var right = judge.Of(device, at);
-            // Also find a closed invitation, so that the object's rules can report that it is closed.
+            // Look for the invitation even if it is closed.
+            // Validation then refuses the join as "closed", instead of this code reporting that the invitation has not arrived.
             var opened = judge.OpenLinkAt(link.Id, at)
                 ?? obj.EntriesTagged(at, SealedTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
             why = opened is null && right == Right.None ? NotOpened : default;
@@ -70,7 +74,8 @@ internal static class LinkMessages
     }
 
     /// <summary>
-    /// Command that writes the automatic upkeep entries of a member's node. It usually writes nothing. See <see cref="EncryptionMaintenance"/>.
+    /// Command that runs a private object's automatic maintenance, such as distributing missing keys and closing used-up invitations.
+    /// It usually writes nothing. See <see cref="EncryptionMaintenance"/>.
     /// </summary>
     public sealed record Tend : IMemberCommand
     {
@@ -81,10 +86,13 @@ internal static class LinkMessages
             return members.UpkeepEntries(on);
         }
 
-        /// <summary>Returns whether there are upkeep entries to write, without writing them.</summary>
+        /// <summary>Returns whether the automatic maintenance, such as distributing missing keys, has entries to write. It does not write them.</summary>
         public static bool IsPending(LocalObject local) => local.HasJoined && local.Members!.UpkeepEntries(() => local.Replica.Log.FrontierVersion).Any();
 
-        /// <summary>Returns a random delay for the upkeep after new entries arrive, so that the nodes do not all write the same entries at once.</summary>
+        /// <summary>
+        /// Returns a random delay to wait between receiving new entries and running the automatic maintenance, such as distributing keys.
+        /// Without it, all members' nodes would write the same entries at once.
+        /// </summary>
         public static TimeSpan RandomDelay(IRandomSource random)
         {
             Span<byte> part = stackalloc byte[2];

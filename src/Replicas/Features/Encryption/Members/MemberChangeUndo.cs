@@ -8,7 +8,8 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Node;
 
 /// <summary>
-/// Undo of membership changes in a private object. It reverts the changes of a thief or rogue manager, or restores content that a removal excluded.
+/// Undoes membership changes in a private object, such as those of a thief or rogue manager.
+/// It can also restore edits that are ignored because their author was removed.
 /// </summary>
 /// <remarks>The undo is first tried on an in-memory copy, so that the owner can preview it. The real outcome is read back from the store.</remarks>
 /// <param name="journal">The store.</param>
@@ -35,8 +36,8 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     }
 
     /// <summary>
-    /// Maps each entry that a command returned to the entry that holds its membership change.
-    /// A command returns its last entry, which often only hands out keys.
+    /// For each given entry, returns the entry that holds the membership change of the same command.
+    /// A membership command can write several entries and returns the last, which often only distributes keys.
     /// </summary>
     public IReadOnlyList<ContentHash> DecisionsOf(IEnumerable<ContentHash> entries)
     {
@@ -63,7 +64,8 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     {
         List<IObjectCommand> commands = [.. entries.Distinct().Chunk(SealedEntry.ChangesMax).Select(Undoes)];
         var (before, after) = Simulate(commands);
-        // Restored members get keys at once. So first add the revocations of their devices that happened in the meantime.
+        // Members that the undo brings back get the encryption keys at once, on all their devices.
+        // So first copy in any revocations of those devices that other objects have recorded, to keep the keys from a stolen device.
         var restored = after.Members.Select(one => one.Person).Except(before.Members.Where(one => !one.IsShutOut).Select(one => one.Person)).ToHashSet();
         var known = restored.Count == 0 ? [] : await handle.Host.Notes.RevocationsAsync().ConfigureAwait(false);
         if (known.Where(revocation => restored.Contains(revocation.Person.KeyId.ToString())).ToArray() is [_, ..] revocations)
@@ -77,7 +79,9 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         IObjectCommand Undoes(ContentHash[] some) => new MemberMessages.Decide([.. some.Select(entry => new Change.UndoEntry(entry))]) { By = signer };
     }
 
-    /// <summary>Restores the content that removals have excluded, or previews the outcome. If there is no such content, nothing is written.</summary>
+    /// <summary>
+    /// Restores the edits that are ignored because their authors were removed, or previews the outcome. If there are no such edits, nothing is written.
+    /// </summary>
     /// <param name="removals">The entries of the removals.</param>
     /// <param name="commit">True to restore the content, or false for a preview.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -162,8 +166,9 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     private static SealedObject SealedIn(LocalObject copy) =>
         copy.Replica.Object as SealedObject ?? throw HhsException.Invalid("the object is not here, or is not private: only private ones have members");
 
-    // Device cards cannot be undone. A revocation can be undone only if the recovery phrase wrote its entry, and that only restores concurrent writes:
-    // the device stays revoked. Source: docs/protocol/private.md#rights.
+    // Returns whether a membership change can be undone. Adding a device cannot.
+    // A device revocation can only if the recovery phrase signed its entry.
+    // Undoing it restores the edits that the device made concurrently, but the device stays revoked. Source: docs/protocol/private.md#rights.
     private static bool CanUndo(Change change, string author) => change is Change.GrantRight or Change.Takes or Change.OpenLink or Change.Closes
         || (change is Change.Strikes(var revocation) && revocation.Person.KeyId.ToString() == author);
 
@@ -177,12 +182,14 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     internal sealed record Undoable(ContentHash Entry, string Author, string Person, IReadOnlyList<Change> Changes)
     {
         /// <summary>
-        /// Whether the entry revokes a device. Undoing it needs an owner's recovery phrase, and can be repeated for changes that arrive later.
+        /// Whether the entry revokes a device, so that undoing it needs an owner's recovery phrase.
+        /// Such an undo restores the device's ignored edits, and can be repeated for edits that arrive later.
         /// </summary>
         public bool NeedsRecoveryPhrase => Changes.Any(change => change is Change.Strikes);
     }
 
-    // Snapshot of the members, the open invitations, the content entries that count, and the ignored content entries with their authors.
+    // The state of a private object before or after an undo: its members, its open invitations, the edits that are in effect (Counting),
+    // and the ignored edits with their authors.
     private sealed record MembershipSnapshot(MemberList.Listed[] Members, string[] Links, HashSet<ContentHash> Counting,
         Dictionary<ContentHash, string> Ignored)
     {

@@ -46,7 +46,7 @@ internal static class MemberMessages
     }
 
     /// <summary>Command that adds a member with one device. A member who already has a higher right keeps it.</summary>
-    /// <param name="Card">The card of the member's device.</param>
+    /// <param name="Card">The certificate that ties the device to the member.</param>
     /// <param name="Right">The minimum right that the member gets.</param>
     public sealed record LetIn(Card Card, Right Right) : IMemberCommand
     {
@@ -60,9 +60,11 @@ internal static class MemberMessages
         }
     }
 
-    /// <summary>Command that adds a guest or former member, using the device cards that are already in the log.</summary>
+    /// <summary>Command that makes an invited guest or a former member a regular member, using the device certificates that are already in the log.</summary>
     /// <param name="Key">The key id of the person, or of one of the person's devices.</param>
-    /// <param name="Right">The minimum right that the person gets. With none, a guest gets the right of the invitation, and other people may write.</param>
+    /// <param name="Right">
+    /// The minimum right that the person gets. With <c>Right.None</c>, a guest gets the right of the invitation, and anybody else gets the right to write.
+    /// </param>
     public sealed record LetInKnown(string Key, Right Right) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -73,7 +75,8 @@ internal static class MemberMessages
             if (roster.PersonOf(Key) is not { } person) return Refuse($"nobody is added: {roster.Describe(Key)}. Ask for a card", out why);
             Change.Joins[] joins = [.. roster.JoinsOf(Key).Where(join => join.Card.Person.KeyId.ToString() == person)];
             var right = Right > Right.None ? Right : joins.Select(join => join.Right).DefaultIfEmpty(Right.Write).Max();
-            // An existing member's extra device that joined too late may be stolen. So that device is added only if the caller passes its own key.
+            // An existing member may have a further device that used an invitation after it was closed.
+            // That device could be stolen, so it is added only if Key names that device, not just the person.
             var judge = obj.JudgeFrom(at);
             bool isExplicit = person != Key || !roster.IsAdded(person);
             var cards = joins.Select(join => join.Card).Where(card => isExplicit || judge.DeviceOf(card.Device.KeyId.ToString(), at) is not null);
@@ -83,7 +86,9 @@ internal static class MemberMessages
 
     /// <summary>Command that copies device revocations from other objects into this one. It writes only the missing revocations.</summary>
     /// <param name="Strikes">The revocations, in their payload form.</param>
-    /// <param name="Device">A device whose revocation is copied even though its card is not in this object, or an empty string.</param>
+    /// <param name="Device">
+    /// Normally only revocations of devices that this object knows are copied. This is the key id of one more device to include, or an empty string.
+    /// </param>
     public sealed record BringAlong(Literal.Array Strikes, string Device) : IMemberCommand
     {
         /// <inheritdoc/>
@@ -107,7 +112,8 @@ internal static class MemberMessages
     }
 
     /// <summary>
-    /// Command that restores the content that removals have excluded, without changing any member's current right. See <see cref="LateTextRecovery"/>.
+    /// Command that restores the edits that are ignored because their authors were removed. It does not change any member's current right.
+    /// See <see cref="LateTextRecovery"/>.
     /// </summary>
     /// <param name="Removals">The entries of the removals.</param>
     public sealed record RestoreTexts(IReadOnlyList<ContentHash> Removals) : IMemberCommand
@@ -134,7 +140,8 @@ internal static class MemberMessages
     }
 
     /// <summary>
-    /// Query for the decrypted payloads of entries. The response is a list of <see cref="Literal"/>, with null for each entry that readers do not see.
+    /// Query for the decrypted operations of log entries.
+    /// The response is a list of <see cref="Literal"/>, with null for each entry that has no readable operation.
     /// </summary>
     /// <param name="Entries">The entries.</param>
     public sealed record GetOperations(IReadOnlyList<ContentHash> Entries) : IObjectQuery
@@ -162,10 +169,12 @@ internal static class MemberMessages
         var (obj, at) = (members.Sealed, on());
         var judge = obj.JudgeFrom(at);
         var changes = new List<Change>();
-        // Grant a guest the right explicitly, because a right from an invitation ends if that invitation turns out to have been closed.
+        // If the person has only joined by invitation, a manager also grants the right explicitly.
+        // A right that comes only from an invitation is lost if that invitation turns out to have been closed concurrently.
         bool isGuest = judge.Of(members.WritingKey.Id, at) >= Right.Manage && !obj.Owners.ContainsKey(person) && !new MemberRoster(obj, at).IsAdded(person);
         if (isGuest || judge.OfPerson(person, at) < right || KeyRecipient.IsRemovalVoid(obj, person, at)) changes.Add(new Change.GrantRight(person, right));
-        // Add only the missing cards. A former member's card is still in the log, but a guest has none.
+        // Add only the device certificates (cards) that are not registered yet.
+        // A former member's devices are still registered, but the devices of a guest who joined by invitation are not.
         var missing = cards.Where(card => judge.DeviceOf(card.Device.KeyId.ToString(), at) != (person, Right.Own));
         return members.Entries(null, [.. changes, .. missing.Select(card => new Change.AddDevice(card))], on);
     }
@@ -178,16 +187,25 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
     /// <summary>Returns the key ids of all members' devices.</summary>
     public IReadOnlySet<KeyId> Keys() => Persons.SelectMany(person => person.Devices).Select(device => KeyId.Parse(device)).ToHashSet();
 
-    /// <summary>Guests who have no access because their invitation was closed concurrently, each with the right of that invitation.</summary>
+    /// <summary>
+    /// The people who joined by an invitation while it was concurrently being closed, and so have no access.
+    /// Each is listed with the right that the invitation would have granted.
+    /// </summary>
     public Listed[] Late { get; init; } = [];
 
-    /// <summary>Former members: the other people who have device cards in the object, but no right.</summary>
+    /// <summary>
+    /// The former members: people whose devices are still registered in the object, but who no longer have any right.
+    /// The people in <c>Late</c> are not included.
+    /// </summary>
     public Listed[] Former { get; init; } = [];
 
     /// <summary>Returns the member who has the given user or device key, or null.</summary>
     public Listed? Member(string key) => Find(Persons, key);
 
-    /// <summary>Returns the member, late guest or former member who has the given user or device key, or null.</summary>
+    /// <summary>
+    /// Returns the person with the given user or device key, or null.
+    /// It searches the members, the former members, and the guests whose invitation was closed as they joined.
+    /// </summary>
     public Listed? AnyKnown(string key) => Find(Persons, key) ?? Find([.. Late, .. Former], key);
 
     public static MemberList Of(SealedObject obj, DagVersion at, string? only = null)
@@ -221,10 +239,14 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
     /// <summary>Person with a right and a list of devices.</summary>
     public sealed record Listed(string Person, Right Right, string[] Devices)
     {
-        /// <summary>Whether the member gets no new keys. See <see cref="KeyRecipient.IsRemovalVoid"/>.</summary>
+        /// <summary>
+        /// Whether the member gets no new encryption keys, because of a removal that later became invalid. See <see cref="KeyRecipient.IsRemovalVoid"/>.
+        /// </summary>
         public bool IsShutOut { get; init; }
 
-        /// <summary>Whether the member joined by an invitation that more people used than it was for. See <see cref="MemberRoster.ExcessGuests"/>.</summary>
+        /// <summary>
+        /// Whether the member joined by an invitation that was used by more people than its limit allows. See <see cref="MemberRoster.ExcessGuests"/>.
+        /// </summary>
         public bool IsExtra { get; init; }
     }
 }

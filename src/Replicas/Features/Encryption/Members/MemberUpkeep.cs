@@ -19,7 +19,7 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
     /// <summary>True while the timer for the upkeep is armed.</summary>
     public bool IsScheduled { get; private set; }
 
-    /// <summary>True if the object is private and peers can connect.</summary>
+    /// <summary>True if this object can need maintenance of its keys and invitations: it is private, and the node is not offline.</summary>
     public bool MayBeNeeded => !setup.IsOffline && local.Replica.Object is SealedObject;
 
     /// <summary>Arms the timer, unless it is armed already, no peer can connect, or this device has never joined the object.</summary>
@@ -30,7 +30,7 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
         carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Upkeep, LinkMessages.Tend.RandomDelay(setup.Random)));
     }
 
-    /// <summary>Schedules the upkeep if it would write an entry now.</summary>
+    /// <summary>Schedules the maintenance of keys and invitations if it has something to write now.</summary>
     public void ScheduleIfNeeded()
     {
         if (LinkMessages.Tend.IsPending(local)) Schedule();
@@ -44,7 +44,10 @@ internal sealed class MemberUpkeep(LocalObject local, ObjectMachineSetup setup, 
         return wasScheduled;
     }
 
-    /// <summary>Writes the entries that are due, usually none, and warns about guests that a manager must add or remove.</summary>
+    /// <summary>
+    /// Distributes missing keys and closes used-up invitations, which usually needs no write.
+    /// It also warns a manager about guests who used an invitation beyond its limit, or used a revoked one.
+    /// </summary>
     /// <param name="admit">See <see cref="ObjectMachine.Admit"/>.</param>
     public void Run(Func<Entry, Judgement>? admit)
     {

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Objects;
 /// <remarks>Source: docs/protocol/private.md#reading.</remarks>
 internal static class MoveMessages
 {
-    /// <summary>Command that writes the move notice, unless the object already has it.</summary>
+    /// <summary>Command that writes a notice that another object replaces this one, unless that notice already exists.</summary>
     /// <param name="To">The object that replaces this one.</param>
     public sealed record Move(ContentHash To) : IMemberCommand
     {
@@ -21,7 +21,7 @@ internal static class MoveMessages
         }
     }
 
-    /// <summary>Returns the rejection for a write to an object that has moved.</summary>
+    /// <summary>Returns the error for a write to an object that was replaced by the object <paramref name="to"/>.</summary>
     public static Reject Refusal(ContentHash to) =>
         new(RejectCode.InvalidOperation, $"the object is read-only: its owner has a new recovery phrase, and the object has moved to {to}");
 }

@@ -11,14 +11,16 @@ namespace Hhs.Actors.Node;
 /// <param name="Devices">The key ids of the person's devices that have access.</param>
 public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList<KeyId> Devices)
 {
-    /// <summary>Whether the person has the right to read, but cannot read new entries.</summary>
+    /// <summary>Whether the person is listed as a member, but gets no new encryption keys, and so cannot read new entries.</summary>
     /// <remarks>
-    /// This happens if a manager removed the person, but lost the right to do so. To resolve it, add the person again, or undo the removal.
+    /// This happens if a manager removed the person, and that removal became invalid because the manager lost the right to manage.
+    /// To resolve it, add the person again, or undo the removal.
     /// </remarks>
     public bool IsShutOut { get; init; }
 
     /// <summary>
-    /// Whether the person joined by an invitation that more people used than it was for. The flag is cleared when a manager adds or removes the person.
+    /// Whether the person joined by an invitation that was used by more people than its limit allows.
+    /// The flag is cleared when a manager adds or removes the person.
     /// </summary>
     public bool IsExtra { get; init; }
 
