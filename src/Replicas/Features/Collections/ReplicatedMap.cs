@@ -112,7 +112,7 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         var form = hasVersion ? format.WriteWithoutCounterLimits(key, item) : format.Write(key, item);
         var pattern = hasVersion ? format.Patterns.Of(item, form.Properties) as Literal.Map : null;
         var saved = await _calls.ChangeAsync(key, SaveCoreAsync, cancel).ConfigureAwait(false);
-        return saved is null ? item : format.Read(saved);   // `saved` is null if somebody removed the item right after it was saved.
+        return saved is null ? item : format.Read(saved);   // `saved` is null if another writer removed the item right after it was saved.
 
         async Task<StoredItem?> SaveCoreAsync()
         {

@@ -65,7 +65,7 @@ internal sealed class PartMachine : ObjectMachineBase
     public void Advance(SyncInput input) => Execute(_sync.Advance(input));
 
     /// <summary>
-    /// Returns the sync progress. The call implies that somebody is waiting for the sync, so it also brings forward the next check of
+    /// Returns the sync progress. The call implies that a caller is waiting for the sync, so it also brings forward the next check of
     /// whether peers have received the local writes.
     /// </summary>
     public SyncProgress AskProgress()

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Parts;
 /// them. They are kept until the object is deleted.
 /// </summary>
 /// <remarks>
-/// The user was told that these writes succeeded, so they are saved for the user to redo.
+/// These writes were reported as successful, so they are saved for the user to redo.
 /// The log cannot hold them, so each operation is stored as a setting in the store.
 /// </remarks>
 internal sealed class SetAsideChanges(IJournal journal, ContentHash id)

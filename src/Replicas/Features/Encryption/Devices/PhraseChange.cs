@@ -155,8 +155,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         _ => false,
     };
 
-    // Tells the user's other devices about the new phrase, by writing its key id into the record that they still share (the old home
-    // object). If this device was revoked there, the write is refused, and they are not told.
+    // Notifies the user's other devices of the new phrase, by writing its key id into the record that they still share (the old home
+    // object). If this device was revoked there, the write is refused, and they are not notified.
     private async Task AnnounceAsync(PendingPhrase pending)
     {
         var announcement = Literal.Map.Of(("person", pending.Person.ToString()));

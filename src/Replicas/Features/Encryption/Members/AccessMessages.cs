@@ -7,7 +7,7 @@ namespace Hhs.Actors.Objects;
 internal static class AccessMessages
 {
     /// <summary>
-    /// Wraps a query from a removed device, so that it is answered with what the remaining members see, as far as this device can decrypt
+    /// Wraps a query from a removed device, so that it runs on the object as the remaining members see it, as far as this device can decrypt
     /// it. The result leaves out this device's own changes that the members ignore.
     /// </summary>
     /// <param name="Query">The query to answer.</param>
