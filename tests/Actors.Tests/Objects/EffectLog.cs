@@ -28,7 +28,7 @@ internal sealed class EffectLog
     private static string NameOf(object effect) => effect switch
     {
         ObjectEffect.Answer(var to, var message) => $"{message.GetType().Name} to {to}",
-        ObjectEffect.Notify(var to, _) => $"Tell {to}",
+        ObjectEffect.Notify(var to, _) => $"Notify {to}",
         _ => effect.GetType().Name,
     };
 }

@@ -34,10 +34,10 @@ public sealed class ObjectMachineTests
 
         Store(machine, first);
         Assert.Equal([first[0].Entry], _effects.Single<ObjectEffect.Gossip>().Judged.Admitted);
-        Assert.Equal(["Gossip", "Store", "Grew", "Applied to ann", "Tell reader"], _effects.Take());
+        Assert.Equal(["Gossip", "Store", "NotifyDependents", "Applied to ann", "Notify reader"], _effects.Take());
 
         Store(machine);
-        Assert.Equal(["Gossip", "Grew", "Applied to bob", "Tell reader"], _effects.Take());
+        Assert.Equal(["Gossip", "NotifyDependents", "Applied to bob", "Notify reader"], _effects.Take());
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class ObjectMachineTests
         machine.Submit(Increment, "ann");
         Assert.Equal(["Wrote", "Applied to call", "Store", "Wrote", "Store"], _effects.Take());
         Store(machine);
-        Assert.Equal(["Gossip", "Grew", "Applied to ann"], _effects.Take());
+        Assert.Equal(["Gossip", "NotifyDependents", "Applied to ann"], _effects.Take());
     }
 
     [Fact]
@@ -91,10 +91,10 @@ public sealed class ObjectMachineTests
         machine.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
         machine.Create(new(_create), caller: null);
         machine.FetchFailed(new(RejectCode.TimedOut, "too late to matter"));
-        Assert.Equal(["Seek", "Subscribed to reader", "Store"], _effects.Take());
+        Assert.Equal(["Fetch", "Subscribed to reader", "Store"], _effects.Take());
 
         Store(machine);
-        Assert.Equal(["Gossip", "Grew", "AskAgain", "Tell reader"], _effects.Take());
+        Assert.Equal(["Gossip", "NotifyDependents", "RetryWaiting", "Notify reader"], _effects.Take());
         Assert.Equal((ObjectProtocol.Open.Instance, "ann"), Assert.Single(machine.TakeWaiting()));
     }
 
@@ -106,7 +106,7 @@ public sealed class ObjectMachineTests
         machine.Submit(ObjectProtocol.Open.Instance, "ann");
         machine.Create(new(invalid), caller: null);
         Assert.Equal(RejectCode.InvalidOperation, Assert.Single(_effects.Refusals).Code);
-        Assert.Equal(["Seek", "GiveUp", "Refused to ann"], _effects.Take());
+        Assert.Equal(["Fetch", "GiveUp", "Refused to ann"], _effects.Take());
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class ObjectMachineTests
 
         machine.Submit(ObjectProtocol.Open.Instance, "ann");
         machine.Submit(early, "import");
-        Assert.Equal(["Seek", "Refused to import"], _effects.Take());
+        Assert.Equal(["Fetch", "Refused to import"], _effects.Take());
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class ObjectMachineTests
         machine.Submit(new ObjectProtocol.Ask(new NeedsAnother()), "ann");
         Assert.Equal(["Subscribed to reader"], _effects.Take());
         machine.DependenciesChanged();
-        Assert.Equal(["RetryDeferred", "Tell reader", "AskAgain"], _effects.Take());
+        Assert.Equal(["RetryDeferred", "Notify reader", "RetryWaiting"], _effects.Take());
     }
 
     [Fact]
@@ -196,7 +196,7 @@ public sealed class ObjectMachineTests
         var machine = Machine(create.Hash, Setup);
         machine.Create(new(create), "ann");
         Store(machine);
-        Assert.Equal(["Wrote", "Store", "Gossip", "Grew", "Applied to ann", "ArmTimer"], _effects.Take());
+        Assert.Equal(["Wrote", "Store", "Gossip", "NotifyDependents", "Applied to ann", "ArmTimer"], _effects.Take());
         Assert.True(machine.MustStayLoaded);
 
         machine.Submit(Increment, "ann");

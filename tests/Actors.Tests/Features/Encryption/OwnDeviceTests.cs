@@ -27,7 +27,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
 
         await RefusedAsync(words, PersonOf(laptop), "is your recovery phrase");
         await RefusedAsync(words, PersonOf(bob), "is a person in diary");
-        await RefusedAsync(words, bob.KeyId, $"remove {PersonOf(bob)}");
+        await RefusedAsync(words, bob.KeyId, $"Remove this user there instead: {PersonOf(bob)}");
         await RefusedAsync(words, SecretKey.Generate(SystemRandom.Instance).KeyId, "none of your devices");
         await RefusedAsync(RecoveryPhraseWords.New(), laptop.KeyId, "nothing on this device belongs to this recovery phrase");
         Assert.Equal(entries, (await (await laptop.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).Entries);

@@ -43,7 +43,7 @@ public sealed class PartMachineTests
         Assert.Equal(["Refused to cy"], _effects.Take());
 
         Connect();
-        Assert.Equal(["Stands", "AskAgain"], _effects.Take().Where(name => name != "Send"));
+        Assert.Equal(["SnapshotChanged", "RetryWaiting"], _effects.Take().Where(name => name != "Send"));
         Assert.Equal(["ann", "bob"], Part.TakeWaiting().Select(waiting => waiting.Asker));
     }
 
@@ -55,7 +55,7 @@ public sealed class PartMachineTests
         Part.Submit(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
         _effects.Take();
         Part.Submit(Append, "ann");
-        Assert.Equal(["Wrote", "Send", "Applied to ann", "Tell reader"], _effects.Take().Distinct());
+        Assert.Equal(["Wrote", "Send", "Applied to ann", "Notify reader"], _effects.Take().Distinct());
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
             tx.Require(Requirement.AnyOf(shop.Stock.AtLeast("pen", 1), shop.Stock.AtLeast("ink", 1))).Increment(shop.Stock, "pen")));
         await Refused<HhsException>("does nothing", shops.TransactAsync((shop, tx) => tx.Require(shop.Stock.AtLeast("pen", 0))));
         foreach (string key in (string[])["", new('k', 59), "\ud83d"])
-            await Refused<HhsException>("cannot be a key of Stock: 1 to 58", shops.TransactAsync((shop, tx) => tx.Increment(shop.Stock, key)));
+            await Refused<HhsException>("cannot be a key of Stock: a key has 1 to 58", shops.TransactAsync((shop, tx) => tx.Increment(shop.Stock, key)));
         Assert.Empty(await shops.ReadAsync(shop => shop.Stock));
         Assert.Equal(0, await shops.ReadAsync((shop, now) => now.ValueOf(shop.Stock, "pen")));
 
