@@ -28,8 +28,8 @@ internal sealed class CopiedRecord
     }
 
     /// <summary>
-    /// The map fields, with their values, that were superseded by a write to the same property in different case, such as <c>title</c> by
-    /// <c>Title</c>. <see cref="Fields"/> omits them.
+    /// The outdated map fields, with their values. For example, a later write of <c>Title</c> makes the field for <c>title</c> outdated.
+    /// <see cref="Fields"/> omits these fields.
     /// </summary>
     public Literal.Map OldSpellings => field ??= _isMap ? FindOldSpellings() : Literal.Map.Empty;
 
@@ -43,8 +43,8 @@ internal sealed class CopiedRecord
     }
 
     /// <summary>
-    /// Returns the elements of a nested list that belong in the copy.
-    /// If that list holds the item keys of a typed list in order, the keys of removed items are left out.
+    /// Returns the elements to copy from a nested list. Usually that is all of them.
+    /// But a typed list stores its order as a nested list of item keys, and there the keys of removed items are left out.
     /// </summary>
     public IEnumerable<Literal> Elements(string field, IEnumerable<Literal> all) =>
         _isMap && field == ItemLayout.Order ? all.Where(element => element is not Literal.String key || AddedValueOf(key.Value) is not null) : all;

@@ -93,7 +93,8 @@ internal abstract class EditBuffer<TUnit>
         do
         {
             editCount = batch.EditCount;
-            // Always yield here. This method is started by a work item of the edit queue, and the flush below must be queued behind that work item.
+            // The caller is a running work item of the edit queue, and the flush below must be queued behind it.
+            // So force a yield, which lets the caller continue first.
             await written.WaitAsync(_pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
             if (written.IsCompleted) return;
         }

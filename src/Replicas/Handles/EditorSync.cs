@@ -27,10 +27,10 @@ internal sealed class EditorSync(ObjectHandle handle)
         return new(written, version, splices);
     }
 
-    // Writes the edit at the version that the editor shows. If that is refused and the latest version has the same text, it retries there.
-    // The reason is that the user may have been granted write permission since: a grant changes no text, so the editor stays at a version
-    // without the grant. A partly written edit is not retried.
-    // Its entries may not be durable yet, so the retry could overlook them and write them twice.
+    // Writes the edit at the version that the editor shows.
+    // That version may lack a recent grant of write permission, because a grant changes no text and so does not update the editor.
+    // So a refused edit is retried at the latest version, if the text there is the same.
+    // A partly written edit is not retried: the retry could overlook entries that are not durable yet, and write them twice.
     private async Task<Position> WriteWithRetryAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
     {
         try

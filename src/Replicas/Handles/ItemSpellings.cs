@@ -12,7 +12,7 @@ internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, st
 {
     /// <summary>
     /// Returns whether <paramref name="property"/> was written later than <paramref name="other"/>.
-    /// Both properties must have been written to a record field of their own.
+    /// Each property must be stored in a separate record field, as happens when it is changed after the item was added.
     /// </summary>
     public bool IsLater(string property, string other)
     {
@@ -23,10 +23,7 @@ internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, st
         return log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0;   // The writes are concurrent, so the higher hash wins.
     }
 
-    /// <summary>
-    /// Returns the properties, with their values, that were superseded by a later write to the same name in different case, such as
-    /// <c>title</c> by <c>Title</c>.
-    /// </summary>
+    /// <summary>Returns the overwritten properties with their values. For example, a later write of <c>Title</c> overwrites <c>title</c>.</summary>
     /// <param name="added">The item as it was first added.</param>
     /// <param name="changed">The names of the properties that were written to separate record fields.</param>
     public IEnumerable<KeyValuePair<string, Literal>> Overwritten(Literal added, IEnumerable<string> changed)
@@ -45,7 +42,7 @@ internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, st
 
         Literal ValueOf(string name) => ItemLayout.ValueOf(added, name, view.SummedCandidates(ItemLayout.Field(key, name)));
 
-        // Names such as "id" and "ID" are separate properties if one write gave them different values, as a dictionary can. Neither then replaces the other.
+        // A dictionary can write both "id" and "ID" at once, with different values. Those are two separate properties, so neither overwrites the other.
         bool AreDistinct(string a, string b) => EntryOf(a) == EntryOf(b) || (first[a] is { } one && first[b] is { } other && !one.Equals(other));
     }
 

@@ -121,8 +121,8 @@ internal sealed class MembershipEditor(ObjectHandle handle)
         if (expires <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(expires), expires, "an invitation must expire in the future");
     }
 
-    // Records in the object which of the person's devices are known to be revoked. Call it before adding the person.
-    // Adding gives the encryption key to all of the person's devices that the object knows, unless they are recorded as revoked.
+    // Copies the known revocations of a person's devices into the object. Call it before adding the person.
+    // Otherwise a revoked device of that person could get the encryption key.
     private async Task WriteDeviceRevocationsAsync(string person, string device, CancellationToken cancel)
     {
         var known = await handle.Host.Notes.RevocationsAsync().ConfigureAwait(false);

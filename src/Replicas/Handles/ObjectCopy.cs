@@ -52,8 +52,8 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
     }
 
     /// <summary>
-    /// A query for the map properties that a copy leaves out because a later write used the same name in different case, such as
-    /// <c>Title</c> after <c>title</c>. It returns a <see cref="PlainValue"/>.
+    /// A query for the overwritten map properties, which a copy leaves out.
+    /// For example, a later write of <c>Title</c> overwrites <c>title</c>. The query returns a <see cref="PlainValue"/>.
     /// </summary>
     public sealed record GetOldSpellings : IObjectQuery
     {
@@ -72,8 +72,8 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         {
             object answer = new Get(null).Answer(target, at);
             if (answer is not ObjectCopy copy) return answer;
-            // Among property names that differ only in case, the latest write wins.
-            // So write the superseded names first, and the winner in the source object also wins in the copy.
+            // If an item has both "title" and "Title", the one written last wins.
+            // Write the losing names first, so that the copy has the same winners as the source.
             return copy with { Operations = [.. OperationsFor("record", OldSpellingsOf(target, at)), .. copy.Operations] };
         }
     }

@@ -49,7 +49,7 @@ public sealed partial class ObjectHandle
 
     internal ObjectHandle(IObjectHost host, ContentHash id) => (_host, Id, Root) = (host, id, id);
 
-    // Identity and version
+    // Members that identify the object, and select the version to use.
 
     /// <summary>The object's id. Peers open the object by this id, unless the object is nested.</summary>
     public ContentHash Id { get; }
@@ -121,10 +121,11 @@ public sealed partial class ObjectHandle
     // The ids from the root's child down to this object. The path is empty for a root.
     private IReadOnlyList<ContentHash> Path { get; init; } = [];
 
-    // True if queries hide the changes that this device wrote before it learned that it was removed as a member. The remaining members ignore those changes.
+    // True to show the object as its remaining members see it. A removed device may keep writing until it learns of its removal.
+    // The members ignore those writes, so queries then hide them too.
     private bool IsAsMembersSee { get; init; }
 
-    // Writing
+    // Methods that write operations.
 
     /// <summary>Writes an operation, and returns the entry's hash once the entry is durable.</summary>
     /// <exception cref="HhsException">The operation is refused, or could not be stored.</exception>
@@ -176,7 +177,7 @@ public sealed partial class ObjectHandle
     /// </summary>
     internal void AdvancePast(ContentHash entry) => _pinned!.Add(entry);
 
-    // Reading
+    // Methods that run queries and read the log.
 
     /// <summary>Runs a query against the object's durable state, and returns the result.</summary>
     /// <param name="query">The query.</param>
@@ -225,7 +226,7 @@ public sealed partial class ObjectHandle
         }
     }
 
-    // Subscribing to changes
+    // Methods that subscribe to changes.
 
     /// <summary>Streams the object's changes from now on, until cancelled. A slow reader misses no change.</summary>
     /// <remarks>
@@ -276,10 +277,10 @@ public sealed partial class ObjectHandle
             yield return (T)change;
     }
 
-    /// <summary>Returns the changes since a version, and the latest version of the root object's whole log.</summary>
+    /// <summary>Returns the changes since a version, together with the latest version.</summary>
     /// <remarks>
-    /// In a private object, the returned version also covers the entries that grant permissions.
-    /// A later write that is based on this version needs those entries.
+    /// The returned version covers the root object's whole log. In a private object, that includes the entries that grant permissions.
+    /// A caller can therefore base its next write on that version.
     /// </remarks>
     /// <param name="version">The version to start after.</param>
     /// <param name="wasFrontier">See <see cref="ObjectMessages.Since.WasFrontier"/>.</param>
@@ -293,7 +294,7 @@ public sealed partial class ObjectHandle
         return result is Reject why ? throw new HhsException(why) : (ObjectMessages.Changed)result;
     }
 
-    // Status and sync
+    // Methods that report the object's status, and control or wait for its sync.
 
     /// <summary>Returns the object's local status, such as its heads and number of entries. For a nested object, it returns the status of the root.</summary>
     public async Task<ObjectProtocol.Status> StatusAsync(CancellationToken cancel = default) =>
@@ -350,7 +351,7 @@ public sealed partial class ObjectHandle
             ? ProgressAsync(cancel)
             : SendAsync<SyncProgress>(new ObjectProtocol.GetProgressWith(keys), cancel);
 
-    // Presence (docs/presence.md)
+    // Presence shows who has the object open now (docs/presence.md).
 
     /// <summary>
     /// Shows who has the object open now, and shares values such as cursors. Each handle is one presence session.
@@ -359,7 +360,7 @@ public sealed partial class ObjectHandle
     public ObjectPresence Presence =>
         LazyInitializer.EnsureInitialized(ref _presence, () => new(this, PresenceSession.Make(SystemRandom.Instance)));
 
-    // History (docs/history.md)
+    // Methods that list and compare the object's past changes (docs/history.md).
 
     /// <summary>Returns the latest changes, newest first, with their times, authors, and versions before and after. Rejected writes are omitted.</summary>
     /// <remarks>
@@ -410,7 +411,7 @@ public sealed partial class ObjectHandle
         return await AskAsync<T>(query(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()), at, cancel).ConfigureAwait(false);
     }
 
-    // Undo (docs/undo.md)
+    // Methods that undo changes (docs/undo.md).
 
     /// <summary>Restores the contents of an earlier version, including all nested objects. It writes new entries and leaves the history intact.</summary>
     /// <param name="version">The version to restore.</param>
@@ -444,7 +445,7 @@ public sealed partial class ObjectHandle
         IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
         RootHandle.ApplyAllAsync([new PatchMessages.Undo([.. entries])], new Byline(), cancel);
 
-    // Members of a private object (docs/protocol/private.md)
+    // Methods that list, add and remove the members of a private object (docs/protocol/private.md).
 
     /// <summary>Returns the members of a private object, ordered by key id.</summary>
     /// <exception cref="HhsException">The object is not private. It has no members, and anyone who knows its id can read it.</exception>
@@ -542,7 +543,7 @@ public sealed partial class ObjectHandle
     internal Task<MemberList> AllPeopleAsync(CancellationToken cancel) =>
         RootHandle.AskAsync<MemberList>(new MemberMessages.GetMembers(), null, cancel);
 
-    // Invitations
+    // Methods that create, list and close invitations.
 
     /// <summary>
     /// Creates an invitation by which other peers can find the object. It gives no access to a private object: you also have to add the guest.
@@ -617,7 +618,7 @@ public sealed partial class ObjectHandle
     internal Task JoinByInvitationAsync(SecretKey link, Card card, CancellationToken cancel) =>
         Membership.JoinByInvitationAsync(link, card, cancel);
 
-    // Checks
+    // Methods that check the object's type, its privacy, and whether its history is readable.
 
     /// <summary>Checks that an object has the type that a handle expects, because an id does not reveal the type.</summary>
     /// <exception cref="HhsException">The object has a different type.</exception>
@@ -651,7 +652,7 @@ public sealed partial class ObjectHandle
         if (status.TypeId == SealedType.Id) throw new HhsException(LocalObject.NoReadAccess);
     }
 
-    // Sending to the host
+    // Methods that send messages to the node or peer that runs the object.
 
     /// <summary>
     /// Sends a message to the root object, and returns the response.
@@ -685,8 +686,8 @@ public sealed partial class ObjectHandle
     private IObjectDelta WrapForRoot(IObjectDelta delta) =>
         Path.Reverse().Aggregate(delta, (inner, child) => new ObjectMessages.ChangesNested(child, inner));
 
-    // Wraps a command for a nested object, so that it can be sent to the root object.
-    // A Marked wrapper is moved outside that wrapping, because its nonce belongs on the entry in the root's log.
+    // Wraps a command for a nested object in one Update for each level, so that it can be sent to the root object.
+    // A Marked command sets the nonce of the log entry. Only the root has a log, so Marked must stay outside the Updates.
     private IObjectCommand WrapForRoot(IObjectCommand command)
     {
         var marked = command as ObjectMessages.Marked;
@@ -725,8 +726,8 @@ public sealed partial class ObjectHandle
             { } own => [.. shown, own],
         };
 
-        // Records a write. Remembering only the latest entry is enough, because each entry has the previous one as a predecessor.
-        // The entry also follows all heads of `shown`, unless they are too many for its header. In that case, Version adds them.
+        // Records a write. Only the latest entry is kept, because each entry builds on the previous one.
+        // The entries normally build on all of `shown` too. If `shown` has too many hashes for an entry's header, Version includes them separately.
         public void Add(ContentHash entry) => _lastWritten = entry;
     }
 

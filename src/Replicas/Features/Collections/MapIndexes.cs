@@ -11,8 +11,8 @@ internal sealed class MapIndexes(MapItems items, Dictionary<string, byte[]?> tex
     private readonly List<ItemIndex> _indexes = [];   // The most recently used index is last.
     private DagVersion _movedFrom = DagVersion.Empty;
 
-    // The previous JSON text of each item that changed when the item cache last switched to another version, by key.
-    // A text is null if the cache had not read it. The whole dictionary is null if too many items changed, or if there is no index.
+    // Maps each item key to its old JSON text. It covers the items that changed in the item cache's last switch of versions.
+    // A null text was never read. The dictionary itself is null if too many items changed, or if there is no index.
     private Dictionary<string, byte[]?>? _oldTexts;
 
     /// <summary>The number of indexes.</summary>

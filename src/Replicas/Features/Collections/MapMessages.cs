@@ -46,11 +46,11 @@ internal static class MapMessages
     }
 
     /// <summary>
-    /// A conditional update of an item. It writes the properties in <c>Written</c> only if they still have the values in <c>Seen</c>, which
-    /// the caller read. Otherwise it is refused with <see cref="ChangedMeanwhile"/>.
+    /// Updates an item, unless another write has changed the same properties first. In that case it is refused with <see cref="ChangedMeanwhile"/>.
     /// </summary>
     /// <remarks>
-    /// If <c>Seen</c> includes the item's version, a change to any property causes a refusal, because the caller's update may depend on that version.
+    /// <c>Seen</c> is the item as the caller read it, and <c>Written</c> holds the properties to write.
+    /// If <c>Seen</c> includes the item's version, the caller's update may depend on that version. Then a change to any property causes a refusal.
     /// </remarks>
     public sealed record Change(StoredItem Seen, StoredItem Written) : IObjectCommand
     {
@@ -94,8 +94,8 @@ internal static class MapMessages
     /// <summary>Returns a <see cref="bool"/> that is true if the record is used for ordinary named fields instead of map items.</summary>
     public sealed record HasFields : ObjectQuery<ReplicatedRecord>
     {
-        // A list keeps the order of its items in one special field.
-        // A partial copy knows that field's name but not its contents, so the field is skipped there.
+        // A record can also store a replicated list, with the order of the items in one special field.
+        // A partial copy knows only that field's name and not its contents, so it skips the field.
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) =>
             target.AllFieldNames.FirstOrDefault(field => field != ListMessages.Order || target.Scope.PartialData is null) is { } first
             && StoredItem.Of(first).Key is null;
@@ -174,7 +174,7 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>Returns a list of the given items that differ from the stored items, in the form in which they must be written.</summary>
+    /// <summary>Compares the wanted items with the stored items. Returns a list of the new and changed items, ready to be written.</summary>
     /// <param name="Items">The wanted items.</param>
     /// <param name="AreWhole">True to remove stored properties that a wanted item lacks. False leaves them unchanged.</param>
     public sealed record New(IReadOnlyList<StoredItem> Items, bool AreWhole = false) : ObjectQuery<ReplicatedRecord>
@@ -219,8 +219,8 @@ internal static class MapMessages
             if (target is not ReplicatedRecord record) return null;
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
             if (changed.Count == 0) return null;
-            // If the record belongs to a partial copy, read the items from that copy.
-            // A counter's value is a sum of increments, and only the copy has the increments that were made since its snapshot.
+            // When a partial copy gets a new snapshot, `record` is only a temporary object for comparing the two snapshots.
+            // It lacks the counter increments made since the snapshot, so read the items from the real partial copy.
             var now = record.Scope.ComparedCopy is ReplicatedRecord part ? MapItems.At(part, part.Scope.Log.FrontierVersion) : MapItems.At(record, after);
             return (IReadOnlyList<StoredItem>)[.. changed.Select(key => now.Get(key) ?? new(key, null, Literal.Map.Empty))];
         }

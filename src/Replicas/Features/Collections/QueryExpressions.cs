@@ -50,8 +50,8 @@ internal static class QueryExpressions
 
     public static Type NonNullable(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 
-    // Returns the value of an expression. Captured variables are fields, so they are read by reflection, which is much faster than the
-    // expression interpreter. A property of a value type is compiled instead, because reflection boxes a Nullable, which then has no
+    // Returns the value of an expression. Fields (including captured variables) and properties are read by reflection, which is much faster
+    // than the expression interpreter. Properties of structs are the exception: reflection would box a Nullable, and the boxed value has no
     // HasValue or Value.
     private static object? Evaluate(Expression expression) => expression switch
     {

@@ -105,8 +105,8 @@ internal sealed class QueryProperty
     {
         var values = SampleSortKeys(depth, stored);
         if (values.Count < 2 || values.Exists(value => !value.SequenceEqual(values[0]))) return null;
-        // A property's default time may be the current time, such as DateTime.Now.
-        // So a time other than default(DateTime) is not treated as a constant, even if all samples agree.
+        // A property may be initialized with DateTime.Now or DateTime.Today. All samples can then agree, although the value changes later.
+        // So the only time that counts as a constant is default(DateTime).
         bool isTime = kind is ValueKind.DateTime or ValueKind.DateTimeOffset or ValueKind.DateOnly && values[0][0] == (byte)SortKey.Kind.Number;
         return isTime && !values[0].SequenceEqual(TypedValues.OperandOf(default(DateTime), new())!) ? null : values[0];
     }
@@ -125,8 +125,9 @@ internal sealed class QueryProperty
         return [.. listed];
     }
 
-    // Builds sample items, deserializes them, and returns this property's sort key in each one that is readable.
-    // In every sample, the member at position `depth` of the property's path has the value `stored`, or is missing if `stored` is null.
+    // Deserializes sample items, and returns this property's sort key in each readable sample.
+    // All samples have the value `stored` at step `depth` of the property's path. For the path Owner.Name, step 0 is Owner.
+    // If `stored` is null, the samples omit that member.
     private List<byte[]> SampleSortKeys(int depth, Literal? stored)
     {
         var values = new List<byte[]>();

@@ -101,8 +101,8 @@ internal abstract class QueryRun<T> where T : notnull
             return [.. items.OrderBy(item => item.Key, StringComparer.Ordinal).Select(item => new QueryMatch<T>(item.Key, item.Value, null))];
         }
 
-        // Yield the first signal directly, because an empty map would report nothing.
-        // The subscription then starts with all existing items (withAll), so a change between that first signal and the subscription is not missed.
+        // The caller expects one notification at the start, but an empty map reports nothing. So yield that notification here.
+        // The map may change before the subscription below starts. No such change is missed, because withAll first reports all existing items.
         public override async IAsyncEnumerable<object> NotificationsAsync([EnumeratorCancellation] CancellationToken cancel)
         {
             yield return true;

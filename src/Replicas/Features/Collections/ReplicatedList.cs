@@ -82,8 +82,8 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
         let change = _items.ToChange(placed.Item)
         select new ListChange<T>(change.Key, placed.Index, change.Item) { Problem = change.Problem };
 
-    // Inserts items, and returns their keys. The list's order (a sequence of keys) is written first, and the items second.
-    // In between, readers skip a key that has no item yet, whereas an item that is not in the order yet would show up at the end of the list.
+    // Inserts items, and returns their keys. It first writes the keys into the list's order, and then writes the items.
+    // Readers skip a key until its item exists. If the items were written first, they would briefly appear at the end of the list.
     private async Task<IReadOnlyList<string>> InsertAsync(int index, IEnumerable<T> items, CancellationToken cancel)
     {
         StoredItem[] added = [.. items.Select(item => _format.Write(StoredItem.NewKey(), item))];

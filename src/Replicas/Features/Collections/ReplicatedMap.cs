@@ -78,9 +78,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var chunk in items.Chunk(ItemsPerChunk))
         {
-            // If the input repeats a key, the last item with that key wins.
-            // Each item is compared with the stored item to find what to write.
-            // So if a key also occurred in an earlier chunk, wait until the earlier writes are stored.
+            // If the input repeats a key, the last item wins. An earlier chunk may still be writing the same key.
+            // In that case wait for its writes, because the code below compares each item with the stored item.
             var last = chunk.Reverse().DistinctBy(item => item.Key).Reverse().ToList();
             int repeatedKeys = last.Count(item => !seen.Add(item.Key));
             if (repeatedKeys > 0) await Task.WhenAll(pendingWrites).ConfigureAwait(false);
@@ -258,8 +257,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
             if (changed.Count > 0)
                 return Task.WhenAll(ItemBatches.Of(changed).Select(part => record.ApplyAsync(new MapMessages.Put(part), cancel)));
 
-            // The item equals the one on disk, but an earlier write that is not on disk yet may have changed it.
-            // So let the record, which sees such writes, compare again.
+            // The item equals the one on disk, but a pending write may be about to change it.
+            // Queries do not see pending writes, but commands do. So send a command that compares again.
             var put = new MapMessages.Put(one) { OnlyIfDifferent = true };
             return record.TryApplyAsync(put, MapMessages.NothingToDo, cancel);
         }, cancel).ConfigureAwait(false);
@@ -362,8 +361,8 @@ internal sealed class ReplicatedMap<T>(CollectionObject record, ItemSerializer<T
         return await record.TryApplyAsync(remove, MapMessages.NothingToDo, cancel).ConfigureAwait(false);
     }
 
-    // Handles counter properties that the app has renamed.
-    // Returns the items with each such counter under the name, old or new, that the stored item uses for it.
+    // The app may have renamed a counter property, for example from Likes to Votes. A stored item may still use Likes.
+    // So this method returns the items with their counters renamed to match the stored items.
     private async ValueTask<IReadOnlyList<StoredItem>> UnderStoredNamesAsync(
         IReadOnlyList<StoredItem> items, CancellationToken cancel)
     {

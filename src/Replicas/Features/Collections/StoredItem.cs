@@ -25,8 +25,8 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     public string Key { get; } = key;
 
     /// <summary>
-    /// The item's own value, apart from its properties. For an item with properties, it is just the marker <c>true</c>.
-    /// For a plain item, such as a string or number, it is that value. It is null if the item does not exist.
+    /// The item's value if the item is a single value, such as a string or number.
+    /// For an item with properties, it is the placeholder <c>true</c>. It is null if the item does not exist.
     /// </summary>
     public Literal? Itself { get; } = itself;
 
@@ -99,11 +99,11 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     }
 
     /// <summary>
-    /// Returns a copy whose property names have the same upper and lower case as in the stored item.
-    /// For example, <c>Name</c> becomes <c>name</c>, so that a write replaces the stored property instead of adding a second one.
+    /// Returns a copy whose property names match the case of the stored names. For example, <c>Name</c> becomes <c>name</c>.
+    /// A write then replaces the stored property instead of adding a second one.
     /// </summary>
     /// <remarks>
-    /// If the stored item has a property in two spellings, the copy has both. If this item itself has both spellings, each keeps its own value.
+    /// The stored item may have both <c>Name</c> and <c>name</c>. The copy then writes the value to both, unless this item has its own value for each.
     /// </remarks>
     /// <param name="names">The property names that the stored item may have.</param>
     /// <param name="exists">Returns true if the stored item has a property with exactly this name.</param>
@@ -124,8 +124,9 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     }
 
     /// <summary>
-    /// Returns a copy whose property names keep their exact case when written, instead of taking the case of the stored names.
-    /// Case-sensitive writers, such as JavaScript code or a dictionary, need this.
+    /// Returns a copy that keeps the exact case of its property names when it is written.
+    /// Normally a write of <c>Name</c> goes to a stored <c>name</c>.
+    /// That would be wrong for case-sensitive writers, such as JavaScript code or a dictionary.
     /// </summary>
     /// <param name="old">The stored item. If this item writes <c>Name</c> and the stored item has only <c>name</c>, the copy removes <c>name</c>.</param>
     public StoredItem InOwnSpelling(StoredItem old)
@@ -140,7 +141,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
 
     /// <summary>
     /// Builds the items of a map from its record fields. Use it only for a map in a space (a group of objects with shared transactions).
-    /// For other maps use <see cref="MapMessages.Get"/>, because their field lists do not show removals.
+    /// For other maps use <see cref="MapMessages.Get"/>. Their field lists omit removed fields, so this method could return removed data.
     /// </summary>
     public static IEnumerable<StoredItem> From(IEnumerable<RecordField> fields) =>
         from item in fields.GroupBy(field => Of(field.Name).Key)

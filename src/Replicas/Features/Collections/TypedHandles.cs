@@ -45,8 +45,8 @@ internal static class TypedHandles
         // device becomes a member.
         if (hasArrived && actual != SealedType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(actual)}, not {type.Title}: take another name"));
-        // Create a fresh handle instead of returning `found`.
-        // Its change stream then starts at the present, both for an object that was just created and for one that already existed.
+        // The change stream of the returned handle must start at the present, whether the object is new or already existed.
+        // A fresh handle ensures that, so `found` is not returned.
         var handle = new ObjectHandle(found.Host, found.Id) { TypeId = actual, ExpectedTypeId = hasArrived ? null : wanted };
         if (isPrivate) handle = handle.RequirePrivate();
         if (hasArrived) await handle.CheckPrivateAsync(cancel).ConfigureAwait(false);

@@ -30,9 +30,7 @@ internal sealed record AccessEnd(AccessEnd.Causes Cause, KeyId By, int OnlyHere)
     /// <summary>The refusal for a write by the removed device.</summary>
     public Reject Refusal => new(RejectCode.InvalidOperation, $"this device may not write: {Text()}");
 
-    /// <summary>
-    /// Returns the validation error with a sentence added that says that this device lost its access, which is the likely cause of the error.
-    /// </summary>
+    /// <summary>Adds a hint to a validation error: this device has lost its access. That is the likely cause of the error.</summary>
     public Reject Explained(Reject refusal) => refusal with { Detail = $"{refusal.Detail}; {Text()}" };
 
     /// <summary>Returns a sentence that explains the removal to the user.</summary>

@@ -40,7 +40,7 @@ internal sealed class AccessTracker(SealedObject obj)
     {
         int entries = frontier.Tips.Length == 0 ? 0 : frontier.Tips[^1] + 1;
         if (entries == _cached.Entries) return _cached.Standing;
-        // Reuse the cached state if possible: most entries are encrypted edits, which change no permissions.
+        // Most entries are encrypted edits, which change no permissions. If only those were added, the previous call's result can usually be reused.
         var rights = obj.JudgeFrom(frontier).From;
         bool hasSameRights = rights.Tips.SequenceEqual(_rights.Tips);
         var state = hasSameRights && _cached.Standing.End is null
@@ -54,8 +54,8 @@ internal sealed class AccessTracker(SealedObject obj)
     {
         if (keys.Length == 0) return AccessState.NeverMember;
         if (RightAt(frontier, keys) is > Right.None and var right) return new((MemberAccess)right);
-        // Find this device's own latest entries, so that the version that it keeps showing includes them.
-        // They normally precede its removal in the local log, but they can follow it if the object was downloaded again.
+        // A removed device keeps showing its last version as a member, and that version must include the device's own writes.
+        // So find those writes. They normally precede the removal in the local log, but they can follow it if the object was downloaded again.
         var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(SealedTags.Author, key), entry => !IsRevocation(entry))));
         // If the previous call also found no access, and the device has written nothing since, only the entries added since that call need checking.
         bool isIncremental = entries > _cached.Entries && _cached.Standing.Access <= MemberAccess.None && own.Tips.SequenceEqual(_own.Tips);
@@ -101,7 +101,7 @@ internal sealed class AccessTracker(SealedObject obj)
         var (then, now) = (obj.JudgeFrom(last), obj.JudgeFrom(frontier));
         return keys.Sum(key => obj.EntriesTagged(last, SealedTags.Author, key).Count(entry => entry > 0 && IsIgnored(key, entry) && then.Counts(entry)));
 
-        // Check the permission first, because reading the payload may access the store.
+        // Test the key's write right before testing Content, because loading the entry may access the store.
         bool IsIgnored(string key, int entry) => now.Of(key, _log.VersionOf(entry)) < Right.Write && obj.EntryAt(entry).Content is not null;
     }
 
@@ -112,7 +112,9 @@ internal sealed class AccessTracker(SealedObject obj)
 
     private TagFilter Tagged(string key, string value) => TagFilter.Of(obj.Scope.Tag(key, value));
 
-    // The index tags of all entries that can end a device's access. Besides removals, there are two indirect cases.
-    // An invitation that is created a second time counts as closed. A device key that two different users certify as theirs belongs to neither.
+    // The index tags of all entries that can end a device's access.
+    // Removals do that directly, and two other kinds of entry do it indirectly.
+    // Creating an invitation a second time closes that invitation.
+    // And if a second user certifies a device's key, the key then belongs to neither user.
     private static readonly string[] AccessTags = [.. RightsJudge.RevocationTags, SealedTags.Link, SealedTags.Device, SealedTags.Guest];
 }

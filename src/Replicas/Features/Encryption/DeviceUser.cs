@@ -52,7 +52,8 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
 
     /// <summary>
     /// The first log entries of the home object (the user's private list of devices and objects). Null if the device has no user yet.
-    /// Also null if the recovery phrase, which must sign them, was deleted by an older release that did not create them.
+    /// Older releases could delete the recovery phrase without creating these entries.
+    /// The result is then null too, because only that phrase can sign them.
     /// </summary>
     public IReadOnlyList<Entry>? Home
     {
@@ -72,7 +73,8 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
         if (Known is { } known) return known;
         Change(own => own ?? Make(SecretKey.Generate(SystemRandom.Instance), storePhrase: true));
         // Reading Home creates and saves the first entries of the home object (the user's list of devices and objects).
-        // Do it now: the recovery phrase must sign them, and other nodes that share this store, or a restored backup, lack the phrase.
+        // Only the recovery phrase can sign them, so do it now while the phrase is available.
+        // It will not be available after a restore from a backup, or to other nodes that share this store.
         _ = Home;
         return Known!.Value;
     }
@@ -146,9 +148,9 @@ internal sealed class DeviceUser(IJournal journal, SecretKey identity)
         if (Former() is not null) journal.PutSetting(FormerKey(identity.PublicKey), null);
     }
 
-    // Handles a store that was last used with another device key.
-    // Saves that key's user (`other`) in a separate setting, and returns the user that was saved earlier for the current key, if any.
-    // The other user must be kept, because its device certificate (card) cannot be recreated without the recovery phrase.
+    // Swaps the stored user when the store is opened with a different device key.
+    // It saves the previous user (`other`) in a separate setting, and returns the saved user of the current key, or null.
+    // The previous user is kept because recreating its device certificate would need the recovery phrase.
     private Literal.Map? SwapWithFormer(Literal.Map? other)
     {
         if (CardIn(other) is { } card && journal.Settings(StoreKeys.FormerPerson).Count < FormerMax)

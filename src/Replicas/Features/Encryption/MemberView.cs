@@ -83,7 +83,8 @@ internal sealed class MemberView
     public AccessTracker.AccessState AccessAt(DagVersion frontier) => _access.At(frontier, Keys.Select(key => key.Id));
 
     /// <summary>
-    /// Returns the version that this device showed when the log had the given heads. It differs from those heads only if the device had been removed.
+    /// Returns the version that this device displayed when the log was at <paramref name="frontier"/>. Normally that is the same version.
+    /// A removed device, however, stays at its last version as a member.
     /// </summary>
     public DagVersion VersionShownAt(DagVersion frontier) => new AccessTracker(Sealed).At(frontier, Keys.Select(key => key.Id)).Last ?? frontier;
 
@@ -106,8 +107,8 @@ internal sealed class MemberView
     public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<Change> changes, Func<DagVersion> on)
     {
         foreach (var chunk in changes.Chunk(SealedEntry.ChangesMax)) yield return Next(null, chunk, on()).Payload;
-        // Distribute encryption keys even if there is no operation to write.
-        // A new member then gets the key at once, and after a removal the others switch to a key that the removed member lacks.
+        // A membership change can require new encryption keys, so distribute them even if there is no operation to write.
+        // A new member can then read at once. After a removal, the remaining members switch to a key that the removed member lacks.
         for (bool isDone = operation is null && !ChooseKey().Sealer.ShouldDistributeKeys(on()); !isDone;)
         {
             (var payload, isDone) = Next(operation, [], on());

@@ -50,7 +50,7 @@ internal static class PrivateObjects
 
     /// <summary>
     /// Returns true if the object looks like some user's home object (a user's private list of devices and objects).
-    /// Such an object is private, and its first entry adds no device, because the user's own key created it.
+    /// The first entry of an ordinary private object adds the device that created it. The first entry of a home object adds no device.
     /// </summary>
     public static bool IsHome(IJournal journal, ContentHash id) => IsPrivate(journal, id) && journal.TryReadPayload(id, id, out var create)
         && LiteralReader.TryRead(create.Span, out var literal, out _) && literal is Literal.Map map && !map.Has("change");

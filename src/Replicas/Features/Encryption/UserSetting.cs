@@ -25,20 +25,17 @@ internal enum PhraseLocation
 }
 
 /// <summary>
-/// Reads and writes the setting <see cref="StoreKeys.Person"/>, which describes this device's user, and securely erases the recovery phrase in it.
+/// Reads and writes the setting <see cref="StoreKeys.Person"/>, which describes this device's user.
+/// It also securely erases the recovery phrase in that setting.
 /// </summary>
 /// <remarks>
-/// This class needs no device key, because callers pass the phrase already encrypted with that key.
-/// <para>
-/// A database keeps old values in free pages, logs and backups, so deleting the phrase is not enough. The phrase is therefore XORed with a random key
-/// from a separate file, and erasing that file makes all old values useless.
-/// A store without a key file holds the phrase directly, and its files are purged when the phrase is deleted.
-/// </para>
-/// <para>
-/// The setting has these fields. <c>half</c> is the encrypted phrase XOR the key file, and <c>key</c> is the file's hash.
-/// <c>secret</c> is the encrypted phrase without that XOR.
-/// <c>clean</c> means that no earlier value in the store reveals a phrase. Releases without key files do not write <c>clean</c>.
-/// </para>
+/// Callers pass the recovery phrase already encrypted with the device key, so this class does not need that key.
+/// <para>Deleting the phrase is not enough, because a database keeps old values in free pages, logs and backups.
+/// So the phrase is XORed with a random key, which is kept in a separate key file. Erasing that file makes all old values useless.</para>
+/// <para>Some stores have no key file. They hold the phrase without the XOR, and purge their files when the phrase is deleted.</para>
+/// <para>With a key file, the setting's field <c>half</c> holds the XORed phrase, and <c>key</c> holds the file's hash.
+/// Without one, the field <c>secret</c> holds the phrase. The field <c>clean</c> says that no old value in the store reveals a phrase.
+/// Releases without key files do not write it.</para>
 /// </remarks>
 /// <param name="journal">The store.</param>
 internal sealed class UserSetting(IJournal journal)
@@ -159,7 +156,7 @@ internal sealed class UserSetting(IJournal journal)
                 if (attempt == AttemptsMax) throw new JournalException(JournalFault.Locked, "Other nodes keep changing the user of this store. Try again.");
             }
             if (Value is not { } stored) return;
-            // If this call created a key file, but another node's user was stored first, the new key protects nothing and is erased.
+            // Two nodes can create the first user at the same time. If the other node won, the key file that this call created protects nothing, so erase it.
             bool isUnused = !hadKey && HasKey && !MatchesKey(stored, StoreKeyFile!.Read());
             if (isUnused || HasLeftoverKey(stored)) StoreKeyFile!.Erase();
         }
@@ -184,7 +181,8 @@ internal sealed class UserSetting(IJournal journal)
         bool staysClean = wasClean && !isKeyElsewhere && next[Secret] is null;
         next = staysClean ? next.With(IsClean, true) : next.Without(IsClean);
         if (!store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(next))) return false;
-        // Erase the key file even if its hash does not match. It may be a damaged copy of the real key, which would still reveal most of that key.
+        // The recovery phrase was just deleted, so erase its key file.
+        // Do so even if the file's hash does not match: a damaged file could still reveal most of the key.
         if (isHalfRemoved) StoreKeyFile?.Erase();
         return true;
     }
@@ -206,8 +204,9 @@ internal sealed class UserSetting(IJournal journal)
 
     private bool NeedsSplit(Literal.Map stored) => StoreKeyFile is not null && Decode(stored.Text(Secret)) is not null;
 
-    // Returns true if the key file of a deleted recovery phrase still exists.
-    // A file with a different, valid key does not count, because it may protect the phrase of another store that was moved away from this folder.
+    // Returns true if the recovery phrase was deleted, but its key file still exists.
+    // The folder may instead hold the valid key of another store that was moved away.
+    // Such a file does not count, because that store may still need it.
     private bool HasLeftoverKey(Literal.Map stored)
     {
         if (HasPhrase(stored) || stored[Key] is null) return false;

@@ -1,11 +1,8 @@
 namespace Hhs.Actors.Objects;
 
-/// <summary>
-/// Options for the metadata that one write puts in its entries: the writer's name, and an identifying text (the mark).
-/// If a write has these options, its response lists the new entries.
-/// </summary>
-/// <param name="Name">The writer name to use instead of the peer's name; null for the peer's name.</param>
-/// <param name="Mark">The text to put in each entry, so that the writer can find the entries again; null for random texts.</param>
+/// <summary>Options for the metadata in the entries of one write. If a write has these options, its response lists the new entries.</summary>
+/// <param name="Name">The writer's name to record; null for the peer's name.</param>
+/// <param name="Mark">A text to put in each entry, so that the writer can find the entries again. If it is null, each entry gets a random text.</param>
 internal sealed record Byline(string? Name = null, string? Mark = null)
 {
     /// <summary>

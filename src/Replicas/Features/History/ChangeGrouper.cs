@@ -29,9 +29,9 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
         return _changes;
     }
 
-    // Finds the writes from `start` that belong together: one undo, one writer's consecutive removals, or else a single write.
-    // Returns their end index and the amount that they removed.
-    // Removals less than a second apart, as from a script, stay together even if other people write between them.
+    // Finds the group of writes that begins at `start`. Returns the group's end index and how much content it removed.
+    // The writes of one undo form a group, and so do consecutive removals by one writer. Any other write stands alone.
+    // Other people's writes do not split a group if its writes are less than a second apart, as from a script.
     private (int End, long Removed) GroupAt(int start)
     {
         var first = writes[start];
@@ -47,9 +47,9 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
         return (end, removed);
     }
 
-    // Splits a range of writes into changes at pauses.
-    // A write without a timestamp joins a change only if it lies between two timestamped writes of that change.
-    // Any other such write could have been made on any day, so each writer's consecutive writes without timestamps form a separate change.
+    // Splits a range of writes into changes, ending a change at each pause. Some writes have no timestamp.
+    // If such a write lies between two timestamped writes of one change, it joins that change. The remaining ones could date from any day.
+    // They form separate changes, one for each run of writes by the same writer.
     private void AddByPauses(int start, int end)
     {
         int untimed = start;   // The index just after the latest write that has a timestamp. The writes from here up to the current one have none.
@@ -58,8 +58,8 @@ internal sealed class ChangeGrouper(EntryStamps.Write[] writes)
         {
             var (time, by) = (writes[i].Claimed, writes[i].By);
             if (time == 0) continue;
-            // Measure the pause before this write. Different writers' clocks can be minutes apart, which would look like a pause.
-            // So use the smaller of two gaps: since the previous write, and since this writer's own previous write.
+            // Measure the pause before this write. Ann's and Bob's clocks can be minutes apart, so a switch from Ann to Bob could look like
+            // a pause. So also measure the time since Bob's own previous write, and use the smaller value.
             long gap = untimed == start ? Pause : Math.Min(Math.Abs(time - writes[untimed - 1].Claimed), Math.Abs(time - _latest.GetValueOrDefault(by)));
             duration += gap;
             if (gap >= Pause || duration >= (gap < ScriptPause ? 2 * MaxDuration : MaxDuration)) CloseBefore(i);

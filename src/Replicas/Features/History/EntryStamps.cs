@@ -54,8 +54,8 @@ internal sealed class EntryStamps
 
     /// <summary>
     /// Returns an entry's writer, time and other history data.
-    /// An entry that restores deleted data has the fixed stamp <see cref="Stamp.Shared"/>, without writer or time, so it takes the data of
-    /// the undo entry that follows it.
+    /// When an undo restores deleted data, the restoring entry has only the placeholder <see cref="Stamp.Shared"/> instead of a writer and
+    /// time. For that entry, this method returns the data of the undo entry that follows it.
     /// </summary>
     public Write WriteOf(int entry)
     {

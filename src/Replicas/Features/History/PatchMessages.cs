@@ -33,12 +33,11 @@ internal static class PatchMessages
     /// <summary>Restores the object's contents to those of a version.</summary>
     public sealed record Restore(Position Version) : Patching;
 
-    /// <summary>
-    /// A command that writes one prepared operation of an undo or an edit.
-    /// If the operation targets a nested object, each enclosing object wraps it, and signs it if that object's permissions require a signature.
-    /// </summary>
+    /// <summary>A command that writes a ready-made payload, as one operation of an undo or an edit.</summary>
     /// <remarks>
-    /// The operation is valid independently of the others in its batch. The permissions for the whole batch are checked before the first write.
+    /// If the payload is for a nested object, it is wrapped once for each enclosing object.
+    /// Each wrapper is signed if its object's permissions require that. The operation does not depend on the other operations of its batch.
+    /// The permissions for the whole batch are checked before the first write.
     /// </remarks>
     public sealed record Planned(Literal.Map Payload) : IObjectCommand
     {

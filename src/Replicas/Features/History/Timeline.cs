@@ -43,9 +43,8 @@ internal sealed class Timeline
     /// <param name="upTo">An entry's index. If one of the changes contains that entry, all later writes are omitted.</param>
     public IReadOnlyList<HistoryChange> Changes(int? upTo = null)
     {
-        // Return fewer changes if their versions would be large.
-        // Each change includes its versions as lists of heads, and a version can have one head for each chain (linear branch) of the log.
-        // A peer can create thousands of chains.
+        // Limit the size of the result. Each returned change includes two versions, and a version lists up to one entry for each branch of
+        // the log. A peer can create thousands of branches. So the more branches there are, the fewer changes are returned.
         int width = _order.Select(each => _log.ChainOf(each.Entry)).Distinct().Count() + _older.Tips.Length;
         var spans = _spans[Math.Max(0, _spans.Count - Math.Clamp(TipsMax / width, 1, ChangesMax))..];
         int start = spans is [var first, ..] ? first.Start.Value : 0;
@@ -80,8 +79,8 @@ internal sealed class Timeline
         var below = latest.SelectMany(entry => _log.PrevOf(entry).ToArray()).Concat(at.Tips.ToArray()).Where(entry => entry <= cut);
         _older = cut <= _createEntry ? _log.VersionOf(_createEntry) : _log.MinimalVersionOf(below);
         SortByTime(latest);
-        // Omit the changes (groups of writes) at the start of the page that may be incomplete.
-        // Entries on older pages may belong to any change up to the first one that is later than all of those entries.
+        // A change (group of writes) at the start of this page may have begun on an older page.
+        // So find the first write that is not earlier than any entry of the older pages. Keep only the changes that start after that write.
         long olderMaxTime = _older.Tips.ToArray().Select(ClaimedTimeOf).DefaultIfEmpty().Max();
         int lastUncertainIndex = cut <= _createEntry ? -1 : _order.Count(each => each.Time < olderMaxTime);
         _spans.AddRange(new ChangeGrouper([.. _order.Select(each => _stamps.WriteOf(each.Entry))]).Group().Where(span =>

@@ -55,8 +55,8 @@ public sealed record PartSelection
             case Kind.First when collection is StateNames.Fields: range = new StateRange.Places(0, Count); return true;
             case Kind.Names when collection is StateNames.Fields:
                 byte[] from = Encoding.UTF8.GetBytes(Count < 0 ? UpTo : From), upTo = Encoding.UTF8.GetBytes(UpTo);
-                // 'field NAME' selects exactly one name. The other selections treat the upper bound as a prefix: 'item KEY' covers all
-                // fields of that item, and 'fields a..f' includes every name that starts with f.
+                // The upper bound is normally a prefix. For example, 'fields a..f' includes 'fox', and 'item KEY' includes all fields of
+                // that item. Only 'field NAME' needs an exact match.
                 bool isExactName = Count < 0 && UpTo == From;
                 range = new StateRange.Keys(from, isExactName ? upTo : [.. upTo, 0xff]);
                 return true;

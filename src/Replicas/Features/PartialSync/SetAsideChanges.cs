@@ -5,8 +5,8 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Parts;
 
 /// <summary>
-/// Stores local changes that were lost because they were based on a forged or incorrect snapshot, so that the object's real log refuses
-/// them. They are kept until the object is deleted.
+/// Stores local changes that the object's log has refused.
+/// That happens if a partial copy wrote them on top of a forged or incorrect snapshot. They are kept until the object is deleted.
 /// </summary>
 /// <remarks>
 /// These writes were reported as successful, so they are saved for the user to redo.

@@ -31,14 +31,12 @@ internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadO
     }
 }
 
-/// <summary>The snapshot that a partial copy starts from: its signed summary, and the parts of its data that were received.</summary>
+/// <summary>The snapshot that a partial copy starts from. It consists of a signed summary and the received parts of the data.</summary>
 /// <param name="Create">The object's create entry.</param>
 /// <param name="Claim">The signed summary of the snapshot.</param>
 /// <param name="Ranges">The locally held ranges of the snapshot's data.</param>
 /// <param name="At">The time at which the snapshot was accepted.</param>
-/// <param name="Holds">
-/// The selections for which the data was fetched, as text for users, such as "last 100". A different selection may have been requested since.
-/// </param>
+/// <param name="Holds">A description of the fetched data for users, such as "last 100". It can differ from what the partial copy requests now.</param>
 internal sealed record PartBase(Entry Create, StateClaim Claim, IReadOnlyList<SnapshotRange> Ranges, DateTimeOffset At, string Holds)
 {
     /// <summary>
@@ -201,8 +199,8 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         }
         if (Entry.RebuildFirst(payload, id) is not { } first) return false;
         // Read the name of the rule set (variant of the validation rules).
-        // Older releases stored no name, because they supported only D3c0937.
-        // That default is harmless for this library's own types, which do not depend on the rule set.
+        // Older releases stored no name, so assume their only rule set, D3c0937.
+        // This assumption cannot harm this library's own types, because they do not depend on the rule set.
         string? rules = BinaryFields.TryReadLengthPrefixed(ref rest, out var known) ? System.Text.Encoding.UTF8.GetString(known.Span) : RuleSet.D3c0937.Name;
         if (rules.Length == 0 || isHeadOnly) rules = null;
         part = new(first, claim, ranges, DateTimeOffset.FromUnixTimeSeconds(seconds), System.Text.Encoding.UTF8.GetString(holds.Span)) { Rules = rules };

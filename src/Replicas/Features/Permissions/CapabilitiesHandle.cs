@@ -57,8 +57,8 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
         handle.ApplyAsync(new CapabilityMessages.DeleteCap(ArgumentChecks.NotNull(name)), cancel);
 
     /// <summary>
-    /// Grants a permission to an enrolled identity. Writes that the identity made while the permission was revoked take effect if they
-    /// arrive after the grant.
+    /// Grants a permission to an enrolled identity. The identity may have kept writing while the permission was revoked.
+    /// Those writes take effect if they arrive after this grant.
     /// </summary>
     public Task<ContentHash> GrantAsync(KeyId to, string capability, CancellationToken cancel = default) =>
         handle.ApplyAsync(new CapabilityMessages.Grant(to, ArgumentChecks.NotNull(capability)), cancel);

@@ -17,11 +17,11 @@ namespace Hhs.Actors.Collections;
 internal static class TableMessages
 {
     /// <summary>
-    /// A query for the entries after a version that carry a name, which a writer gives to an entry to find it again. It returns <see cref="Names"/>.
+    /// A query for the named entries after a version. A writer can name an entry in order to find it again. The query returns <see cref="Names"/>.
     /// </summary>
     /// <remarks>
-    /// The name is stored in the entry's nonce field, and always contains a dot. A random nonce has no dot.
-    /// The nonce field can also hold a stamp (time and author name), which may contain a dot but does not count as a name.
+    /// The name is stored in the entry's nonce field. A name always contains a dot, and a random nonce never does.
+    /// The field can also hold a stamp (time and author name). A stamp never counts as a name, even if it contains a dot.
     /// </remarks>
     /// <param name="Version">The version to start after; the empty version for all entries.</param>
     public sealed record NamedSince(Position Version) : IObjectQuery
@@ -82,7 +82,7 @@ internal static class TableMessages
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
-            // Build the index of the map's items now. A later write uses that index to find the upper and lower case in which property names are stored.
+            // Load the map's item cache now. A later write needs it to find out whether a property is stored as "Name" or "name", for example.
             MapItems.At(target, at);
             var view = target.View(at);
             return (IReadOnlyList<StoredItem>)[.. from key in Keys
@@ -136,8 +136,8 @@ internal static class TableMessages
     }
 
     /// <summary>
-    /// A query that plans the removal of items from a typed list, which stores its order as a nested list of keys.
-    /// For each given key in that nested list, it returns the key and the payload that deletes the key.
+    /// A query that prepares the removal of items from a typed list. Such a list stores its order as a nested list of keys.
+    /// The query looks up the given keys there, and returns each found key with a payload that deletes it.
     /// </summary>
     public sealed record PlanForget(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
     {

@@ -64,7 +64,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate()).ConfigureAwait(false);
     }
 
-    // Members
+    // Methods that add and find the members of the space.
 
     /// <summary>
     /// Adds a member of any type from its create payload.
@@ -176,7 +176,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         (await MembersAsync(cancel).ConfigureAwait(false)).OfType<T>().FirstOrDefault(member => member.Id == id)
         ?? throw new HhsException(new(RejectCode.InvalidOperation, $"the space has no such member {id} here"));
 
-    // Writing
+    // Methods that write transactions and single operations.
 
     /// <summary>Applies several operations atomically if all conditions hold, and returns the outcome once the transaction is durable.</summary>
     /// <param name="build">Adds the conditions and operations: <c>tx => tx.Require(seats.IsFree(12)).Set(seats, 12, me)</c>.</param>
@@ -215,7 +215,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public Task<ContentHash> ApplyAsync(SpaceMember member, Literal.Map payload, CancellationToken cancel = default) =>
         WriteAsync(SpacePayloads.Op(ArgumentChecks.NotNull(member).Id.ToString(), ArgumentChecks.NotNull(payload)), cancel);
 
-    // Reading
+    // Methods that read snapshots of the members.
 
     /// <summary>Returns a snapshot of members at the latest local version.</summary>
     /// <param name="members">The members to read; an empty list selects all members.</param>
@@ -235,7 +235,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public Task<SpaceSnapshot> ReadAtAsync(Position? at, IReadOnlyList<SpaceMember> members, CancellationToken cancel) =>
         Object.AskAsync<SpaceSnapshot>(new SpaceMessages.Read(ArgumentChecks.CopyNotNull(members)), at, cancel);
 
-    // Outcomes, conflicts and finality
+    // Methods that explain, retry and finalize transactions, and that list conflicts.
 
     /// <summary>
     /// Returns the rolled-back transactions that have been neither retried nor dismissed, in the order on which all replicas agree.
@@ -313,7 +313,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         }
     }
 
-    // Helpers
+    // Internal helpers for the methods above.
 
     /// <summary>Loads <see cref="Create"/> from the space, unless it is already cached.</summary>
     internal async ValueTask LoadCreateAsync(CancellationToken cancel) =>

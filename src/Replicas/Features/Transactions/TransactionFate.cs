@@ -18,8 +18,7 @@ namespace Hhs.Actors.Spaces;
 public abstract record TransactionFate(Explanation Account)
 {
     /// <summary>
-    /// The transaction's outcome is no longer final, because the key that declares transactions final has signed declarations (seals) that
-    /// contradict each other.
+    /// The transaction's outcome is no longer final. Signed entries called seals make transactions final, and two seals now contradict each other.
     /// </summary>
     public sealed record Contradicted(Explanation Account) : TransactionFate(Account);
 

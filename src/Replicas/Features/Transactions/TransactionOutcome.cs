@@ -36,7 +36,7 @@ public sealed class TransactionOutcome
     /// <summary>The full explanation of the verdict.</summary>
     public Explanation Account { get; }
 
-    /// <summary>Streams the changes to the verdict since this outcome, until cancelled.</summary>
+    /// <summary>Streams what happens to the transaction after this outcome was created, such as a rollback, until cancelled.</summary>
     /// <remarks>If <see cref="CanBeFinal"/> is true, you can stop reading at <see cref="TransactionFate.Final"/>.</remarks>
     public IAsyncEnumerable<TransactionFate> FatesAsync(CancellationToken cancel = default) => _space.FatesAsync(Account, cancel);
 }

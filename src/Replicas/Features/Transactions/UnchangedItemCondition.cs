@@ -7,8 +7,8 @@ namespace Hhs.Actors.Spaces;
 /// <summary>Builds the transaction condition that a map item is unchanged: all its properties still have the values that an edit form loaded.</summary>
 /// <remarks>
 /// An earlier version of the app may have stored the item without a property, or with the property under another name.
-/// Such an item must still count as unchanged. So if the stored fields mean the expected values, the writer puts the stored fields into the
-/// condition, as <see cref="EqualValues"/> does.
+/// Such an item must still count as unchanged. So the writer first checks whether the stored item is equivalent to the expected item.
+/// If so, the condition requires the fields exactly as they are stored. <see cref="EqualValues"/> works the same way.
 /// </remarks>
 internal static class UnchangedItemCondition
 {
@@ -23,9 +23,7 @@ internal static class UnchangedItemCondition
     /// <summary>Returns the transaction condition that a map item still has the given property values.</summary>
     /// <param name="map">The record that stores the map.</param>
     /// <param name="key">The item's key.</param>
-    /// <param name="itself">
-    /// The expected value of the record field that stands for the item as a whole: true for an item with properties, otherwise the item's value.
-    /// </param>
+    /// <param name="itself">The expected value if the item is a single value, such as a string. Pass true for an item with properties.</param>
     /// <param name="properties">The expected properties, each created by <see cref="Property"/>.</param>
     /// <param name="isDictionary">Whether the item must have no other properties, as for a dictionary.</param>
     public static Requirement Of(RecordMember map, string key, Literal itself, IReadOnlyList<Literal> properties, bool isDictionary)
@@ -62,8 +60,8 @@ internal static class UnchangedItemCondition
             if (name is not null) others.Remove(name);
             if (!isSame) equal[field] = property["value"]!;
             else if (stored.Value(field) is { } written) equal[field] = written;
-            // The property has no field of its own yet. Require that field to stay absent, so that the condition fails if someone writes
-            // the property concurrently.
+            // Writing a property creates a separate record field for it. If that field does not exist yet, require it to stay absent.
+            // A concurrent write of the property then makes the condition fail.
             if (isSame && stored.Value(itemField + names[0]) is null) absent.Add(itemField + names[0]);
         }
         if (isDictionary) foreach (string other in others) equal[itemField + other] = ItemLayout.Absent;

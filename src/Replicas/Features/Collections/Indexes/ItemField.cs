@@ -47,9 +47,9 @@ internal class ItemField
     {
         int at = json[0] == '{' ? json.IndexOf(name) : -1;
         if (at < 0) return default;
-        // Fast path: check that the match is a top-level member.
-        // It is if it follows ',' or '{', starts with a quote and a letter (so that quote opens a string), and no nested object starts
-        // before it. In the browser's interpreter, these searches are much cheaper than enumerating the members.
+        // The match could lie inside a string or a nested object.
+        // Three checks rule that out: it follows ',' or '{', its quote is followed by a letter (so the quote opens a string), and no nested
+        // object starts before it. In the browser's interpreter, these checks are much cheaper than enumerating the members.
         bool isTopLevel = json[at - 1] is (byte)',' or (byte)'{' && char.IsAsciiLetter((char)name[1]) && !json[1..at].Contains((byte)'{');
         if (isTopLevel) return json.Slice(at + name.Length, JsonMembers.EndOf(json[(at + name.Length)..]));
         var members = new JsonMembers(json);

@@ -52,7 +52,7 @@ internal sealed class ItemIndex
 
     /// <summary>
     /// Marks an item as changed, and remembers its old JSON text <paramref name="before"/>.
-    /// That text may be null only if the item is already marked, in which case it is ignored.
+    /// If the item is already marked, the call does nothing. Only then may the text be null.
     /// </summary>
     public void Outdate(string key, byte[]? before) => _outdated.TryAdd(key, before);
 

@@ -13,9 +13,8 @@ internal record ItemQuery(ItemCondition[] Where, ItemOrder[] OrderBy, int Skip =
     public virtual IndexRow? After => null;
 
     /// <summary>
-    /// Builds a row that represents an item's position in the sort order.
-    /// <paramref name="add"/> is called with the position of each element of <see cref="OrderBy"/>, and must append the item's value for
-    /// that element.
+    /// Builds a row that represents an item's place in the sort order.
+    /// <paramref name="add"/> is called with each index into <see cref="OrderBy"/>. It must append the item's value for that sort property.
     /// </summary>
     public IndexRow RowOf(string key, Action<int, SortKey> add)
     {

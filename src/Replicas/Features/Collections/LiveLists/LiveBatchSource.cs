@@ -58,8 +58,9 @@ internal abstract class LiveBatchSource<T, TChange>(CollectionObject? stored, IO
         }
         catch (HhsException)
         {
-            // The saved version may be unusable: joining by invitation replaces the underlying object. So start over.
-            // If the failure has another, lasting cause, the caller's next query throws it again.
+            // Start over, because the saved version may be invalid now.
+            // For example, joining by invitation replaces the collection's object.
+            // This hides no lasting error, because the caller's next query would fail too.
             return null;
         }
     }

@@ -15,9 +15,9 @@ internal sealed class LiveFeed<T>
     private readonly Lock _lock = new();
     private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private TaskCompletionSource? _nextWaiter;   // All callers of WhenCurrentAsync since the source was last resumed share this task.
-    // Lets WhenCurrentAsync interrupt and restart the reading of changes.
-    // It is null until each restart has produced its first result, because otherwise frequent calls could interrupt every read before it finishes.
+    private TaskCompletionSource? _nextWaiter;   // Callers of WhenCurrentAsync share this task until the reader next restarts.
+    // WhenCurrentAsync cancels this to restart the reading of changes. After a restart, it stays null until the first result has arrived.
+    // Otherwise frequent calls could cancel every read before it finishes.
     private CancellationTokenSource? _interrupt;
     private LiveUpdate<T>? _pending;
 

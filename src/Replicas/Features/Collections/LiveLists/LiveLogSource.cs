@@ -19,7 +19,8 @@ internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
     protected override async ValueTask ApplyAsync(IReadOnlyList<LogItem<T>> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel)
     {
         var (unchangedCount, tail) = await ReadTailAsync(changes, cancel).ConfigureAwait(false);
-        // Skip the items that are already known. The previous call read to the end of the log, so it may have seen items of this batch.
+        // Skip the items that _items already has. An earlier call of this method read to the end of the log, which may have included items
+        // that are only reported now.
         int known = tail.TakeWhile((item, offset) => IsAt(unchangedCount + offset, item)).Count();
         unchangedCount += known;
         bool isAppend = !isFirst && unchangedCount == _items.Count;
@@ -33,8 +34,8 @@ internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
         if (!isAppend) order.ReplaceAll([.. _items.Select(item => item.Entry).OfType<LiveEntry<T>>()]);
     }
 
-    // Reads the end of the log again, because a change batch reports only added items, not removed ones.
-    // It starts just before the first change if the item there still has its old index, and otherwise reads the whole log.
+    // Reads the end of the log again, because change batches do not report removed items. The read starts one item before the first change.
+    // If that item has moved to another index, the whole log is read.
     private async Task<(int Start, IReadOnlyList<LogItem<T>> Items)> ReadTailAsync(IReadOnlyList<LogItem<T>> changes, CancellationToken cancel)
     {
         int start = Math.Min(_items.Count, changes.Select(item => item.Index).DefaultIfEmpty().Min()) - 1;

@@ -69,7 +69,7 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
     }
 
     private const int BatchSize = 64;
-    // How long after an invitation's expiry this device keeps its saved expiry time, if the invitation itself never synced to this device.
-    // After that, closing it is left to the device that created it.
+    // This device may know an invitation's expiry time without ever receiving the invitation.
+    // It forgets the expiry time once that is this far in the past. The device that created the invitation must then close it.
     private static readonly TimeSpan UnknownInvitationRetention = TimeSpan.FromDays(30);
 }

@@ -30,8 +30,8 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
             : HomeRecord.Empty;
         var keys = SameDevice.KeysOf(record, device);
         var revokedKeys = await RequireOwnKeysAsync(keys, device, record).ConfigureAwait(false);
-        // Fetch the user's objects that are not stored here, so that the device can be revoked in them too.
-        // The lost device may be the user's only device that has them, in which case no other device would apply the revocation.
+        // Fetch the user's objects that are missing here, in order to revoke the lost device in them too.
+        // This cannot be left to the user's other devices, because they may not have those objects either.
         await _fetch.FetchAsync(record.Objects.Where(_fetch.ShouldFetch)).ConfigureAwait(false);
         await _fetch.NameAllAsync(record).ConfigureAwait(false);
         cancel.ThrowIfCancellationRequested();
@@ -94,8 +94,8 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         var obj = await host.FollowAsync(id).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
         // Check whether the lost device is a member, but skip home objects (a user's private list of devices and objects).
-        // If this node is also a relay, it may store the home object from when that device had a separate user, and that object is not this
-        // user's concern.
+        // The lost device may once have belonged to another user.
+        // If this node is a relay, it may store that user's home object, which must be left alone.
         bool isMember = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
         if (!isMember && !members.Any(one => one.Person == phraseKey.KeyId)) return null;
         var links = await obj.LinksAsync().ConfigureAwait(false);

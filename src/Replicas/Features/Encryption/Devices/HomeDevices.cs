@@ -57,8 +57,8 @@ internal sealed class HomeDevices
             if (!members.SelectMany(one => one.Devices).Intersect(own).Any()) return null;
             foreach (var card in _cards.Values.Where(card => !IsRemoved(card.Device.KeyId) && !known.Contains(card.Device.KeyId)))
                 await TryWriteAsync(obj, new Change.AddDevice(card)).ConfigureAwait(false);
-            // Copy the revocations, except one of this device's current key.
-            // A revocation of an earlier key of this device is copied: that case arises when a lost device is found and added again with a new key.
+            // Copy the revocations, but never revoke this device's current key. Its earlier keys are revoked as usual.
+            // A device has such a key if it was lost, found, and added again with a new key.
             foreach (var (_, revocation) in _revocations.Where(one => known.Contains(one.Key) && one.Key != own[^1]))
                 await TryWriteAsync(obj, new Change.Strikes(revocation)).ConfigureAwait(false);
             return true;

@@ -20,8 +20,9 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     public Action<ObjectFetchProgress>? OnProgress { get; init; }
 
     /// <summary>
-    /// True if the last call of <c>NameAllAsync</c> could not pass an object's name to the copy that replaces it.
-    /// The name is passed only after the owner's notice of the replacement has arrived in the old object.
+    /// True if the last call of <c>NameAllAsync</c> had to postpone a renaming.
+    /// When a copy replaces an object, the copy takes over the object's name.
+    /// But it must wait until the owner's notice of the replacement has arrived in the old object.
     /// </summary>
     public bool IsWaitingForMoveNotice { get; private set; }
 
@@ -118,8 +119,8 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         foreach (var old in named.ToArray())
         {
             if (record.MoveOf(old) is not { } move || !IsStored(move.To) || !named.Add(move.To)) continue;
-            // The home object (the user's list of objects) says that a copy replaces this object, but a stolen device could have written
-            // that. So pass the name to the copy only if the old object also has its owner's notice that names the same copy.
+            // The home object (the user's list of objects) says that a copy replaces this object. A stolen device could have forged that.
+            // So the copy takes over the object's name only if the owner has confirmed the replacement with a notice in the old object.
             var notes = IsStored(old) ? (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Moves : [];
             if (notes.Any(note => note.To == move.To)) await TransferNamesAsync(old, move.To).ConfigureAwait(false);
             else IsWaitingForMoveNotice = true;

@@ -6,8 +6,8 @@ namespace Hhs.Actors.Node;
 
 /// <summary>Snapshot of a user's home object, the private record that lists the user's objects, devices and names.</summary>
 /// <remarks>
-/// Each field name has two words. They are either a kind and a key, as in <c>person KEYID</c>, or an object's id and a device that has that
-/// object. Source: docs/protocol/private.md#home.
+/// Each field name has two words. A field named <c>OBJECTID DEVICEID</c> says that a device has an object.
+/// Other fields are named by a kind and a key, as in <c>person KEYID</c>. Source: docs/protocol/private.md#home.
 /// </remarks>
 /// <param name="Fields">All fields, sorted by name.</param>
 /// <param name="Devices">The user's devices, according to the object's log.</param>
@@ -46,9 +46,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     /// <summary>Returns whether the device that wrote a field has not been revoked.</summary>
     public bool IsTrusted(HomeField field) => !Devices.IsRemoved(field.Device);
 
-    /// <summary>
-    /// Returns the record of the copy that replaced an object after a change of the recovery phrase, or null if the object was not replaced.
-    /// </summary>
+    /// <summary>Looks up which copy replaced an object after a change of the recovery phrase. Returns null if the object was not replaced.</summary>
     public HomeMove? MoveOf(ContentHash id) => ValueOf(HomeMove.Kind, id.ToString()) is { } value ? HomeMove.Read(value) : null;
 
     /// <summary>The user's private objects that this record lists, sorted by id.</summary>

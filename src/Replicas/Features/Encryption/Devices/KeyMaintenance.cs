@@ -113,7 +113,7 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
     }
 
     // The number of timer rounds between two scans of all objects. Scans can be rare, because loaded objects maintain themselves.
-    // After the first scan, another finds work only if a cluster node has failed before finishing its own.
+    // After the first scan, new work appears only if a cluster node fails before it has maintained its loaded objects.
     private const int RoundsBetweenMaintenance = 10;
     // The delay before the first check. It gives peers time to connect, and lets most short CLI commands exit before the check starts.
     private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(2);

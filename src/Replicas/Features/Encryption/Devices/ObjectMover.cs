@@ -120,8 +120,8 @@ internal sealed class ObjectMover(
         await OwnDevices.TryApplyAsync(old, new MoveMessages.Move(copy)).ConfigureAwait(false);
         var closings = (await old.LinksAsync().ConfigureAwait(false)).Select(link => (Change)new Change.Closes(link.Link.ToString()));
         var members = await old.MembersAsync().ConfigureAwait(false);
-        // Take write access from writers and from managers in two separate entries.
-        // Only an owner may demote a manager, and in a single entry that refusal would also block the other changes.
+        // Demote the writers and the managers in two separate entries. Only an owner may demote managers.
+        // If this device does not belong to an owner, a combined entry would be refused as a whole.
         await DecideAsync([.. closings, .. RightRemovals(MemberRight.Write)]).ConfigureAwait(false);
         await DecideAsync([.. RightRemovals(MemberRight.Manage)]).ConfigureAwait(false);
 

@@ -65,8 +65,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         await home.UpdateAsync().ConfigureAwait(false);
     }
 
-    // Throws if switching to the recovery phrase `words` would lose objects.
-    // The switch destroys the phrase that is stored on this device, so objects that the stored phrase owns could no longer be recovered.
+    // Throws if switching to the recovery phrase `words` would lose objects. The switch destroys the old recovery phrase on this device.
+    // If the user has not written that phrase down, its objects could never be recovered.
     private void RequireNoLoss(SecretKey words, HomeRecord record, IReadOnlyList<UnusedObjects.Unused> unused)
     {
         if (_own.Secret is not { PublicKey: var before }) return;
@@ -113,10 +113,9 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         Reject? refusal = null;
         if (!member.Devices.Contains(card.Device.KeyId))
             refusal = await TryApplyAsync(handle, new MemberMessages.Decide(new Change.AddDevice(card)) { By = person }).ConfigureAwait(false);
-        // Pass the object's encryption keys to this device, using a key from the recovery phrase.
-        // For an owner, the user's own key can decrypt them.
-        // For other members, only the virtual "paper" device that is derived from the phrase may have them.
-        // Do this even if this device is already a member, because it can lack keys that a lost device created.
+        // Give this device the object's encryption keys, which the recovery phrase can decrypt. An owner decrypts them with the user key.
+        // Other members need their "paper" device, a virtual device derived from the phrase.
+        // Do this even if this device is already a member, because it may lack keys that a lost device created.
         var holder = member.Right == MemberRight.Own ? person : PaperDeviceOf(person);
         if (holder == person || member.Devices.Contains(holder.Signing.KeyId))
             await TryApplyAsync(handle, new MemberMessages.Decide() { By = holder }).ConfigureAwait(false);
@@ -169,8 +168,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     }
 
     /// <summary>
-    /// Returns the error for an object that is not fetched automatically, because only a revoked device, possibly a stolen one, has added
-    /// it to the user's list of objects.
+    /// Returns the error for an untrusted object, which is not fetched automatically.
+    /// An object is untrusted if only a revoked device lists it as the user's, because that device may have been stolen.
     /// </summary>
     public static Reject UntrustedRejection(ContentHash id) =>
         new(RejectCode.Declined, $"only a removed device has listed it as yours. {MessageHints.JoinById} {id}");

@@ -49,8 +49,8 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
 
     /// <summary>
     /// Returns the names that the user has given to people and devices.
-    /// It includes names that were chosen in an invitation to <paramref name="obj"/>, for guests who have just joined and whose names are
-    /// not saved yet.
+    /// An invitation to <paramref name="obj"/> can also carry a name for its guest.
+    /// That name is included as soon as the guest has joined, even before it is saved permanently.
     /// </summary>
     public async Task<HomeNames> AllNamesAsync(ObjectHandle obj)
     {
@@ -115,9 +115,9 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         await home.WriteAsync(fields).ConfigureAwait(false);
     }
 
-    // Returns provisional names for guests, taken from the invitations that they joined with.
-    // Such a name is saved permanently only when the invitation is closed.
-    // Until then, a second guest may use the same invitation, and it would be unclear whose name it is.
+    // Returns provisional names for guests. If the user created an invitation for "Bob", its only guest is shown as Bob.
+    // A second guest could still use that invitation, and then either one could be Bob.
+    // So the name becomes permanent only when the invitation is closed.
     private static async Task<Dictionary<KeyId, string>> GuestsAsync(HomeRecord record, ObjectHandle obj)
     {
         AccessInvitationNote[] notes = [.. AccessInvitationNote.In(record).Where(note => note.Id == obj.Root && note.GuestName is not null)];

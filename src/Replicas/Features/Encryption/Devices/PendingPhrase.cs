@@ -11,9 +11,7 @@ namespace Hhs.Actors.Node;
 /// <param name="Moves">Whether objects are replaced by copies that the old phrase cannot decrypt.</param>
 internal sealed record PendingPhrase(KeyId Person, KeyId From, ContentHash? FromHome, bool Moves)
 {
-    /// <summary>
-    /// The id of the replacement object that was most recently being filled with a copy of an old object's data. After a crash, it may be incomplete.
-    /// </summary>
+    /// <summary>The id of the most recently started copy of an old object. After a crash, that copy may be incomplete.</summary>
     public ContentHash? Copying { get; init; }
 
     /// <summary>Reads the unfinished change from a store. Returns null if there is none.</summary>

@@ -94,7 +94,8 @@ internal sealed class PersonHome(IPersonHost host)
             var home = await OpenAsync(initialEntries).ConfigureAwait(false);
             var record = await HomeRecord.ReadAsync(home).ConfigureAwait(false);
             // First copy the user's device certificates and revocations into the local objects.
-            // They are unencrypted, so this works even if a thief withholds the encryption key that the later steps need.
+            // The later steps need the home object's encryption key, which a stolen device could withhold.
+            // This step works regardless, because its data is not encrypted.
             await PropagateDevicesAsync(home.Id, record.Devices, [.. localFields.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)])
                 .ConfigureAwait(false);
             if (FetchesAll) await Fetch.FollowAllAsync(record).ConfigureAwait(false);
@@ -175,8 +176,8 @@ internal sealed class PersonHome(IPersonHost host)
 
         async Task<bool> IsStalledAsync(SyncProgress progress)
         {
-            // Stop waiting if no peer syncs the object. The exception is an object that was joined by invitation, while some peer is
-            // connected: that peer may be the inviter, and just slow to respond.
+            // Stop waiting if no peer syncs the object. But keep waiting if the object was joined by invitation and any peer is connected.
+            // That peer may be a slow inviter.
             if (progress.Peers + progress.Unheard == 0 && sinceProgress.Elapsed > PeerJoinTimeout
                 && !(hasInviter && await host.IsConnectedAsync().ConfigureAwait(false))) return true;
             int now = (await handle.StatusAsync().ConfigureAwait(false)).Entries;

@@ -129,9 +129,10 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     // It copies the trustworthy fields from the old home object, and returns the contents of the new one.
     private async Task<HomeRecord> ChangeHomeAsync(SecretKey words, PendingPhrase pending, HomeRecord old)
     {
-        // Another device may already have created the new phrase's home object (the user's list of devices and objects), so ask the peers
-        // for it. Wait longer if another device has announced a new phrase.
-        // Ask even without an announcement: a thief may have revoked that device, or this may be the second of two changes.
+        // Ask the peers for the new recovery phrase's home object (the user's list of devices and objects), because another device may have
+        // created it already. Such a device normally announces the new phrase, and then the wait is longer.
+        // Ask even without an announcement. A device cannot announce if a thief has revoked it, and an announcement can be missed if the
+        // phrase was changed twice.
         bool isAnnounced = old.Of(Phrase).Any(field => !_keys.Has(field.Device));
         var record = await _devices.SwitchUserAsync(words, isAnnounced ? host.PeerTimeout : UnannouncedTimeout).ConfigureAwait(false);
         var fields = old.Fields.Where(field => IsCarriedOver(field, old)).Select(field => (field.Name, field.Value)).ToList();
@@ -146,8 +147,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     }
 
     // Returns whether a field of the old home object (the user's list of devices and objects) is copied to the new one.
-    // A record that a copy replaces an object is kept only if this device wrote it.
-    // Otherwise a thief with the old phrase could redirect an object to a copy that the thief owns.
+    // Some fields redirect an object to its replacement.
+    // A thief with the old recovery phrase could forge those, so they are copied only if this device wrote them.
     private bool IsCarriedOver(HomeField field, HomeRecord old) => field.Kind switch
     {
         HomeNames.Person or Link or Former => old.IsTrusted(field) || _keys.Has(field.Device),

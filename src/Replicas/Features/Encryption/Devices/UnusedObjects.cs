@@ -43,7 +43,7 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
 
     /// <summary>
     /// Replaces an empty local object with the object of the same name from another of the user's devices.
-    /// If there is none, it makes sure that the entered recovery phrase owns the object, by creating a new one if necessary.
+    /// If no such object exists, the empty object stays, provided that the user owns it. Otherwise it is replaced by a new object that the user owns.
     /// </summary>
     /// <param name="unused">The empty object.</param>
     /// <param name="record">The list of objects (the home object) of the entered recovery phrase.</param>
@@ -92,8 +92,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
 
     private static async Task<bool> CanReplaceAsync(ObjectHandle other, Unused unused, bool isOwned)
     {
-        // If the user already owns the local empty object, do not replace it with another empty one.
-        // Otherwise two of the user's devices could each switch to the other's object.
+        // Two of the user's devices may each have an empty object with this name. If both switched, they would just swap objects.
+        // So an empty object that the user owns is never replaced by another empty one.
         if (isOwned && await CountContentsAsync(other, 1).ConfigureAwait(false) == 0) return false;
         string type = (await other.StatusAsync().ConfigureAwait(false)).TypeId;
         // Require the same type. SealedType is accepted too, because an encrypted object reports that type until this device has its key.
@@ -104,9 +104,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
     {
         var old = unused.Handle;
         await host.NameAsync(unused.Name, next.Id).ConfigureAwait(false);
-        // Write a notice that the old object was replaced.
-        // The notice makes it read-only, so no write can slip in between the count below and the deletion.
-        // A count of 1 means that the notice is its only content.
+        // Delete the old object if it is still empty. First write a notice of the replacement into it.
+        // The notice makes it read-only, so no write can arrive between the check and the deletion. The notice itself counts as one operation.
         bool isReadOnly = await OwnDevices.TryApplyAsync(old, new MoveMessages.Move(next.Id)).ConfigureAwait(false) is null;
         if (isReadOnly && await CountContentsAsync(old, 2).ConfigureAwait(false) == 1)
         {
@@ -126,8 +125,8 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         }
         catch (HhsException refused) when (OwnDevices.IsFinal(refused.Why))
         {
-            // The items cannot be copied, because the object is not a collection, or the user may only read the replacement.
-            // They stay in the old object, which is now named NAME-old.
+            // The items cannot be copied to the replacement: either the old object is not a collection, or the replacement is read-only for
+            // this user. The items stay in the old object, which was renamed with the suffix "-old".
         }
     }
 

@@ -84,16 +84,17 @@ public sealed class UserDevices
 
     /// <summary>Gives a new recovery phrase access to your private objects. Returns the resulting state of each object.</summary>
     /// <remarks>
-    /// Call it with the same phrase on each of your devices. After a crash, call it again, and it resumes where it stopped.
-    /// The phrase is not stored, so ask the user to type it back first.
+    /// Call this method with the same phrase on each of your devices. After a crash, call it again to resume.
+    /// The new phrase is not stored, so first have the user type it in to confirm it.
     /// </remarks>
     /// <param name="words">The phrase that <see cref="NewWordsAsync"/> returned.</param>
     /// <param name="move">
-    /// Pass false if you lost the old phrase, which then still decrypts everything.
-    /// Pass true if somebody has seen it: your objects move to copies with the same names.
+    /// Pass true if somebody has seen the old phrase. Your objects are then replaced by copies with the same names.
+    /// Pass false if you only lost the old phrase. That phrase can then still decrypt everything.
     /// </param>
     /// <param name="members">
-    /// The people to add to the copies. A thief may have added anybody, so other members are left out until you call it again with them.
+    /// The members to add to the copies. All other members are left out, because a thief may have added them.
+    /// To add more members later, call this method again.
     /// </param>
     /// <param name="cancel">Cancels the operation between two objects.</param>
     /// <exception cref="HhsException">A word is mistyped, or the phrase is not new.</exception>

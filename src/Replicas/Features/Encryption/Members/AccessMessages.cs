@@ -7,8 +7,9 @@ namespace Hhs.Actors.Objects;
 internal static class AccessMessages
 {
     /// <summary>
-    /// Wraps a query from a removed device, so that it runs on the object as the remaining members see it, as far as this device can decrypt
-    /// it. The result leaves out this device's own changes that the members ignore.
+    /// Runs a query on the object as the remaining members see it.
+    /// A removed device normally still shows its own last changes, although the members ignore them. This query leaves those changes out.
+    /// It covers only what this device can decrypt.
     /// </summary>
     /// <param name="Query">The query to answer.</param>
     public sealed record AsMembersSee(IObjectQuery Query) : IObjectQuery

@@ -70,8 +70,8 @@ internal sealed class EncryptedObject(LocalObject local)
         var readable = query is AccessMessages.AsMembersSee ? Members?.At(version) : ContentsAt(version);
         if (readable is not var (contents, at))
         {
-            // This device cannot decrypt the object yet. Answer a request for changes with "no change" and the caller's own version, so
-            // that the caller gets all changes once this device becomes a member.
+            // This device cannot decrypt the object yet. If the query asks for the changes since a version, report no change and return
+            // that same version. The caller then asks from there again, and misses nothing once this device is a member.
             if (query is ObjectMessages.Since { Version: var unchanged })
                 return new ObjectProtocol.Answered(new ObjectMessages.Changed(null, unchanged));
             return new ObjectProtocol.Refused(LocalObject.NoReadAccess);
@@ -137,8 +137,9 @@ internal sealed class EncryptedObject(LocalObject local)
             return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberView.OperationBytesMax:N0} bytes");
         if (contents.Check(operation, at) is Verdict.Refused(var refused)) return refused;
 
-        // If the edit is based on an earlier version, first write any new encryption key as a successor of the latest version.
-        // A device that receives the key has then also received all earlier member removals, so it will not pass the key to a removed member.
+        // The edit may be based on an old version, but a new encryption key must not be.
+        // So write any new key first, on top of the latest version.
+        // Every device then receives the known member removals before the key, and will not pass the key to a removed member.
         var latest = LimitHeads(Log.FrontierVersion);
         bool isOnLatest = Log.Includes(on, latest);
         if (!isOnLatest && AppendAll(now => members.Entries(null, [], now), latest, batch) is { } keysRefused) return keysRefused;

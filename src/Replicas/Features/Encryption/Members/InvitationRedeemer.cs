@@ -97,8 +97,8 @@ internal sealed class InvitationRedeemer(IDeviceHost host)
         }
         await host.WithStoreAsync(() =>
         {
-            // Record the outcome only if the stored invitation is still the one that this attempt used.
-            // A newer one may have replaced it, possibly from another cluster node, and is handled by its own attempt.
+            // A newer invitation may have been stored in the meantime, possibly by another cluster node.
+            // In that case record nothing, because the newer invitation gets its own attempt to join.
             if (!host.Journal.TryGetSetting(StoreKeys.Link + id, out var now) || !now.Span.SequenceEqual(stored.Span)) return;
             if (reason is not null) host.Journal.PutSetting(StoreKeys.LinkRefused + id, Encoding.UTF8.GetBytes(reason));
             host.Journal.PutSetting(StoreKeys.Link + id, null);

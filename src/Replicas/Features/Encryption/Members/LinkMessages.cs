@@ -28,8 +28,8 @@ internal static class LinkMessages
             string device = Card.Device.KeyId.ToString();
             var judge = obj.JudgeFrom(at);
             var right = judge.Of(device, at);
-            // Look for the invitation even if it is closed.
-            // Validation then refuses the join as "closed", instead of this code reporting that the invitation has not arrived.
+            // Look among closed invitations too. A join with a closed invitation then fails with the accurate error "closed".
+            // Otherwise the error would say that the invitation has not arrived yet.
             var opened = judge.OpenLinkAt(link.Id, at)
                 ?? obj.EntriesTagged(at, SealedTags.Link, link.Id).Select(entry => obj.OpeningIn(entry, link.Id)).FirstOrDefault();
             why = opened is null && right == Right.None ? NotOpened : default;

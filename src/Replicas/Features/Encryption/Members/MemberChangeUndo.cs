@@ -36,8 +36,9 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     }
 
     /// <summary>
-    /// For each given entry, returns the entry that holds the membership change of the same command.
-    /// A membership command can write several entries and returns the last, which often only distributes keys.
+    /// Maps each given entry to the entry that actually changed the members.
+    /// One command can write a membership change, followed by entries that distribute keys.
+    /// Callers know only the command's last entry, so this method walks back to the change.
     /// </summary>
     public IReadOnlyList<ContentHash> DecisionsOf(IEnumerable<ContentHash> entries)
     {
@@ -64,8 +65,8 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     {
         List<IObjectCommand> commands = [.. entries.Distinct().Chunk(SealedEntry.ChangesMax).Select(Undoes)];
         var (before, after) = Simulate(commands);
-        // Members that the undo brings back get the encryption keys at once, on all their devices.
-        // So first copy in any revocations of those devices that other objects have recorded, to keep the keys from a stolen device.
+        // The undo may bring back a member, and all of that member's devices then get the encryption keys.
+        // One of those devices may have been stolen and revoked in another object. So copy such revocations into this object first.
         var restored = after.Members.Select(one => one.Person).Except(before.Members.Where(one => !one.IsShutOut).Select(one => one.Person)).ToHashSet();
         var known = restored.Count == 0 ? [] : await handle.Host.Notes.RevocationsAsync().ConfigureAwait(false);
         if (known.Where(revocation => restored.Contains(revocation.Person.KeyId.ToString())).ToArray() is [_, ..] revocations)
@@ -166,9 +167,9 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     private static SealedObject SealedIn(LocalObject copy) =>
         copy.Replica.Object as SealedObject ?? throw HhsException.Invalid("the object is not here, or is not private: only private ones have members");
 
-    // Returns whether a membership change can be undone. Adding a device cannot.
-    // A device revocation can only if the recovery phrase signed its entry.
-    // Undoing it restores the edits that the device made concurrently, but the device stays revoked. Source: docs/protocol/private.md#rights.
+    // Returns whether a membership change can be undone. Adding a device can never be undone.
+    // A device's revocation can be undone only if the recovery phrase signed its entry.
+    // Even then the device stays revoked, and only its concurrent edits are restored. Source: docs/protocol/private.md#rights.
     private static bool CanUndo(Change change, string author) => change is Change.GrantRight or Change.Takes or Change.OpenLink or Change.Closes
         || (change is Change.Strikes(var revocation) && revocation.Person.KeyId.ToString() == author);
 
@@ -182,8 +183,8 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     internal sealed record Undoable(ContentHash Entry, string Author, string Person, IReadOnlyList<Change> Changes)
     {
         /// <summary>
-        /// Whether the entry revokes a device, so that undoing it needs an owner's recovery phrase.
-        /// Such an undo restores the device's ignored edits, and can be repeated for edits that arrive later.
+        /// Whether undoing the entry needs an owner's recovery phrase. That is the case if the entry revokes a device.
+        /// The undo then restores that device's ignored edits. It can be repeated if more of those edits arrive.
         /// </summary>
         public bool NeedsRecoveryPhrase => Changes.Any(change => change is Change.Strikes);
     }

@@ -75,8 +75,8 @@ internal static class MemberMessages
             if (roster.PersonOf(Key) is not { } person) return Refuse($"nobody is added: {roster.Describe(Key)}. Ask for a card", out why);
             Change.Joins[] joins = [.. roster.JoinsOf(Key).Where(join => join.Card.Person.KeyId.ToString() == person)];
             var right = Right > Right.None ? Right : joins.Select(join => join.Right).DefaultIfEmpty(Right.Write).Max();
-            // An existing member may have a further device that used an invitation after it was closed.
-            // That device could be stolen, so it is added only if Key names that device, not just the person.
+            // Suppose that Ann is a member, and another of her devices tried to join by a closed invitation. That device could be stolen.
+            // So it is added only if Key is that device's key, and not if Key is Ann's.
             var judge = obj.JudgeFrom(at);
             bool isExplicit = person != Key || !roster.IsAdded(person);
             var cards = joins.Select(join => join.Card).Where(card => isExplicit || judge.DeviceOf(card.Device.KeyId.ToString(), at) is not null);

@@ -11,10 +11,10 @@ namespace Hhs.Actors.Node;
 /// <param name="Devices">The key ids of the person's devices that have access.</param>
 public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList<KeyId> Devices)
 {
-    /// <summary>Whether the person is listed as a member, but gets no new encryption keys, and so cannot read new entries.</summary>
+    /// <summary>Whether the person is listed as a member but cannot read new entries, because the person gets no new encryption keys.</summary>
     /// <remarks>
-    /// This happens if a manager removed the person, and that removal became invalid because the manager lost the right to manage.
-    /// To resolve it, add the person again, or undo the removal.
+    /// For example, the manager Ann removes Bob, but concurrently loses her right to manage.
+    /// The removal is then invalid, so Bob is listed again but still gets no keys. To resolve this, add Bob again or undo the removal.
     /// </remarks>
     public bool IsShutOut { get; init; }
 

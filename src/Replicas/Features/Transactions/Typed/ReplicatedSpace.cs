@@ -112,7 +112,7 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
 
     public async Task<string> InviteAsync(CancellationToken cancel = default)
     {
-        // Make sure that the space has its members, because a guest cannot add them. In a cluster, no earlier call may have added them.
+        // Add any missing members now, because the invited node cannot add them. In a cluster, this may be the first call that opens the space.
         await OpenAsync(cancel).ConfigureAwait(false);
         return await (await GetNamedObjectAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
     }

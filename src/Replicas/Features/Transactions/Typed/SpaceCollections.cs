@@ -138,8 +138,8 @@ public static class SpaceCollections
             if (state is not RecordState record) throw new ArgumentException("the member is of another type");
             ItemFields.RequireNoAttachment(Item);
             var now = new ItemFields(record.Candidates, Item.Key, [.. PropertiesOf(record, Item.Key)]);
-            // If the item is a dictionary or is new, remove the stored properties that it lacks.
-            // An instance of a class always writes all its properties, so other stored properties are left alone.
+            // A dictionary or a new item must not inherit stored properties, so remove those that it lacks.
+            // An update from a class instance removes none: it writes all properties of its class, and leaves any others alone.
             foreach (var part in ItemBatches.Of([IsWhole || now.Itself is null ? Item.WithoutOthers(now.Names) : Item]))
             {
                 var fields = new List<(string, Literal)>();
