@@ -21,7 +21,9 @@ public static class ObjectMessages
         internal override Literal.Map PayloadFor(GuardedObject target, DagVersion at) => Payload;
     }
 
-    /// <summary>Writes a command as of an earlier version. It is built, validated and signed at that version, and merges with later changes.</summary>
+    /// <summary>
+    /// Writes a command as of an earlier version. The command is built, validated and signed at that version. Its entry then merges with later changes.
+    /// </summary>
     /// <remarks>
     /// The author needs the permission both at that version and now.
     /// An operation that affects the writes of others, such as a revocation, is refused on an earlier version.
@@ -115,8 +117,8 @@ public static class ObjectMessages
     {
         /// <summary>
         /// True if the caller got <c>Version</c> by reading the latest state.
-        /// This matters if the device had been removed from a private object by then.
-        /// It was then shown the contents of an earlier version, so the changes must be computed from there.
+        /// After its removal from a private object, a device is shown older contents in place of the latest state.
+        /// With this flag, the changes are computed from those older contents.
         /// </summary>
         public bool WasFrontier { get; init; }
 
@@ -138,6 +140,13 @@ public static class ObjectMessages
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => target.TypeId;
+    }
+
+    /// <summary>Returns the payload of the object's first entry. For a private object, the payload is decrypted.</summary>
+    public sealed record GetCreatePayload : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at) => target.Scope.PayloadOf(0);
     }
 
     /// <summary>Queries the object's contents in a form that is the same for all types. Returns a <see cref="PlainValue"/>.</summary>

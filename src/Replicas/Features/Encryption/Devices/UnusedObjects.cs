@@ -79,7 +79,7 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
         if (await handle.MembersAsync().ConfigureAwait(false) is not [var owner]) return null;
         if (!owner.Devices.Any(_keys.Has)) return null;
         if ((await handle.LinksAsync().ConfigureAwait(false)).Count > 0) return null;
-        var create = await handle.AskAsync<Literal.Map>(new GetCreate()).ConfigureAwait(false);
+        var create = await handle.AskAsync<Literal.Map>(new ObjectMessages.GetCreatePayload()).ConfigureAwait(false);
         return IsEmpty(create) ? new(name, handle, owner.Person, create) : null;
     }
 
@@ -140,9 +140,4 @@ internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
     /// <param name="Owner">Its only user.</param>
     /// <param name="Create">Its decrypted create payload.</param>
     public sealed record Unused(string Name, ObjectHandle Handle, KeyId Owner, Literal.Map Create);
-
-    private sealed record GetCreate : IObjectQuery
-    {
-        public object Answer(ReplicatedObject target, DagVersion at) => target.Scope.PayloadOf(0);
-    }
 }
