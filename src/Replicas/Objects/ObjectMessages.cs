@@ -143,7 +143,7 @@ public static class ObjectMessages
     }
 
     /// <summary>Returns the payload of the object's first entry. For a private object, the payload is decrypted.</summary>
-    public sealed record GetCreatePayload : IObjectQuery
+    internal sealed record GetCreatePayload : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => target.Scope.PayloadOf(0);
