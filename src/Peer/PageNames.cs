@@ -9,7 +9,7 @@ using Hhs.Model.Types;
 namespace Hhs.Peer;
 
 /// <summary>Manages the local names under which a web page stores its objects. It also stores the peers to dial again after a restart.</summary>
-/// <remarks>A name can be reassigned to another object as long as the object that currently has the name has never been written to.</remarks>
+/// <remarks>Until an object has been written to, another object can take over its name.</remarks>
 internal sealed class PageNames(LoopPeer peer)
 {
     private readonly LocalNames _names = new(peer.Journal);
@@ -55,9 +55,8 @@ internal sealed class PageNames(LoopPeer peer)
     {
         ValidateName(name);
         var handle = await peer.Device.DownloadAsync(ObjectInvitations.Read(invitation), requireAsync, CancellationToken.None).ConfigureAwait(false);
-        // Copy the local items only if the local object was not itself joined by an invitation.
-        // An invitation comes from the web page's URL, so opening a second person's link would otherwise send the first inviter's items to
-        // that person.
+        // Do not copy the items of an object that was itself joined by an invitation.
+        // Suppose that the user has joined Ann's list, and then opens a link from Bob. Copying would send Ann's items to Bob.
         if (withItems && _names.TryFind(name, out var ownId) && new StoredInviters(peer.Journal).Of(ownId) is null)
             await peer.Device.TakeNameWithItemsAsync(name, handle, CancellationToken.None).ConfigureAwait(false);
         await peer.Loop.InvokeAsync(() => name = AssignFreeName(name, handle.Id)).ConfigureAwait(false);

@@ -65,7 +65,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     private AppServerClient? _server;
     private LoginGuard? _guard;
 
-    // Settings
+    // The following properties configure the peer.
 
     /// <summary>
     /// The folder for the store; <c>~</c> stands for the home folder. The folder contains the private key, so exclude it from cloud backups.
@@ -109,7 +109,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// </summary>
     public Action<string> Warn { get; init; } = Console.Error.WriteLine;
 
-    // Identity, connections and features
+    // The following properties give access to this device's identity, its connections and the peer's features.
 
     /// <summary>The id of this device's key.</summary>
     public KeyId KeyId => Opened.Identity.KeyId;
@@ -238,7 +238,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
         await (await GetDeviceAsync(cancel).ConfigureAwait(false)).DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
 
-    // Sync on demand, and the login at the server
+    // The following methods sync on demand, report the sync state, and sign out at the server.
 
     /// <summary>Reconnects, and waits until all changes are sent and received. Call it when the app resumes, or in a background job.</summary>
     /// <returns>
@@ -296,8 +296,6 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
         await _erasing.ConfigureAwait(false);
     }
 
-    // Disposal
-
     /// <summary>Closes the connections and the store. If the app is killed without this call, no write that has returned is lost.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -308,7 +306,7 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    // Internal members
+    // The remaining members are not part of the public API.
 
     /// <summary>Opens connections to all peers except the server. Tests replace it to simulate network failures.</summary>
     internal Connect Connect { get; init; } = WebSocketFrames.ConnectAsync;
@@ -350,8 +348,6 @@ public sealed class HhsPeer : IAsyncDisposable, IDisposable, INamedObjects
 
     Task INamedObjects.JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) =>
         Opened.Device.JoinWithItemsAsync(invitation, RequireLocalName(name)!, cancel);
-
-    // Helpers
 
     private ItemSerializer<T> CreateSerializer<T>(string name, string kind, JsonTypeInfo<T> type, bool isPrivate) where T : notnull
     {

@@ -60,8 +60,8 @@ internal static class AttachmentCalls
         return Literal.Map.Of(("name", attachment.SafeName), ("type", attachment.SafeType));
 
         // Requests the download again if the store discards damaged pieces during this read.
-        // The attachment manager looks for missing pieces only when a read starts.
-        // But damage can be found later, when a piece is read for another peer.
+        // This can happen at any time, for example when a piece is read for another peer.
+        // The attachment manager would not fetch those pieces again, because it looks for missing pieces only when a read starts.
         void RequestAgain(ContentHash id)
         {
             if (id == attachment.Id) call.Peer.Attachments.RequestDownload(attachment).Dispose();

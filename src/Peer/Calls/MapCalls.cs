@@ -62,8 +62,8 @@ internal static class MapCalls
         }
         catch (HhsException refused) when (refused.Why == AdditionMessages.NoSuchItem || refused.Why == MapMessages.NothingToDo)
         {
-            // The increment changed nothing. That is no error if the item is missing or the amounts have no effect, because the caller sees
-            // this in the returned item. But throw if the item is a plain value, such as a number, which has no properties to increment.
+            // The increment changed nothing. A missing item or an amount without effect is no error, because the returned item shows this.
+            // But throw if the item is not a JSON object. A number, for example, has no properties to increment.
             if (await ReadStoredItemAsync(call).ConfigureAwait(false) is { } item && (item.Itself is not Literal.Boolean { Value: true } || IsNull(item)))
                 throw CallArguments.InvalidArgument(Reject.Excerpt(add.Key), "is a plain value: only properties can be incremented, as in { count: 1 }");
         }
@@ -92,9 +92,10 @@ internal static class MapCalls
         return await GetAsync(call).ConfigureAwait(false);
     }
 
-    // Edits a list that is stored in the format of a C# app. It removes 'count' items starting at 'index'.
-    // If 'before' is given, it moves those items in front of that index instead. It also inserts 'items'.
-    // The indices refer to 'shown', the item keys that the web page displays, or to the current list if 'shown' is missing.
+    // Edits a list, like JavaScript's splice: removes 'count' items at 'index', and inserts 'items'.
+    // If 'before' is given, the 'count' items are moved in front of that index instead of removed.
+    // The indices refer to 'shown', the item keys that the web page displays. Without 'shown', they refer to the current list.
+    // The list is stored in the format that a C# app uses.
     private static async Task<Literal> SpliceAsync(CallArguments call)
     {
         List<string> currentKeys = [.. (await call.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get()).ConfigureAwait(false)).Select(item => item.Key)];

@@ -67,9 +67,8 @@ internal static class PeerCalls
 
         Task RequireAsync(ObjectHandle handle)
         {
-            // Refuse an object of the wrong type. A C# app stores its lists in the record data type, so a record is accepted where a list
-            // is expected. That exception does not apply with 'withItems', because the items of the web page's own list cannot be copied
-            // into a record.
+            // Refuse an object of the wrong type. A record may stand in for a list, because a C# app stores its lists as records.
+            // But 'withItems' needs a real list, because the web page's items cannot be copied into a record.
             if (call.TypeNameOf(handle.TypeId) is { Length: > 0 } type && type != expectedType
                 && (type, expectedType, call.Flag("withItems")) is not ("record", "list", false))
                 throw CallArguments.InvalidArgument("invitation", $"is to an object of the type {Reject.Excerpt(type)}, not {expectedType}");

@@ -30,8 +30,8 @@ internal static class ShownVersions
         await write(handle).ConfigureAwait(false);
         lastWrites.Remove(pageId);
         lastWrites.Add(pageId, handle.Version!);
-        // Limit memory by forgetting the web page that wrote least recently.
-        // That page was notified of its last write long ago, so the version that it passes already includes the write.
+        // To limit memory, forget the web page with the oldest last write.
+        // This is safe, because that page was notified of its write long ago. So the version that the page displays already includes the write.
         if (lastWrites.Count > PagesMax) lastWrites.RemoveAt(0);
         return CallResults.Version(handle.Version!);
     }

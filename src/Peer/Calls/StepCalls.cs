@@ -9,7 +9,7 @@ namespace Hhs.Peer.Calls;
 
 /// <summary>
 /// Handles the calls that a web page makes to record and undo steps.
-/// The undo stack lives in the page (undo.js), so it survives if another browser tab, which runs the store, is closed.
+/// Another browser tab may run the store, and that tab can close at any time. So the undo stack lives in the page itself (undo.js).
 /// </summary>
 internal static class StepCalls
 {

@@ -113,7 +113,7 @@ internal sealed class EventLoop
     }
 
     /// <summary>
-    /// Returns the exception for a call that the end of the loop interrupts; null if <see cref="PeerEnvironment.DisposedName"/> is not set.
+    /// Returns the exception to throw when a call fails because the loop has ended. Returns null if <see cref="PeerEnvironment.DisposedName"/> is not set.
     /// </summary>
     public ObjectDisposedException? DisposedError() => _environment.DisposedName is { } name ? new(name) : null;
 

@@ -54,8 +54,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     public Func<long?> FreeBytes { get; init; } = () => null;
 
     /// <summary>
-    /// The kind of device that this peer counts as when peers decide whose copy of an attachment to rely on: a dial-only device, a
-    /// listening node, or a relay. Simulations set it for a peer that accepts connections.
+    /// The rank of this peer: a device that only dials, a listening node, or a relay.
+    /// Other peers use the rank to decide whether to rely on this peer's copy of an attachment.
+    /// Simulations set it for a peer that accepts connections.
     /// </summary>
     public CopyRank Rank { get; init; }
 

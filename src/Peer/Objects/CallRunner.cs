@@ -36,8 +36,7 @@ internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? 
 
     /// <summary>Sends a request to an object and waits for the response. Call it on the event loop.</summary>
     /// <remarks>
-    /// When the response arrives, the caller resumes synchronously, before the object answers its next waiting request.
-    /// That way, the next request sees whatever the caller goes on to write.
+    /// The response resumes the caller synchronously. So if the caller then writes to the object, the object's next waiting request already sees that write.
     /// </remarks>
     public async Task<T> RequestAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> send, TimeSpan timeout, CancellationToken cancel)
     {
@@ -64,7 +63,7 @@ internal sealed class CallRunner(EventLoop loop, OpenObjects objects, TimeSpan? 
     /// <summary>Fails all waiting requests, and all later ones.</summary>
     public void End() => _ended.Cancel();
 
-    /// <summary>Returns the exception for a call that the disposal of the peer interrupts.</summary>
+    /// <summary>Returns the exception to throw when a call fails because the peer was disposed of.</summary>
     public Exception ClosedError() => (Exception?)loop.DisposedError() ?? new HhsException(StoreClosed);
 
     private async Task RunUntilStoredAsync<T>(Func<Task<T>> work, CallWrites writes, TaskCompletionSource<T> response)

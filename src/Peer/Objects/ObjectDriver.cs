@@ -41,7 +41,7 @@ internal abstract class ObjectDriver
     /// <summary>The objects that this object depends on for validation, such as its permissions.</summary>
     public IEnumerable<ContentHash> References => Local?.Replica.References ?? [];
 
-    /// <summary>The ids of those <see cref="References"/> that the peer has opened, and keeps open, because this object depends on them.</summary>
+    /// <summary>The ids of the <see cref="References"/> that are held open for this object.</summary>
     public HashSet<ContentHash> OpenedDependencies { get; } = [];
 
     public bool IsStored => Local?.Durable.Count > 0;
@@ -118,8 +118,8 @@ internal abstract class ObjectDriver
             case ObjectEffect.RetryWaiting: RetryWaiting(); break;
             // An attempt to fetch the object has failed. Nothing needs to be done, because this peer keeps the object open anyway.
             case ObjectEffect.GiveUp: break;
-            // RefuseSoon allows a short wait before refusing, in case a local write is on its way that makes the request answerable.
-            // On the single-threaded event loop, no write can be on its way, so refuse at once.
+            // RefuseSoon permits a short wait, because a local write in transit might still make the request answerable.
+            // The event loop is single-threaded, so no write is ever in transit. Refuse at once.
             case ObjectEffect.RefuseSoon(var to, var refusal): Respond(to, refusal); break;
             case ObjectEffect.Notify(ChangeSubscription to, var change): to.Changes.Writer.TryWrite(change); break;
             case ObjectEffect.Warn(var text): Objects.Log($"object {Id.Short}: {text}"); break;
@@ -167,8 +167,8 @@ internal abstract class ObjectDriver
         if (!_isClosed) _waiters.Answer(isTimedOut);
     }
 
-    // Runs the query that gives a new subscription its starting value. The query sees only stored entries.
-    // Entries that are not stored yet will reach the subscriber as a change, and would otherwise be seen twice.
+    // Runs the query that gives a new subscription its starting value. The query must see only stored entries.
+    // The other entries reach the subscriber later as a change, so including them here would deliver them twice.
     private void RunInitialQuery(ChangeSubscription reader)
     {
         if (reader.InitialQuery is { } first) Handle(new ObjectProtocol.Ask(first, Local!.HasUnstored ? Local.Durable.Frontier : null), reader);

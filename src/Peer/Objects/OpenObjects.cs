@@ -101,7 +101,7 @@ internal sealed class OpenObjects(
     /// <summary>Logs the exception of a call with its stack trace, which the caller does not receive.</summary>
     public void CallFailed(Exception failure) => log($"a call failed: {failure}");
 
-    // Opening and deleting
+    // The following methods open, find and delete objects.
 
     /// <summary>
     /// Opens an object that is wanted directly, and not just as a dependency of another object. It then stays open even when no other object depends on it.
@@ -148,8 +148,8 @@ internal sealed class OpenObjects(
     }
 
     /// <summary>
-    /// Sets the release of the TypeScript implementation that an object must stay compatible with.
-    /// This is for objects whose log does not show the release. Returns the error, or null on success.
+    /// Keeps an object compatible with the given release of the TypeScript implementation.
+    /// Call it when the release cannot be inferred from the object's log. Returns the error, or null on success.
     /// </summary>
     public ObjectProtocol.Refused? ShareWith(FullCopyDriver driver, string original)
     {
@@ -179,8 +179,8 @@ internal sealed class OpenObjects(
     }
 
     /// <summary>
-    /// Opens the objects that must sync without waiting for a first use: all partial copies, and objects that were joined by invitation but
-    /// have not arrived yet. All other objects are opened on demand.
+    /// Opens all partial copies, and the invited objects that have not arrived yet. These objects must sync even before the app uses them.
+    /// All other objects are opened on demand.
     /// </summary>
     public void OpenUnfinished()
     {
@@ -225,7 +225,7 @@ internal sealed class OpenObjects(
         _toStore.Clear();
     }
 
-    // Committing
+    // The following methods commit new entries to the store.
 
     /// <summary>Runs a change of the store. Returns the error if the journal refuses the change, or null on success.</summary>
     public static Reject? TryStore(Action change)
@@ -331,7 +331,9 @@ internal sealed class OpenObjects(
         return GetOrOpen(id);
     }
 
-    /// <summary>Ends the download state that <c>Expect</c> started for an attachment. Closes the attachment if none of its entries has arrived.</summary>
+    /// <summary>
+    /// Stops expecting the download of an attachment, which reverses <c>Expect</c>. Closes the attachment if none of its entries has arrived.
+    /// </summary>
     public void EndExpecting(ContentHash id)
     {
         if (!_expectedAttachments.ContainsKey(id)) return;
@@ -358,8 +360,6 @@ internal sealed class OpenObjects(
         AttachmentIndex.Add(Journal, driver.Object);
         ScheduleIdleScan();
     }
-
-    // Helpers
 
     private HashSet<ContentHash> AttachmentIds => field ??= [.. AttachmentIndex.All(Journal).Keys];
 
@@ -405,8 +405,8 @@ internal sealed class OpenObjects(
         foreach (var (subscriber, subscribe) in subscribers) reopened.Handle(subscribe, subscriber);
     }
 
-    // Records that 'dependent' no longer needs the object 'id'.
-    // If that was the last dependent, the object is closed, provided that it has not arrived yet and was opened only as a dependency.
+    // Records that 'dependent' no longer needs the object 'id'. An object may have been requested only for its dependents.
+    // When the last of them is removed, that object is closed, unless it has already arrived.
     private void RemoveDependency(ContentHash id, ObjectDriver dependent)
     {
         _dependents[id].Remove(dependent);

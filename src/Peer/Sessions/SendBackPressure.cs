@@ -1,8 +1,10 @@
 namespace Hhs.Peer.Sessions;
 
-/// <summary>Back-pressure for a connection that buffers without limit and only reports its unsent bytes, such as a browser's WebSocket.</summary>
+/// <summary>
+/// Adds back-pressure to a connection such as a browser's WebSocket. Such a connection buffers without limit, and only reports its unsent bytes.
+/// </summary>
 /// <param name="unsentBytes">Returns the number of unsent bytes; 0 once the connection has closed.</param>
-/// <param name="close">Closes the connection, which happens if the buffer exceeds its limit.</param>
+/// <param name="close">Closes the connection. It is called if too many bytes are unsent.</param>
 internal sealed class SendBackPressure(Func<double> unsentBytes, Action<string> close)
 {
     private Task _capacity = Task.CompletedTask;

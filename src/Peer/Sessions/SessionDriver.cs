@@ -166,9 +166,10 @@ internal sealed class SessionDriver : ISyncConnection, IOpenTopics, IDialledConn
 
     public void Close(Reject why) => Apply(() => _session.Close(why));
 
-    // The ids of the objects to announce to the remote peer, most important first, in case that peer is a relay that runs out of space.
-    // First comes the user's index of encrypted objects, which an account recovery needs.
-    // Then come the open objects, which the app is showing, and then the other stored objects from small to large.
+    // The ids of the objects to announce to the remote peer.
+    // That peer may be a relay with little space, so the most important objects come first.
+    // The user's index of encrypted objects leads, because account recovery needs it.
+    // The open objects follow, because the app is showing them. The other stored objects come last, from small to large.
     IEnumerable<string> IOpenTopics.All
     {
         get

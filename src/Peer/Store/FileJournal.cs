@@ -345,9 +345,9 @@ internal sealed class FileJournal : IRecoveryPhraseStore, IBlockJournal, ICounts
         foreach (var entry in batch.Entries) if (_memory.Contains(batch.ObjectId, entry.Entry)) _missing.Remove(entry.Entry);
     }
 
-    // Returns whether the first entry (the create entry) of the batch's object was lost through damage.
-    // That entry is always stored first, so it was lost if the object has no data yet and the batch starts with another entry.
-    // A check for missing predecessors would not find every case, because TypeScript data types allow other entries without predecessors.
+    // Returns whether damage has destroyed the create entry (the first entry) of the batch's object.
+    // The create entry is always stored first. So it was lost if an object's first batch starts with another entry.
+    // Looking for missing predecessors is not enough, because TypeScript data types allow later entries without predecessors.
     private bool IsCreateEntryLost(ObjectBatch batch)
     {
         if (_missing.IsEmpty || _memory.BytesOf(batch.ObjectId) > 0) return false;

@@ -6,10 +6,10 @@ namespace Hhs.Peer.Store;
 
 /// <summary>Tracks the log entries that were lost through damage in a store file, until peers supply them again.</summary>
 /// <remarks>
-/// The list is rebuilt at each start: the damaged bytes are still in the file, and entries that were supplied again come later in the file.
-/// The id of a lost entry is read from its damaged record, or from a later entry that names it as a predecessor.
-/// A loss whose id is unknown is called a gap, and counts as one entry.
-/// Damaged records are read only to count the losses, and never used as data. The journal's lock guards all calls.
+/// <para>The id of a lost entry is read from its damaged record, or from a later entry that names it as a predecessor.
+/// A loss with an unknown id is called a gap, and counts as one entry. Damaged records are never used as data.</para>
+/// <para>Each start rebuilds the list from the file.
+/// This works because the damaged bytes stay in the file, and any replacement entries follow them. The journal's lock guards all calls.</para>
 /// </remarks>
 /// <param name="stored">The usable entries.</param>
 internal sealed class MissingEntries(MemoryJournal stored)

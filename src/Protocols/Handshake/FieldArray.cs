@@ -47,8 +47,8 @@ internal static class FieldArray
         {
             if (!TryReadLength(bytes, offset, out uint length)) return RejectTruncated(out why);
             var rest = bytes[(offset + 4)..];
-            // If a field's declared length runs past the end of the message, the field is truncated, as in the TypeScript implementation.
-            // If another field follows, reading that one fails.
+            // A field may declare more bytes than the message has left.
+            // As in the TypeScript implementation, the field then gets only the remaining bytes. Reading any further field fails.
             if (length > rest.Length) hasExactFields = false;
             read[i] = rest[..(int)Math.Min(length, (uint)rest.Length)];
             offset += 4 + read[i].Length;

@@ -33,9 +33,12 @@ namespace Hhs.Protocols.Handshake;
         "hhs-actors/x25519-hkdf-v1", PeerKind.Native, new X25519Kem(),
         "hhs-actors-identity-i2r", "hhs-actors-i2r", "hhs-actors-r2i");
 
-    /// <summary>The key agreement of the TypeScript version. It uses the same key and nonce for the initiator's identity and first frame.</summary>
+    /// <summary>
+    /// The key agreement of the TypeScript version. It has a flaw: the initiator's identity and first frame are encrypted with the same key and nonce.
+    /// </summary>
     /// <remarks>
-    /// The labels follow the TypeScript code, which differs from its published specification. Source: docs/protocol/handshake.md#transcript.
+    /// The key derivation labels follow the TypeScript code, and not its published specification, which differs.
+    /// Source: docs/protocol/handshake.md#transcript.
     /// </remarks>
     public static readonly KeyAgreement Original = new(
         "x25519-hkdf", PeerKind.Original, new X25519Kem(), "hhs3-auth-i2r", "hhs3-auth-i2r", "hhs3-auth-r2i");

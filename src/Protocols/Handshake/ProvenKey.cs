@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Handshake;
 /// <remarks>
 /// Weak signatures are rejected, as in newer releases of the TypeScript implementation.
 /// Being strict is safe here, because the result affects only this connection.
-/// For an entry's signature, it would also decide which stored data is valid.
+/// In contrast, a stricter check of log entries would change which stored data is valid.
 /// </remarks>
 internal static class ProvenKey
 {

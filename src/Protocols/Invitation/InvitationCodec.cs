@@ -34,7 +34,7 @@ namespace Hhs.Protocols.Invitation;
     /// <summary>The maximum length of the type name, in characters.</summary>
     public const int TypeNameCharsMax = 64;
 
-    /// <summary>The format version of an invitation that contains no secret key for access.</summary>
+    /// <summary>The format version of an ordinary invitation, which contains no secret key.</summary>
     public const byte Version = 1;
 
     /// <summary>The format version of an invitation that contains a secret key, which gives access to an end-to-end encrypted object.</summary>

@@ -14,9 +14,8 @@ internal readonly record struct Slot(int Number, int Length);
 /// <param name="reservedBytes">The free space that must remain for the journal's file when the file of pieces grows.</param>
 internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long reservedBytes) : IDisposable
 {
-    // The number of pieces that use each slot, normally 0 or 1.
-    // It exceeds 1 only if the journal record that deleted an attachment was damaged, so that the deleted attachment reappears although its
-    // slots were reused.
+    // The number of pieces that use each slot, normally 0 or 1. Damage can raise it above 1.
+    // If the journal loses the record of a deletion, the deleted attachment reappears, and its slots may have been reused since.
     private readonly List<int> _referenceCounts = [];
     private int _firstFree;
     private long _quotaCheckedUpTo;
@@ -96,10 +95,9 @@ internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long reser
         file.Write(StartOf(adjacent[0]), bytes);
     }
 
-    // Throws if too little storage quota is left. A browser does not report the remaining quota, so this method tests it by briefly growing
-    // a file. It grows the file by enough for many pieces, so that the test is rarely needed.
-    // It uses the journal's file, because Chromium keeps the granted space reserved for the file that grew, and the journal is what needs
-    // the reserve.
+    // Throws if too little storage quota is left. A browser does not report the remaining quota, so this method briefly grows a file as a
+    // test. One test covers many pieces, so it is rarely needed. Chromium reserves the granted space for the file that grew.
+    // The journal needs that reserve, so the test grows the journal's file.
     private void CheckQuota(long end)
     {
         if (reservedBytes == 0 || end <= _quotaCheckedUpTo || end <= file.Length) return;

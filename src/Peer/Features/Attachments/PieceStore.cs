@@ -153,8 +153,8 @@ internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, Miss
     }
 
     /// <summary>
-    /// Verifies all attachment pieces. Returns their count and size added to the totals in <paramref name="others"/>, which is the result
-    /// for all ordinary entries.
+    /// Verifies all attachment pieces. <paramref name="others"/> holds the count and size of the ordinary entries.
+    /// The returned totals include both those entries and the pieces.
     /// </summary>
     public JournalVerification VerifyPieces(JournalVerification others)
     {

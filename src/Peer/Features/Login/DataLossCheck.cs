@@ -23,12 +23,10 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
         if (loss is not null) throw new HhsException(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
     }
 
-    /// <summary>
-    /// Returns a description of the data that would be lost by deleting a server-hosted collection from this device; null if there is none.
-    /// </summary>
+    /// <summary>Checks whether deleting a server-hosted collection from this device would lose data. Returns a description of that data, or null.</summary>
     /// <remarks>
-    /// This method checks only what the server has saved.
-    /// The caller separately checks whether peers have a copy, which is enough for objects that the server does not host.
+    /// This method considers only what the server has saved. For an object that the server does not host, a copy at a peer is enough.
+    /// The caller checks for such copies separately.
     /// </remarks>
     public Task<string?> FindLossByDropAsync(ContentHash id) => WaitForNoLossAsync(() => CheckCollectionsAsync(only: id), () => { });
 
@@ -37,9 +35,8 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
     private IJournal Journal => objects.Journal;
 
     // Runs the action if no data would be lost. Otherwise it retries briefly, and then returns a message about the data at risk.
-    // The check has two phases, because asking about files and peers is slow.
-    // 'check' does the slow part, and returns a function for the final part.
-    // That function runs on the event loop together with the action, so no write can come between them.
+    // 'check' does the slow work, such as asking peers, and returns a function that finishes the check.
+    // That function and the action run in one work item of the event loop, so no write can come between them.
     private async Task<string?> WaitForNoLossAsync(Func<Task<Func<string?>>> check, Action action)
     {
         for (var deadline = Loop.Now + ServerTimeout; ; await Task.Delay(SyncStateTracker.RefreshDelay * 5, Loop.Time).ConfigureAwait(false))
@@ -57,8 +54,8 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
 
     private async Task<Func<string?>> CheckStoreAsync()
     {
-        // Count the files that no item refers to before counting the files that the server lacks.
-        // If an item starts to refer to a file in between, the second count includes that file, so it is not missed.
+        // The order of the counts matters: first the files that are in no item, and then the files that the server lacks.
+        // A file may be added to an item between the two counts. In this order, the second count still finds that file.
         int unreferencedFiles = await device.Attachments.CountUnreferencedAsync().ConfigureAwait(false);
         var finishServerCheck = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
         var (others, rejectedFiles) = await Loop
@@ -106,9 +103,10 @@ internal sealed class DataLossCheck(LoginClient login, SyncStateTracker tracker,
     private bool IsAwaitingServer(ServerCollection collection) =>
         login.IsConnected && collection is { MayHaveWritten: true, Error: null } && tracker.IsDownloaded(collection) && !tracker.HasServerAnnounced(collection);
 
-    // Returns the objects that the app's server does not store: local, encrypted and invited objects. Three kinds are left out.
-    // Attachments are checked with the objects that refer to them. Objects with one entry were never written to.
-    // The user's index of encrypted objects has no data of its own.
+    // Returns the objects that the app's server does not store: local, encrypted and invited objects.
+    // Attachments are skipped, because they are checked together with the objects that use them.
+    // An object with only one entry is skipped, because it was never written to.
+    // The user's index of encrypted objects is skipped, because it has no data of its own.
     private List<(ContentHash Id, long Entries)> OtherObjects()
     {
         var attachments = AttachmentIndex.All(Journal).Keys.ToHashSet();

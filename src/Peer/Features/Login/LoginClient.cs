@@ -98,7 +98,7 @@ internal sealed class LoginClient
     /// <summary>The collections of the server whose ids are known.</summary>
     public IReadOnlyDictionary<ContentHash, ServerCollection> Collections => _byId;
 
-    // The connection
+    // The following methods manage the connection to the server.
 
     /// <summary>Stays connected to the server from now on, if its key is known.</summary>
     /// <param name="address">The WebSocket address of the server.</param>
@@ -169,7 +169,7 @@ internal sealed class LoginClient
         _states.RefreshAll();
     }
 
-    // Collections
+    // The following methods open the server's collections and track their state.
 
     /// <summary>Opens a collection by name. The first time, it waits for the server's answer and for all entries.</summary>
     /// <exception cref="HhsException">The name is invalid, the user has no access, or the server cannot be reached.</exception>
@@ -212,8 +212,6 @@ internal sealed class LoginClient
         if (collection.Id is not null && !isUnchanged) OpenObjects.TryStore(() => Journal.PutSetting(CollectionPrefix + collection.Name, bytes));
     }
 
-    // Signing out
-
     /// <summary>Refuses all further writes, and asks the server to forget this device. The caller then deletes the store.</summary>
     /// <exception cref="HhsException">Data would be lost, even after a short wait, and <paramref name="lose"/> is false.</exception>
     public async Task SignOutAsync(bool lose)
@@ -230,8 +228,6 @@ internal sealed class LoginClient
 
     /// <summary>Throws if <see cref="SignOutAsync"/> would refuse now. It does not sign out.</summary>
     public Task CheckSignOutAsync() => _lossCheck.RunIfNoLossAsync(lose: false, () => { });
-
-    // Helpers
 
     private EventLoop Loop => _objects.Loop;
 

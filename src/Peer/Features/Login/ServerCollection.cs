@@ -54,7 +54,7 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
 
     /// <summary>
     /// The attachments that the server has confirmed storing.
-    /// Each maps to the number of server restarts that this device had noticed at the time of the confirmation.
+    /// The value says when: it is this device's count of server restarts at the time of the confirmation.
     /// </summary>
     public Dictionary<ContentHash, int> SavedFiles { get; } = [];
 
@@ -100,7 +100,7 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
     }
 
     /// <summary>
-    /// Returns the helper that finds other devices' writes that once took effect here and are now ignored.
+    /// Returns the helper that finds voided writes. A write of another device is voided if it first took effect here, and is now ignored.
     /// This can happen after the server was restored from a backup.
     /// </summary>
     public VoidedWrites GetVoidedWrites(IJournal journal)
@@ -139,9 +139,10 @@ internal sealed class ServerCollection(string name, SecretKey deviceKey)
 
         int KeyOf(int entry) => keys.IndexOf(target.Authority?.AuthorOf(entry) ?? "");
 
-        // A write is rejected if it was signed with one of this device's former keys, and the permissions say to ignore it.
-        // A user who has lost all access never receives the revoking entry.
-        // So for that user, every unsaved write with a former key also counts as rejected.
+        // Only a write with one of this device's former keys can be rejected.
+        // Normally the collection's permissions show whether the write is ignored.
+        // But a user without any access never receives the entry that revoked the key.
+        // For that user, every such write counts as rejected unless the server has saved it.
         bool IsRejected(int entry) => KeyOf(entry) is >= 0 and var key && key < keys.Count - 1
             && (counts?.Invoke(entry) == false || (Access == Access.None && !log.Includes(saved, entry)));
     }

@@ -41,12 +41,10 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         Refresh(collection);
     }
 
-    /// <summary>
-    /// Records the collection's current version as a checkpoint, in order to detect later which of its writes have become ignored.
-    /// Does nothing if the permissions cannot be read yet.
-    /// </summary>
+    /// <summary>Records the collection's current version as a checkpoint. Does nothing if the permissions cannot be read yet.</summary>
     /// <remarks>
-    /// Call it for each new connection. The server may have been restored from a backup, and may then invalidate writes that this device has already shown.
+    /// Call it for each new connection. A server that was restored from a backup can invalidate writes that this device has already shown.
+    /// Comparing later versions with the checkpoint reveals those writes.
     /// </remarks>
     public void AddCheckpoint(ServerCollection collection)
     {
@@ -57,12 +55,13 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
 
     /// <summary>
     /// Returns whether the first download of a collection is complete.
-    /// The test is whether the collection's name is stored locally, which happens once its entries and the user's permission have arrived.
+    /// The collection's name is stored locally only after the entries and the user's permission have arrived. So this method just looks up the name.
     /// </summary>
     public bool IsDownloaded(ServerCollection collection) => new LocalNames(Journal).TryFind(collection.Name, out var id) && id == collection.Id;
 
     /// <summary>
-    /// Returns whether, on the current connection, the server has both answered the request to open a collection and reported its latest entries.
+    /// Returns whether the server has reported a collection's latest entries on the current connection.
+    /// The server must also have answered the request to open the collection.
     /// </summary>
     /// <remarks>For a user without access, the answer alone is enough, because the server reports no entries to that user.</remarks>
     public bool HasServerAnnounced(ServerCollection collection) =>
@@ -135,8 +134,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
     }
 
     // Returns whether the collection may be shown as Online. Apps read Online with no unsaved writes as "everything is saved".
-    // So the state must have been computed on the current connection: the server may have been restored from a backup, and lost writes,
-    // since the previous one.
+    // But the server can lose writes between two connections, if it is restored from a backup. So only a state from the current connection counts.
     private static bool IsOnline(ServerCollection collection) =>
         collection is { IsAnswered: true, IsStateCurrent: true } && collection.State?.Access == collection.Access;
 
@@ -148,7 +146,7 @@ internal sealed class SyncStateTracker(LoginClient login, OpenObjects objects, D
         var state = isDownloaded || isSynced ? ComputeState(collection) : null;
         if (!isDownloaded && state?.Access == collection.Access) new LocalNames(Journal).Assign(collection.Name, id);
         else if (!isDownloaded && collection is { IsAnswered: true, Access: not Access.None } && _recheckPending.Add(collection))
-            // Poll until the first download is complete. The object can come to count as synced merely because time passes, and no event reports that.
+            // Poll until the first download is complete. The passing of time alone can make the object count as synced, so there is no event to wait for.
             Loop.Schedule(RefreshDelay * 5, () => { if (_recheckPending.Remove(collection)) ScheduleRefresh(id); });
         if (state is not null) Publish(collection, state);
         Signal();

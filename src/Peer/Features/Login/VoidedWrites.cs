@@ -7,14 +7,16 @@ using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;
 
-/// <summary>Finds the voided writes of a collection: writes of other devices that once took effect on this device, and are now ignored.</summary>
+/// <summary>
+/// Finds the voided writes of a collection. A write of another device is voided if it first took effect on this device, and is now ignored.
+/// </summary>
 /// <remarks>
-/// <para>When the server revokes a key, all writes of that key that the server had not seen are ignored from then on.
-/// Normally these are just writes that came too late.
-/// But a server that was restored from a backup has also lost writes that it had accepted, and those become ignored too.
-/// Only a device that has already shown such a write can tell the two cases apart.</para>
-/// <para>So the device stores its current version as a checkpoint at the start of each connection, and reports the writes that were in
-/// effect at a checkpoint. A write that came too late is ignored from its arrival, and is never reported.
+/// <para>When the server revokes a key, that key's writes are ignored unless the server has already seen them.
+/// Normally this affects only writes that came too late. But a server can also forget accepted writes, if it is restored from a backup.
+/// Those writes then become ignored too. Only a device that has already shown such a write can tell the two cases apart.</para>
+/// <para>So at the start of each connection, the device stores its current version as a checkpoint.
+/// It reports an ignored write only if the write was in effect at a checkpoint.
+/// A write that came too late was never in effect, so it is never reported.
 /// An older checkpoint is kept until the user dismisses its voided writes.</para>
 /// </remarks>
 internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string?, bool> isOwnKey)
@@ -23,8 +25,8 @@ internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string
     private (int[] Advances, int[] Entries)? _cache;
 
     /// <summary>
-    /// Returns the log indices of other devices' writes that once took effect and are now ignored.
-    /// The result is cached, so the same array instance is returned until the permissions or the stored checkpoints change.
+    /// Returns the log indices of the voided writes. These are writes of other devices that were in effect earlier, but are now ignored.
+    /// The same cached array is returned until the permissions or the checkpoints change.
     /// </summary>
     public int[] Find(ObjectAuthority authority)
     {
@@ -35,30 +37,29 @@ internal sealed class VoidedWrites(ContentHash id, IJournal journal, Func<string
     }
 
     /// <summary>
-    /// Stores the collection's current version as a checkpoint, against which writes that later become ignored are detected.
+    /// Stores the collection's current version as a checkpoint. If a write in this version is ignored later, the checkpoint reveals that.
     /// Call it before a new connection delivers entries.
     /// </summary>
     public void AddCheckpoint(ObjectAuthority authority) =>
         Store([.. _checkpoints.Where(checkpoint => VoidedSince(checkpoint, authority).Any()), authority.Scope.Log.Frontier]);
 
-    /// <summary>
-    /// Stops reporting the writes that are already ignored at the given version, by making that version the only checkpoint to compare against.
-    /// </summary>
+    /// <summary>Stops reporting the writes that are already ignored at the given version. Later searches compare only against this version.</summary>
     public void Dismiss(Position frontier) => Store([frontier]);
 
     private IEnumerable<int> VoidedSince(Position checkpoint, ObjectAuthority authority)
     {
         var (log, now) = (authority.Scope.Log, authority.Scope.Log.FrontierVersion);
         if (!log.TryVersion(checkpoint, out var then)) return [];
-        // Only an entry that is concurrent with a later permission update can have become ignored.
-        // Select those entries first, because evaluating permissions is slow. Such entries are rare unless the server was restored from a backup.
+        // Evaluating permissions is slow, so narrow down the entries first.
+        // A permission update can make an existing entry ignored only if the two are concurrent.
+        // Such entries are rare unless the server was restored from a backup.
         var concurrent = log.EntriesBetween(then, now, authority.AdvanceFilter).SelectMany(advance => log.EntriesBetween(log.VersionOf(advance), then));
         var (countedThen, countsNow) = (authority.Counts(then), authority.Counts(now));
         return concurrent.Distinct().Where(entry => !isOwnKey(authority.AuthorOf(entry)) && !countsNow(entry) && countedThen(entry));
     }
 
-    // Replaces and persists the checkpoints. If the store is full, the error is ignored so that the sync continues, and the checkpoints are
-    // kept only in memory.
+    // Replaces and persists the checkpoints (the earlier versions to compare against).
+    // If the store is full, they are kept only in memory, so that the sync can continue.
     private void Store(Position[] checkpoints)
     {
         if (checkpoints.SequenceEqual(_checkpoints)) return;

@@ -6,11 +6,12 @@ namespace Hhs.Protocols.Session;
 
 /// <summary>Throttles the attachment data that one session sends, so that messages of other objects do not wait behind it in a long queue.</summary>
 /// <remarks>
-/// Only a window of unacknowledged bytes may be in transit. Each message is followed by a ping, and the pong acknowledges the message.
-/// This also limits the data in the buffers of kernels, browsers, proxies and relays, which no socket option can do.
-/// The window is 64 KiB plus the bytes that were acknowledged during the last 1.5 round-trip times, using the shortest round trip.
-/// That is enough to fill a fast connection with high latency. Attachments take turns, so that a preview does not wait for a video.
-/// Source: docs/protocol/quiet-topics.md#small-changes-first.
+/// <para>A ping follows each message, and the pong acknowledges the message.
+/// Only a limited number of bytes (the window) may be unacknowledged.
+/// Unlike a socket option, this also limits the data in the buffers of kernels, browsers, proxies and relays.</para>
+/// <para>The window grows with the throughput, so that it can fill a fast connection with high latency.
+/// It is 64 KiB plus the recently acknowledged bytes. "Recently" means within 1.5 times the shortest round trip.</para>
+/// <para>Attachments take turns, so that a preview does not wait for a video. Source: docs/protocol/quiet-topics.md#small-changes-first.</para>
 /// </remarks>
 internal sealed class AttachmentSender(PeerSession session)
 {
@@ -66,9 +67,9 @@ internal sealed class AttachmentSender(PeerSession session)
         foreach (var (frame, messageBytes, from) in frames)
         {
             _waitingBytes -= CostOf(frame.Length);
-            // Send a small ping in place of each discarded message, and report the message's size as written when the ping is sent.
-            // The sync state machine counts each message as in flight until that report, even after the peer rejoins.
-            // Without the report, it would stop sending.
+            // The sync state machine counts each message as in flight until it is reported as sent, even after the peer rejoins.
+            // Discarded messages would stay in flight forever, and the machine would stop sending.
+            // So send a small ping in place of each one, and report the ping with the size of the discarded message.
             byte[] ping = MuxCodec.Write(new MuxFrame.Ping(_ping));
             Array.Resize(ref ping, ping.Length + SecureChannel.Overhead);
             session.SendInPlace(ping, messageBytes, from);

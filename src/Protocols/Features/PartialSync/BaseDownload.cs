@@ -14,19 +14,17 @@ namespace Hhs.Protocols.Parts;
 /// Downloads the base of a partial copy: the trusted snapshot that the copy starts from. Replaces the base with a newer snapshot when needed.
 /// </summary>
 /// <remarks>
-/// One snapshot is downloaded at a time, from all peers that have signed it, with at most one pending request per peer.
-/// Every range of items is verified against the snapshot's Merkle root, so any of those peers may supply it.
+/// One snapshot is downloaded at a time. Any peer that has signed the snapshot may supply its items, because they are verified against the
+/// snapshot's Merkle root. Each peer has at most one pending request.
 /// If no peer has the snapshot any more, the download restarts with a newer snapshot.
 /// </remarks>
 /// <param name="context">The state shared by the components of the sync machine.</param>
-/// <param name="rebaseAfter">
-/// The base is replaced when a snapshot has this many entries more than the base, even if those entries could be applied one by one.
-/// </param>
+/// <param name="rebaseAfter">A snapshot replaces the base once it is this many entries ahead, even if those entries could be applied one by one.</param>
 internal sealed class BaseDownload(PartContext context, int rebaseAfter)
 {
     private readonly BoundedSet<ContentHash> _rejectedRoots = new(64);   // The roots of snapshots that were invalid or too large.
     private readonly Dictionary<int, SnapshotRequest> _requests = [];
-    // The locally written entries that the snapshot being downloaded must include. Some may still await that check.
+    // The locally written entries that the new snapshot must include. Some of them may not be confirmed by a peer yet.
     private readonly HashSet<ContentHash> _own = [];
     private readonly List<ContentHash[]> _entriesToCheck = [];
     private readonly List<RangeDownload> _downloads = [];
@@ -49,7 +47,8 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
     public bool IsReplacingBase => _target is not null || _isApplying;
 
     /// <summary>
-    /// Skips the usual delay before a snapshot is downloaded to confirm the local writes. Called when a caller waits for that confirmation.
+    /// Local writes are confirmed by downloading a snapshot that includes them, normally after a delay. This method skips the delay.
+    /// Call it when a caller waits for the confirmation.
     /// </summary>
     public void Hurry() => _isAwaited = true;
 
@@ -64,8 +63,9 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
     }
 
     /// <summary>
-    /// Schedules a retry after the replica could not switch to the downloaded snapshot, because its store was full or a local write
-    /// happened meanwhile. Returns false if <paramref name="root"/> is not the Merkle root of the snapshot being applied.
+    /// Schedules a retry after the replica could not switch to the downloaded snapshot.
+    /// That happens if the store is full, or after a concurrent local write.
+    /// Returns false if <paramref name="root"/> is not the Merkle root of that snapshot.
     /// </summary>
     public bool OnDeferred(ContentHash root)
     {
@@ -201,8 +201,8 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         return true;
     }
 
-    // Queues a check that the snapshot includes the entries written locally during the download.
-    // Switching to a snapshot without those entries would lose them. Returns true if any check is pending.
+    // Entries may be written locally during the download, and switching to a snapshot without them would lose them.
+    // So this method queues a check that the snapshot includes them. Returns true if any check is pending.
     private bool QueueNewWrites()
     {
         if (_root == context.Replica.Base?.Root) return false;
@@ -266,9 +266,9 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         var (wanted, download) = (_wanted[request.Range], _downloads[request.Range]);
         if (request.Previous is { } before)
         {
-            // The changes are merged into the local copy of the range, and the result is verified.
-            // A failure is not penalized, because the local copy may be at fault.
-            // Forgetting that copy makes the next request ask for the whole range.
+            // Merge the changes into the local copy of the range, and verify the result.
+            // If that fails, the local copy may be at fault, so the peer is not penalized.
+            // The next request then asks for the whole range, because this line forgets the local copy.
             _previousRanges.Remove(request.Range);
             _buffer.Clear();
             if (!StateChanges.TryApply(proofs, before.Items, _buffer)
@@ -310,13 +310,13 @@ internal sealed class BaseDownload(PartContext context, int rebaseAfter)
         _previousRanges.Clear();
     }
 
-    // A pending request to a peer. It asks whether the snapshot includes some entries (Covers is set), for the changes to a range (Previous
-    // is set), or else for the next chunk of a range.
+    // A pending request to a peer. If Covers is set, it asks whether the snapshot includes those entries.
+    // If Previous is set, it asks for the changes to a range. Otherwise it asks for the next chunk of a range.
     private sealed record SnapshotRequest(PartPeer Peer, TimeSpan SentAt, ContentHash[]? Covers, int Range, SnapshotRange? Previous);
 
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromSeconds(1), RetryDelayMax = TimeSpan.FromMinutes(5);
-    // The most items that a range may have if only its changes are requested.
-    // This is half of the limit for one proof, so that the old and the added items fit into one proof together.
+    // A range with more items than this is downloaded in full, instead of as changes.
+    // The old and the added items must fit into one proof together, so the old items may fill only half of a proof.
     private const int ItemsMax = StateLimits.ProofItemsMax / 2;
 
     private const long PartBytesMax = 256 << 20;

@@ -6,11 +6,12 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Parts;
 
-/// <summary>Keeps a partial copy up to date by applying the entries written after its base, the snapshot that the copy starts from.</summary>
+/// <summary>Keeps a partial copy up to date. The copy starts from a snapshot (its base), and this class applies the later entries.</summary>
 /// <remarks>
-/// It receives entries from peers, requests missing ones, and passes the entries that descend from the base to the replica.
-/// A partial copy cannot validate an entry that is concurrent with the base, or that descends from such an entry.
-/// Such entries are dropped, because the next trusted snapshot includes them. So little is buffered, and no entry is requested twice.
+/// <para>The class receives entries from peers, requests missing ones, and passes them to the replica.</para>
+/// <para>A partial copy cannot validate an entry that is concurrent with the base.
+/// Such an entry and its descendants are dropped, because the next trusted snapshot includes them.
+/// As a result, few entries are buffered, and no entry is requested twice.</para>
 /// </remarks>
 internal sealed class BaseFollower(PartContext context)
 {
@@ -31,7 +32,7 @@ internal sealed class BaseFollower(PartContext context)
         var newEntries = entries.Where(one => !IsKnown(one.Entry.Hash)).ToList();
         if (isReplacingBase) foreach (var (entry, bytes) in newEntries) Buffer(peer.Id, entry, bytes);
         else if (context.Replica.Base is not null) Offer(peer.Id, newEntries.Select(one => one.Entry), isAll: false);
-        // Charge the bytes of entries that were not passed to the replica to the peer's budget for wasted work.
+        // Entries that were not passed to the replica were parsed in vain. Count their bytes against the peer's budget for wasted work.
         // Otherwise a peer could send such entries again and again at no cost.
         long wastedBytes = entries.Sum(one => (long)one.Bytes) - newEntries.Where(one => _offered.ContainsKey(one.Entry.Hash)).Sum(one => (long)one.Bytes);
         peer.WastedWork.Spend(WastedWorkBudget.ParseCost(wastedBytes), context.Now);
@@ -63,14 +64,15 @@ internal sealed class BaseFollower(PartContext context)
         if (message.Number > 0 && !isTooMuch) return;
         _request = null;
         peer.Failures = 0;
-        // The response is complete. A requested head that is still missing must be older than the copy's snapshot, or concurrent with it.
-        // Such a head cannot be applied, so do not request it again.
+        // The response is complete, but a requested head may still be missing.
+        // That head must be older than the copy's snapshot, or concurrent with it. So it cannot be applied, and is not requested again.
         foreach (var tip in request.Start) if (!IsKnown(tip)) _skipped.Add(tip);
         foreach (var other in context.Peers.Values) OnClaim(other);
     }
 
     /// <summary>
-    /// Marks the partial copy as needing a newer snapshot if the peer's latest snapshot is trusted and has a head that this copy could not apply.
+    /// Checks whether the partial copy needs the peer's latest snapshot. It does if this copy could not apply one of that snapshot's heads.
+    /// Only a trusted snapshot counts.
     /// </summary>
     public void OnClaim(PartPeer peer)
     {
@@ -154,8 +156,8 @@ internal sealed class BaseFollower(PartContext context)
 
     private bool IsKnown(ContentHash entry) => context.Replica.Contains(entry) || _offered.ContainsKey(entry);
 
-    // Passes to the replica each entry whose predecessors are all known.
-    // isAll means that the entries come from a response, oldest first, so a missing predecessor will not arrive later.
+    // Passes an entry to the replica if all its predecessors are known. Set isAll for the entries of a response.
+    // A response lists entries oldest first, so a missing predecessor will not arrive later.
     private void Offer(PeerId from, IEnumerable<Entry> entries, bool isAll)
     {
         var run = new List<Entry>();

@@ -15,9 +15,7 @@ internal interface IPartReplica
     /// <summary>The snapshot that the partial copy is based on, or null before the first download.</summary>
     StateHead? Base { get; }
 
-    /// <summary>
-    /// The current heads of the partial copy, taking into account its snapshot and the entries applied since. Empty before the first snapshot is downloaded.
-    /// </summary>
+    /// <summary>The current heads of the partial copy's log. Empty until the first snapshot is downloaded.</summary>
     Position Frontier { get; }
 
     /// <summary>Returns true if the entry is a head of the snapshot that the partial copy starts from, or was applied after that snapshot.</summary>
@@ -35,10 +33,10 @@ internal interface IPartReplica
     /// <summary>The ranges that were downloaded from the base snapshot.</summary>
     IReadOnlyList<SnapshotRange> Held { get; }
 
-    /// <summary>Whether a wanted range has not been downloaded from the base snapshot.</summary>
+    /// <summary>Whether the partial copy should hold a range of items that it has not downloaded yet.</summary>
     bool HasMissingRanges { get; }
 
-    /// <summary>Returns true if the owner of the partial copy trusts this signed snapshot.</summary>
+    /// <summary>Returns true if this node trusts the signed snapshot.</summary>
     bool Trusts(StateClaim claim);
 }
 

@@ -7,9 +7,8 @@ namespace Hhs.Protocols.Parts;
 
 /// <summary>Outbox of a partial copy. It sends locally written entries to peers with a full copy, until a trusted snapshot includes those entries.</summary>
 /// <remarks>
-/// A retry also sends entries that this node received from others, if the recipient lacks them.
-/// The reason is that a peer may send an entry to this node only.
-/// Later local writes depend on that entry, so no other peer could accept them without it.
+/// A retry also sends other authors' entries if the recipient lacks them. Suppose that Ann has sent her entry only to this node.
+/// Later local writes depend on her entry, so Bob cannot accept them without it.
 /// </remarks>
 internal sealed class Outbox(PartContext context)
 {
@@ -25,14 +24,14 @@ internal sealed class Outbox(PartContext context)
         var own = context.Replica.UnconfirmedWrites.Select(entry => entry.Hash).ToHashSet();
         var missing = IsPeerBehind(peer) ? MissingAt(peer, own) : context.Replica.UnconfirmedWrites;
         peer.SentEntries.ExceptWith(own);
-        // Every entry that the peer lacks has been sent once. Forget what was sent, so that all are sent again.
+        // The peer still lacks these entries, although each was sent once. Forget what was sent, so that they are all sent again.
         if (missing.All(entry => own.Contains(entry.Hash) || peer.SentEntries.Contains(entry.Hash))) peer.SentEntries.Clear();
         Send(peer, missing);
     }
 
     /// <summary>Returns true if the peer is a full replica whose announced frontier suggests that it lacks entries of this copy.</summary>
     public bool IsPeerBehind(PartPeer peer) => peer is { IsPart: false, Announced.Count: > 0 } && !context.Replica.Frontier.All(peer.Announced.Contains)
-        // A peer that announces unknown heads is ahead of this copy, and usually has its entries.
+        // A peer that announces unknown heads is ahead, and usually has all entries of this copy.
         // So such a peer counts as behind only while local writes are unconfirmed.
         && (context.Replica.UnconfirmedWrites.Count > 0 || peer.Announced.All(context.Replica.Contains));
 

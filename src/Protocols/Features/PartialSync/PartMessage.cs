@@ -71,8 +71,7 @@ internal abstract record PartMessage
     public const int ProofBytesMax = 2 * Limits.PayloadBytesMax;
 
     /// <summary>
-    /// The maximum length of a collection's name, in bytes.
-    /// It leaves room for the object ids that prefix the name if the collection belongs to an object inside another object.
+    /// The maximum length of a collection's name, in bytes. In a nested object, the name is prefixed with object ids, and this limit leaves room for them.
     /// </summary>
     public const int NameBytesMax = StateLimits.KeyBytesMax;
 

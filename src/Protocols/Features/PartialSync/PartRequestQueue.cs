@@ -48,10 +48,10 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
         context.Emit(new SyncEffect.PartRequested(peer.Id, new PartMessage.Follow()));
     }
 
-    /// <summary>Records the heads of a peer's partial copy, so that the peer can be sent the entries that descend from those heads.</summary>
+    /// <summary>Records the heads of a peer's partial copy, so that later entries can be sent to the peer.</summary>
     /// <remarks>
-    /// This node does not request heads that it lacks.
-    /// The peer sends its own writes without being asked, and its other entries are available from other nodes.
+    /// If this node lacks one of the heads, it need not request that entry.
+    /// The peer sends its own writes without being asked, and other nodes can supply all other entries.
     /// </remarks>
     public void OnHeads(SyncPeer peer, Position tips)
     {
@@ -68,10 +68,11 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, SyncR
             Pump(peer);
             return;
         }
-        // The count may already be zero. It starts anew if the peer was removed from the active peers while the request ran.
+        // The count of running requests may already be zero. It is reset when the peer leaves the active peers, which can happen during a request.
         if (peer.PartRequests.Running > 0) peer.PartRequests.Running--;
-        // Charge the time that the request took to the peer's budget for wasted work, because a request of a hundred bytes can make the
-        // object scan a year of writes. Subtract an allowance for the size of the response, because a large response costs the peer work too.
+        // A request of a hundred bytes can make the object scan a year of writes.
+        // So the request's duration counts against the peer's budget for wasted work.
+        // A large response earns a discount, because the peer has to work to parse it.
         int sent = context.IsBlocked(peer) ? 0 : Send(peer, message);
         if (elapsed > WastedWorkBudget.ParseCost(sent)) peer.WastedWork.Spend(elapsed - WastedWorkBudget.ParseCost(sent), context.Now);
         Pump(peer);

@@ -58,13 +58,13 @@ internal sealed class PartServer(SecretKey key)
             case PartMessage.AskChanges ask: return [(peer, Answer(obj, ask))];
             case PartMessage.Covers covers: return [(peer, Answer(obj.Scope.Log, covers))];
             case PartMessage.Follow:
-                // True if no new snapshot needs to be scheduled: either the latest one is up to date, or other peers are subscribed, and
-                // then every change has already scheduled one.
+                // True if there is no need to schedule a snapshot. Either the latest snapshot is up to date, or another peer is subscribed.
+                // In the second case, each change has already scheduled a snapshot.
                 bool isCurrent = _followers.Count > 0 || IsClaimed(obj, durable);
                 _followers.Add(peer);
                 if (isCurrent) return _claim is null ? [] : [(peer, _claim)];
-                // Backdate the first change, so that a snapshot is due at once.
-                // The pause between two snapshots still applies, so a peer that keeps reconnecting cannot force a new snapshot each time.
+                // Make a snapshot due at once, by pretending that the object changed long ago.
+                // The minimum pause between snapshots still applies. So a peer cannot force snapshots by reconnecting again and again.
                 if (_builder is null) _firstChangeAt = now - MaxDelay;
                 return [];
             case PartMessage.Stands { Tips.Count: 0 }:

@@ -9,9 +9,10 @@ namespace Hhs.Protocols.Parts;
 
 /// <summary>State machine that syncs a partial copy of an object with peers that have a full copy.</summary>
 /// <remarks>
-/// It replaces <see cref="TopicSync"/> for partial copies, and likewise turns inputs into effects without a clock, socket or thread.
-/// <see cref="BaseDownload"/> downloads a signed snapshot that the owner trusts, and <see cref="BaseFollower"/> applies the later entries.
-/// Peers that do not announce support for partial sync receive no messages, so they cannot mistake this copy for a full one. Source: docs/sync.md#parts.
+/// <para>It replaces <see cref="TopicSync"/> for partial copies, and likewise turns inputs into effects without a clock, socket or thread.
+/// <see cref="BaseDownload"/> downloads a trusted, signed snapshot, and <see cref="BaseFollower"/> applies the later entries.</para>
+/// <para>A peer without support for partial sync could mistake this copy for a full one. So such a peer receives no messages.
+/// Source: docs/sync.md#parts.</para>
 /// </remarks>
 internal sealed class PartSync
 {
@@ -30,7 +31,8 @@ internal sealed class PartSync
     /// <param name="random">The random source for request ids.</param>
     /// <param name="settings">The limits and timeouts.</param>
     /// <param name="rebaseAfter">
-    /// The copy switches to a newer snapshot that has this many entries more than its current one. It switches earlier if an entry cannot be applied.
+    /// The copy switches to a newer snapshot once that snapshot is this many entries ahead of the current one.
+    /// It switches earlier if an entry cannot be applied.
     /// </param>
     public PartSync(IPartReplica replica, IRandomSource random, SyncSettings settings, int rebaseAfter = 1_024)
     {
@@ -61,7 +63,7 @@ internal sealed class PartSync
             var fullPeers = _context.Peers.Values.Where(peer => !peer.IsPart && !_context.IsBanned(peer)).ToList();
             var claims = fullPeers.Select(peer => peer.Claim).OfType<StateClaim>().Where(_replica.Trusts).ToList();
             // Count the peers that are ahead of this copy.
-            // A peer is not ahead if its snapshot has no more entries than the snapshot that this copy starts from.
+            // Such a peer's snapshot has more entries than this copy's snapshot, and a head that this copy lacks.
             int behind = claims.Count(claim => claim.Head.Entries > baseEntries && !claim.Head.Tips.All(_replica.Contains));
             bool isInProgress = _download.IsReplacingBase || _follower.HasPendingRequest || _context.IsBehind || _replica.HasMissingRanges;
             return new(claims.Count, fullPeers.Count(peer => peer.Claim is null), behind, 0, isInProgress) { Untaken = _replica.UnconfirmedWrites.Count };
@@ -76,7 +78,8 @@ internal sealed class PartSync
         {
             case SyncInput.Awaited: _download.Hurry(); break;
             case SyncInput.Drained i:
-                // Do not go below zero. The count restarts when a peer becomes active again, and these bytes may have been queued before that.
+                // The count of unsent bytes restarts at zero when a peer becomes active again.
+                // These bytes may have been queued before that restart, so do not let the count go negative.
                 if (_context.Peers.TryGetValue(i.Peer, out var drained)) drained.InFlight -= Math.Min(i.Bytes, drained.InFlight);
                 break;
             case SyncInput.EntriesAdmitted { Entries.Count: 0 }: if (_download.OnBaseReplaced()) OnBaseReplaced(); break;
@@ -131,8 +134,8 @@ internal sealed class PartSync
         }
     }
 
-    // Replaces active peers with waiting ones, because only a limited number can be active.
-    // A peer that has sent a trusted snapshot stays active. The others take turns, because any of them may yet send a trusted snapshot.
+    // Only a limited number of peers can be active, so this method swaps active peers with waiting ones.
+    // A peer stays active once it has sent a trusted snapshot. The others take turns, so that each has a chance to send one.
     private void RotateSlots()
     {
         var idle = _context.Peers.Values.Where(peer => peer.JoinedAt + SlotDuration <= _context.Now && !(peer.Claim is { } claim && _replica.Trusts(claim)));
@@ -207,8 +210,8 @@ internal sealed class PartSync
 
     private static bool HasNoClaim(PartPeer peer) => peer.Claim is null || !peer.States.Contains(peer.ClaimRoot);
 
-    // Sends this copy's heads and subscribes to the peer's snapshots.
-    // Both are sent each time, because a peer ignores both while this node is not among its active peers.
+    // Sends this copy's heads, and subscribes to the peer's snapshots.
+    // A retry repeats both messages, because the peer ignores them until this node is one of its active peers.
     private void Subscribe(PartPeer peer)
     {
         peer.SubscribedAt = _context.Now;
@@ -239,9 +242,8 @@ internal sealed class PartSync
         // Only frontier announcements are handled. Requests are ignored, because peers expect no response from a node with a partial copy.
         else if (message is SyncMessage.NewFrontier announcement && announcement.DagId == _replica.Id)
             _follower.OnFrontier(peer, announcement.Frontier, [], _download.IsReplacingBase);
-        // A peer syncs with a limited number of nodes at a time, and ignores the rest.
-        // An ordinary sync message shows that it is syncing with this node now.
-        // So if the peer has sent no usable snapshot, subscribe again while the peer is listening.
+        // A peer syncs with a limited number of nodes at a time, so it may have ignored this node's subscription.
+        // An ordinary sync message shows that the peer is listening now. So subscribe again if the peer has sent no usable snapshot.
         if (PartMessage.IsPartMessage(bytes.Span) || peer.IsPart || !HasNoClaim(peer) || _context.IsBanned(peer)) return;
         if (_context.Now - peer.SubscribedAt >= FirstRetryDelay) Subscribe(peer);
     }

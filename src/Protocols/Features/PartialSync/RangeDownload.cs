@@ -31,7 +31,7 @@ internal sealed class RangeDownload
     public StateRange Next => _wanted.Range switch
     {
         StateRange.Keys => new StateRange.Keys(_fromKey, _upToKey),
-        // Request the last N items as such, because their positions are unknown until a response gives the collection's size.
+        // The positions of the items are unknown until a response gives the collection's size. Until then, just ask for "the last N items".
         StateRange.Last last when _startPosition < 0 => last,
         _ => new StateRange.Places((int)_from, (int)Math.Min(_end - _from, int.MaxValue)),
     };

@@ -35,8 +35,8 @@ internal static class PresenceLimits
 
     /// <summary>
     /// The number of presence states that may be sent over a connection in one burst.
-    /// Together with <see cref="SendCostPerState"/>, it keeps the sending rate below the receiver's limit, so a node is not penalized for
-    /// forwarding another node's flood.
+    /// This limit and <see cref="SendCostPerState"/> keep the sending rate below the receiver's limit.
+    /// So a node is not penalized when it forwards another node's flood.
     /// </summary>
     public const int SendBurstMax = 1100;
 
@@ -49,24 +49,29 @@ internal static class PresenceLimits
     /// <summary>The minimum interval between two batches of presence frames on one connection.</summary>
     public static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The minimum interval between two states of a session.</summary>
+    /// <summary>The minimum interval between two presence updates of one session.</summary>
     public static readonly TimeSpan PublishInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The minimum interval between two states of a session in a private object. It is longer because keystroke timing can reveal words.</summary>
+    /// <summary>
+    /// The minimum interval between two presence updates of one session in a private object.
+    /// It is longer than usual, because the timing of keystrokes can reveal words.
+    /// </summary>
     public static readonly TimeSpan PrivatePublishInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// Multiplied by the number of present sessions, this gives the minimum interval between two updates of one session.
+    /// Slows down presence updates in a large group.
+    /// With N sessions present, each session waits at least N times this interval between updates.
     /// So a large group sends no more updates in total than a group of 20.
     /// </summary>
     public static readonly TimeSpan PublishIntervalPerSession = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The maximum interval between two states of a session.</summary>
+    /// <summary>The interval at which a session publishes its presence again, even if nothing has changed.</summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// When a connection closes, the presence states received over it are treated as being this old, so that they expire soon.
-    /// A session that is still online must publish a new state before the age reaches <see cref="ExpiryAge"/>.
+    /// The age that is assigned to a presence state when its connection closes.
+    /// It is just below <see cref="ExpiryAge"/>, so the state expires soon.
+    /// A session that is still online must publish a new state within the remaining time.
     /// </summary>
     public static readonly TimeSpan DoubtAge = TimeSpan.FromSeconds(35);
 

@@ -3,7 +3,7 @@ using Hhs.Protocols.Bounds;
 namespace Hhs.Protocols.Presence;
 
 /// <summary>
-/// Presence bookkeeping for one connection: its rate limits, the stored states that it delivered, and the objects with changes to send over it.
+/// The presence data of one connection. It tracks the connection's rate limits, the states received over it, and the objects with unsent changes.
 /// </summary>
 /// <param name="name">The value by which the caller identifies the connection.</param>
 internal sealed class PresenceLink(object name)
@@ -95,7 +95,9 @@ internal sealed class PresenceLink(object name)
     private const long GrainTicks = 10 * TimeSpan.TicksPerMillisecond;
 }
 
-/// <summary>Records that one connection exchanges presence for one object, and how far the object's changes have been sent over it.</summary>
+/// <summary>
+/// The link between one connection and one object's presence. It tracks which of the object's presence changes have been sent over the connection.
+/// </summary>
 internal sealed class RoomMembership(PresenceRoom room, PresenceLink link)
 {
     public PresenceRoom Room => room;

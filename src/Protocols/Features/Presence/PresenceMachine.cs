@@ -79,7 +79,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
             Hold(state, room.Departed);
             if (!state.IsPresent(now)) continue;
             if (now - state.PublishedAt < PresenceLimits.DoubtAge) state.PublishedAt = now - PresenceLimits.DoubtAge;
-            // Forward the artificially aged state, which asks its session to publish again. Skip this if the last connection was lost.
+            // The state now looks almost expired. Forward it, so that its session notices and publishes again.
+            // But keep it back if this node has lost its last connection.
             // Otherwise every other session would have to publish again when this node reconnects.
             if (room.Memberships.Count == 0) room.Withhold(state);
             else room.Forward(state, null);
@@ -134,8 +135,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         if (!room.Speakers.TryGetValue(name, out var speaker))
         {
             _speakers.Add(speaker = room.Speakers[name] = new(room, name));
-            // Use the publisher's id as its session id, unless a state with a future timestamp already uses that id.
-            // So a web page keeps its session when another browser tab takes over the shared store, and peers do not see the page twice.
+            // Use the publisher's id as the session id. A web page then keeps its session when another browser tab takes over the shared
+            // store, so peers do not see the page twice. But choose a random id if a state with a future timestamp already uses the publisher's id.
             bool isTaken = room.States.TryGetValue(name, out var known) && known.When > Date;
             TakeSession(speaker, isTaken ? PresenceSession.Make(random) : name);
         }
@@ -195,7 +196,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
     }
 
     // Switches a local publisher to a new session id, because another node has published under the current id.
-    // Overriding that node's state with a later timestamp would be impossible if it used the maximum timestamp.
+    // A later timestamp cannot always win the id back, because the other node may have used the maximum timestamp.
     private void ReplaceSession(Speaker speaker)
     {
         speaker.Room.Withhold(speaker.State);
@@ -250,8 +251,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
 
     private static TimeSpan MinIntervalIn(PresenceRoom room) => room.Keys is null ? PresenceLimits.PublishInterval : PresenceLimits.PrivatePublishInterval;
 
-    // States received from peers
-
+    // Handles one presence state that a peer has sent.
     private void ReceiveState(RoomMembership membership, PresenceState received)
     {
         var (room, age) = (membership.Room, TimeSpan.FromSeconds(received.Age));
@@ -262,9 +262,10 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         else if (known.Speaker is null && known.HasExpired(_now) && IsFresh(age)) RepeatAsGone(known);
     }
 
-    // Sends an expired state to all peers again, with an empty value and an age close to expiry.
-    // The state may carry a forged high timestamp, which makes this node ignore the real session's updates while the state is remembered.
-    // The state may also have expired before it reached the real session. Resending lets that session notice the forgery and switch to a new id.
+    // Defends against a forged state with a high timestamp. While this node remembers such a state, it ignores the real session's updates.
+    // The forged state may have expired before it reached the real session.
+    // So this method sends it to all peers again, with an empty value and an age close to expiry.
+    // The real session then notices the forgery, and switches to a new id.
     private void RepeatAsGone(KnownState known)
     {
         var membership = known.Holder!;
@@ -274,8 +275,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         membership.Room.Forward(known, null);
     }
 
-    // Returns true if a state of this age is at least one heartbeat younger than DoubtAge.
-    // Only then is it overridden by a copy that was aged to DoubtAge because a connection closed.
+    // When a connection closes, its states are forwarded with the artificial age DoubtAge.
+    // Such a copy overrides a state only if that state is at least one heartbeat younger. Returns true if a state of this age is that young.
     private static bool IsFresh(TimeSpan age) => age + PresenceLimits.Heartbeat <= PresenceLimits.DoubtAge;
 
     private void ReceiveCopy(RoomMembership membership, PresenceState received, KnownState known, TimeSpan age)
@@ -286,15 +287,15 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         {
             if (isDoubt) SchedulePublish(speaker, MinIntervalIn(room));
         }
-        // This node aged the state when it lost its last connection, but did not forward it. So accept the received copy as a new state.
+        // When this node lost its last connection, it marked the state as almost expired, but told no peer. So accept the received copy as a new state.
         else if (known.ChangeNode.List is null) Accept(membership, received, known);
         else if (isDoubt)
         {
             known.PublishedAt = _now - age;
             room.Forward(known, membership);
         }
-        // This node has aged the state because a connection closed, but the sender still has the fresh state.
-        // So the aged copy, which asks the session to publish again, may not have reached the session either. Send it again.
+        // A connection has closed, so this node marked the state as almost expired, to make the session publish again.
+        // But the sender still has the fresh state, so the session may have missed that signal too. Forward the marked state again.
         // Otherwise the session would stay hidden until its next heartbeat.
         else if (knownAge >= PresenceLimits.DoubtAge && IsFresh(age))
         {
@@ -320,11 +321,11 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         room.Forward(known, membership);
     }
 
-    // Memory limits
+    // The following methods enforce the memory limits.
 
     // Evicts one presence state from an object that has the maximum number of sessions.
-    // A live state is evicted only if its connection has delivered more states than the connection that needs the space.
-    // Otherwise full nodes connected in a cycle would evict and forward the same states forever.
+    // A live state is evicted only in favour of a connection that has delivered fewer states.
+    // Without this rule, a cycle of full nodes would evict and forward the same states forever.
     private bool TryEvictFor(RoomMembership membership)
     {
         KnownState? victim = null;
@@ -383,8 +384,7 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         room.States.Remove(state.Session);
     }
 
-    // Tracked objects (rooms) and their connections
-
+    // Returns the room that holds an object's presence. Starts to track the object if it has no room yet.
     private PresenceRoom Open(ContentHash id)
     {
         if (_rooms.TryGetValue(id, out var room)) return room;
@@ -424,8 +424,8 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
             foreach (var state in room.States.Values.Where(IsForgotten).ToArray()) Remove(state);
             NotifyWatchers(room);
             if (room.HasLocalUsers && room.States.Count == room.Speakers.Count) continue;
-            // Keep tracking an object without presence states for a while.
-            // Starting to track an object queries every connection, so a peer must not be able to trigger that repeatedly.
+            // Keep tracking an object for a while, even if it has no presence states.
+            // Starting to track it again is expensive, because every connection is queried. A peer must not be able to trigger that repeatedly.
             if (room.States.Count > 0 || _now - room.OpenedAt < PresenceLimits.Retention) SweepSoon();
             else Close(room);
         }
@@ -439,8 +439,6 @@ internal sealed class PresenceMachine(IRandomSource random, DateTimeOffset timeA
         _rooms.Remove(room.Id);
         _effects.Enqueue(new PresenceEffect.Closed(room.Id));
     }
-
-    // Effects
 
     private void NotifyWatchers(PresenceRoom room)
     {

@@ -6,13 +6,12 @@ namespace Hhs.Protocols.Relay;
 
 /// <summary>Registry of the objects that a relay hosts. It applies the allow list, the quotas and the retention period.</summary>
 /// <remarks>
-/// <para>An object counts against the quota of the key id that first requested it, even while it is being fetched.
-/// So the quotas also limit a flood of requests for invented ids.
-/// If an object refers to a separate object for its permissions, that one counts against the same key.
-/// Otherwise references would bypass the quotas.</para>
-/// <para>Quotas apply per key, and not per network as in a tracker, because a relay serves known users who move between networks (decision
-/// 030). Attachments count only towards the byte quotas, and may use at most four fifths of each, so that photos never block other data.
-/// No space is reserved for the parts of an attachment that have not arrived.</para>
+/// <para>An object counts against the quota of the key id that first requested it.
+/// It already counts while it is being fetched, so the quotas also limit a flood of requests for invented ids.
+/// An object's permissions may be a separate object. That object counts against the same key, so that references cannot bypass the quotas.</para>
+/// <para>Quotas apply per key, because a relay serves known users who move between networks (decision 030).</para>
+/// <para>Attachments count only towards the byte quotas. They may use at most four fifths of each, so that photos never block other data.
+/// No space is reserved for the missing parts of an attachment.</para>
 /// <para>This class uses no clock. The caller passes the current time.</para>
 /// </remarks>
 /// <param name="allowed">The key ids that may have objects hosted, or null to allow all keys.</param>
@@ -26,23 +25,21 @@ namespace Hhs.Protocols.Relay;
     private QuotaUsage _totalUsage;
 
     /// <summary>
-    /// Returns whether an object is a home object: the object from which a user's data is restored with the recovery phrase.
-    /// Called only for objects whose retention period has expired.
+    /// Returns whether an expired object is a home object. With the recovery phrase, a user's data can be restored from the user's home object.
     /// </summary>
     /// <remarks>
-    /// Nobody uses a home object after the user has lost all devices, which is exactly when recovery needs it.
+    /// If a user has lost all devices, nobody requests the home object, so it expires. But that is exactly when recovery needs it.
     /// So an expired home object is kept while there is capacity.
     /// </remarks>
     internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
 
-    /// <summary>
-    /// Extra time added to the retention period. After a restart, the saved time of an object's last use can be this much earlier than its real last use.
-    /// </summary>
+    /// <summary>Extra time added to the retention period. After a restart, an object's saved <c>LastUsed</c> time may be out of date by this much.</summary>
     internal TimeSpan RetentionGrace { get; init; }
 
     /// <summary>
-    /// The time of the last scan that passed each object's last use on to the attachments that the object references.
-    /// An attachment is dropped only if it was already expired at that scan, because a later use would not be recorded yet.
+    /// The time of the last scan for references to attachments.
+    /// Using an object also counts as using its attachments, but only such a scan records that.
+    /// So an attachment is dropped only if it had already expired at the time of the scan.
     /// </summary>
     internal DateTimeOffset ReferencesScannedAt { get; set; }
 
@@ -141,12 +138,15 @@ namespace Hhs.Protocols.Relay;
     /// </summary>
     public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. ExpiredObjects(now).Where(o => !IsProtectedHome(o)).Select(o => o.Id)];
 
-    /// <summary>Returns true if any attachment's retention period has expired, judged only by the last use recorded for the attachment itself.</summary>
+    /// <summary>
+    /// Returns true if any attachment's retention period has expired.
+    /// This check ignores whether an object that refers to the attachment was used since the last scan.
+    /// </summary>
     internal bool HasExpiredAttachments(DateTimeOffset now) => _hosted.Values.Any(o => o.Pieces is not null && IsExpired(o, now));
 
     /// <summary>
-    /// Frees capacity for an object that has grown beyond a quota, by removing expired home objects (which are kept for account recovery),
-    /// oldest first. Returns the removed ids.
+    /// Frees capacity for an object that has grown beyond a quota, and returns the removed ids.
+    /// It removes expired home objects, oldest first. Those objects are otherwise kept for account recovery.
     /// </summary>
     internal IReadOnlyList<ContentHash> FreeCapacityFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
         : ForgetHomes(now, () => ExceededLimit(grown) is not null, owner => ExceededLimit(grown) switch
@@ -156,7 +156,7 @@ namespace Hhs.Protocols.Relay;
             _ => false,
         });
 
-    /// <summary>Resumes the objects that a per-key or total quota stopped and that now fit. Returns their ids.</summary>
+    /// <summary>Resumes the stopped objects that fit into the per-key and total quotas again. Returns their ids.</summary>
     public IReadOnlyList<ContentHash> Resume()
     {
         var resumed = _hosted.Values.Where(o => o.Stopped is RelayStop.AllBytes or RelayStop.KeyBytes && ExceededLimit(o) is null).Select(o => o.Id).ToList();
@@ -178,7 +178,7 @@ namespace Hhs.Protocols.Relay;
     }
 
     // Removes expired home objects (which are kept for account recovery) until there is enough capacity.
-    // freesCapacity selects the owners whose objects help: removing another user's object frees nothing in a per-key quota.
+    // freesCapacity says whether removing an object of the given owner would help. For example, removing Bob's object frees nothing in Ann's quota.
     private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksCapacity, Func<KeyId, bool> freesCapacity)
     {
         var forgotten = new List<ContentHash>();
@@ -257,7 +257,7 @@ namespace Hhs.Protocols.Relay;
     // The limit is needed because anyone can make an object look like a home object.
     private const long HomeBytesMax = 16 << 20;
 
-    // The extra retention for attachments. A device renews each attachment that it needs by requesting it on one day in 30, at any hour.
-    // So the last request can be up to 31 days older than the device's last sync.
+    // The extra retention for attachments. A device requests each needed attachment again only once in 30 days, at any hour of that day.
+    // So an attachment may look up to 31 days idle although the device has just synced.
     private static readonly TimeSpan AttachmentGrace = TimeSpan.FromDays(31);
 }

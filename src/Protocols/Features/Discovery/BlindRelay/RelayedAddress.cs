@@ -42,9 +42,8 @@ internal static class RelayedAddress
     public static Uri At(Uri relay, params ReadOnlySpan<string> path) => new($"{relay.GetLeftPart(UriPartial.Path).TrimEnd('/')}/{string.Join('/', path)}");
 
     /// <summary>
-    /// Moves a node's relay address to another relay.
-    /// Returns the URL <paramref name="other"/> with its last path segment (the node's name) replaced by that of <paramref name="door"/>.
-    /// Returns null if that name has invalid characters.
+    /// Builds a node's address at another relay. For example, <paramref name="other"/> is <c>wss://a/to/ANN</c> and <paramref name="door"/>
+    /// is <c>wss://b/to/BOB</c>. The result is then <c>wss://a/to/BOB</c>. Returns null if the node's name (here <c>BOB</c>) has invalid characters.
     /// </summary>
     public static string? AtSameRelay(string other, Uri door)
     {

@@ -21,7 +21,7 @@ internal sealed class Announcer(KeyId self, int port, IRandomSource random)
     public TimeSpan NextAt { get; private set; }
 
     /// <summary>
-    /// The tokens that are currently valid in the URL at which this node is dialled on the local network. Any thread may read this property.
+    /// The currently valid dial tokens. To dial this node on the local network, a caller must put one of them in the URL. Any thread may read this property.
     /// </summary>
     public IReadOnlyCollection<string> Knocks { get; private set; } = [];
 

@@ -6,7 +6,8 @@ namespace Hhs.Protocols.LocalDiscovery;
 
 /// <summary>Table of the nodes that have announced themselves on the local network, with their key ids if this node knows them.</summary>
 /// <remarks>
-/// Each new announcement is tested against the known keys. The number of tests per second is limited, so that strangers cannot exhaust the CPU.
+/// An announcement does not reveal its sender's key id, so each known key id must be tried against it.
+/// These tries are limited per second, so that strangers cannot exhaust the CPU.
 /// A replayed announcement only causes a dial, which fails when the handshake shows a different key.
 /// </remarks>
 /// <param name="self">The key id of this node, which also receives its own announcements.</param>
@@ -61,8 +62,8 @@ internal sealed class LocalPeers(KeyId self)
     }
 
     /// <summary>
-    /// Stores the objects that the node with this key id syncs, as reported by other peers, and replaces the earlier list.
-    /// Returns true if the list was stored and that node has been seen on the local network.
+    /// Stores which objects a node syncs, according to other peers. This replaces the earlier list for that node.
+    /// Returns true if the list was stored and the node has been seen on the local network.
     /// </summary>
     public bool Introduce(KeyId key, IReadOnlyCollection<ContentHash> topics)
     {
@@ -100,8 +101,7 @@ internal sealed class LocalPeers(KeyId self)
     private static string AddressOf(string host, Announcement announcement, KeyId key) =>
         $"ws://{host}:{announcement.Port}/{Announcement.KnockPath}/{Announcement.KnockOf(key, announcement.Nonce)}";
 
-    // Checks whether any unidentified announcement came from the node with this newly learned key id.
-    // That node may have announced itself before its key id was known here.
+    // A node may announce itself before its key id is known here. So this method tries a newly learned key id against all unidentified announcements.
     private void Recognize(KeyId key)
     {
         if (_known.Contains(key)) return;

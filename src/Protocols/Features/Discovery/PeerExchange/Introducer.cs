@@ -31,8 +31,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     private readonly Dictionary<PeerId, ExchangePeer> _connections = [];
     private readonly Dictionary<ContentHash, int> _peerCounts = [];   // The number of connections that sync each object.
     private readonly RequestQuota<KeyId> _dials = new(DialsPerMinuteMax, TimeSpan.FromMinutes(1));
-    // Each peer that reports addresses has a dial quota.
-    // Retries of addresses that it reported for other peers may use only half of that quota, so that the other half remains for its new reports.
+    // If Ann reports an address of Bob, dials to that address count against Ann's dial quota.
+    // Retries of such addresses may use only half of her quota, so that the other half remains for her new reports.
     private readonly RequestQuota<KeyId> _thirdPartyRedials = new(DialsPerMinuteMax / 2, TimeSpan.FromMinutes(1));
     private readonly RequestQuota<KeyId> _firstHandDials = new(FirstHandDialsPerMinuteMax, TimeSpan.FromMinutes(1));
     private readonly RequestQuota<KeyId> _receivedQuota = new(ReceivedPerMinuteMax, TimeSpan.FromMinutes(1));
@@ -180,8 +180,9 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         [.. _connections.Where(one => one.Value.SentChangeCount != _changeCount && one.Value.NextSendAt <= now).Select(one => one.Key)];
 
     /// <summary>
-    /// Returns the objects for which a peer is due new introductions, because their known peers have changed since the last send.
-    /// <c>HasOthers</c> is true if the object has a third peer to introduce. Also schedules the next send.
+    /// Returns the objects that need new introductions on a connection, and schedules the next send.
+    /// An object needs them if its known peers have changed since the last send.
+    /// <c>HasOthers</c> is true if the object has a third peer to introduce.
     /// </summary>
     public IReadOnlyList<(ContentHash Object, bool HasOthers)> ChangesFor(PeerId peer, TimeSpan now, int today)
     {
@@ -266,8 +267,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         var allowed = wanted.Length == 0 ? [] : addresses.Where(one => MayDial(member, one.Source, now)).ToList();
         foreach (var one in allowed.OrderBy(one => one.IsDoor))
             dials.AddRange(wanted.Select(id => new MemberDial(id, new(member.Key, one.Address), isForDirect)));
-        // Choose the delay until the next dial. If an address was skipped, use the shortest delay, because that address has not failed.
-        // Addresses are skipped when the objects have enough peers, or when the dial quota is used up.
+        // Choose the delay until the next dial. An address is skipped above if the objects have enough peers, or if the dial quota is used
+        // up. A skipped address has not failed, so use the shortest delay in that case.
         var pause = RedialDelays[allowed.Count < addresses.Count ? 0 : Math.Min(member.FailedDials, RedialDelays.Length - 1)];
         member.DialAt = now + (pause * (1 + (JitterOf(member) / 4)));
         if (wanted.Length > 0) member.FailedDials++;
@@ -281,8 +282,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         return (!isThirdPartyRedial || _thirdPartyRedials.TryTake(source, now)) && _dials.TryTake(source, now);
     }
 
-    // Redials a disconnected peer sooner if an object that it syncs has fewer connected peers than wanted.
-    // This applies even if the object has one connected peer, because that peer may be unable to reach the disconnected peer too.
+    // Redials a disconnected peer sooner if one of its objects has too few connected peers.
+    // A single connected peer is not enough, because that peer may be unable to reach the disconnected peer either.
     private void ShortenBackoffs()
     {
         bool isPubliclyReachable = MemberAddresses.IsPubliclyReachable(_ownAddresses);
@@ -300,15 +301,15 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         }
     }
 
-    // Looks at each object that both this node and the member sync, and returns the lowest number of connected peers that any of them has.
+    // Counts the connected peers of each object that this node shares with the member. Returns the lowest count.
     private int FewestPeers(KnownMember member) =>
         member.Objects.Where(_carried.Contains).Select(id => _peerCounts.GetValueOrDefault(id)).DefaultIfEmpty(int.MaxValue).Min();
 
     // Returns a fixed pseudo-random number from 0 to 1, so that nodes do not all dial at the same moment.
     private double JitterOf(KnownMember member) => Distance(self, member.Key) / (double)uint.MaxValue;
 
-    // Records what this node has seen for itself: that the member syncs the object, and the address at which a dial reached the member.
-    // Returns false if nothing changed.
+    // Records this node's own observation that the member syncs the object.
+    // If a dial has reached the member, the dialled address is recorded too. Returns false if nothing changed.
     private bool RecordObservation(KnownMember member, ContentHash id, string? dialled)
     {
         var before = member.Reports.GetValueOrDefault(self);
@@ -331,7 +332,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         _memberSets.TryGetValue(id, out var memberSet) && to.SentVersions.GetValueOrDefault(id) != memberSet.Version;
 
     // Returns whether this node may tell other peers about a member. The member must have been seen recently.
-    // It must also either support peer exchange, or have an address that it reported itself or at which this node has reached it.
+    // It must also support peer exchange, or have a first-hand address.
+    // An address is first-hand if the member itself reported it, or if this node has dialled it successfully.
     private bool MayIntroduce(KnownMember member, int today) =>
         today - member.LastSeenDay <= DaysMax && (member.HasOptedIn || member.FirstHandAddresses(self).Count > 0);
 

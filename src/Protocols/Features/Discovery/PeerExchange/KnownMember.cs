@@ -30,9 +30,7 @@ internal sealed class KnownMember(KeyId key)
     /// <summary>The time of the next dial, if the member is not connected by then.</summary>
     public TimeSpan DialAt { get; set; } = TimeSpan.MaxValue;
 
-    /// <summary>
-    /// The time of the last dial to this disconnected peer, and the number of addresses that the dial had to try. It is null if no redial is pending.
-    /// </summary>
+    /// <summary>When this disconnected peer was last dialled, and how many addresses were to be tried. Null if no redial is pending.</summary>
     public (TimeSpan At, int Addresses)? LastDial { get; set; }
 
     /// <summary>The time at which this peer's last connection ended; <c>TimeSpan.MinValue</c> if none has ended since this node started.</summary>

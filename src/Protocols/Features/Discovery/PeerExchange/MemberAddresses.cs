@@ -20,7 +20,7 @@ internal static class MemberAddresses
 {
     /// <summary>
     /// Returns the addresses at which to dial a member, with relay addresses first.
-    /// If several peers reported an address, its <c>Source</c> is this node if possible, otherwise the member itself, otherwise another peer.
+    /// An address is listed once, even if several peers reported it. For its <c>Source</c>, this node is preferred, and then the member itself.
     /// </summary>
     /// <param name="member">The member.</param>
     /// <param name="self">This node's key id.</param>
@@ -39,8 +39,9 @@ internal static class MemberAddresses
     /// <summary>Returns true if members in other networks can dial at least one of this node's addresses.</summary>
     public static bool IsPubliclyReachable(IReadOnlyList<string> own) => own.Any(address => IsDoor(address) || ReportedAddress.MayBeDialled(address, []));
 
-    // Returns the addresses to try for one reported address: the address itself if it is safe to dial, and its variants at this node's own
-    // relays. Those variants need no safety check, because the user configured the relays.
+    // Returns the addresses to try for one reported address. The address itself is included if it is safe to dial.
+    // If it leads through a relay, the peer is also tried at each of this node's own relays.
+    // Those addresses need no safety check, because the user configured the relays.
     private static string[] AddressesToTry(string reported, IReadOnlyList<string> own, IReadOnlyList<AddressRange> networks)
     {
         string[] atOwnRelays = IsDoor(reported) ? [.. own.Where(IsDoor).Select(door => RelayedAddress.AtSameRelay(door, new(reported))).OfType<string>()] : [];

@@ -1,10 +1,10 @@
 namespace Hhs.Protocols.PeerExchange;
 
-/// <summary>Back-off for redialling disconnected peers, used while an object that they sync has too few connected peers.</summary>
+/// <summary>Back-off for redialling disconnected peers. It applies while one of their objects has too few connected peers.</summary>
 /// <remarks>
-/// The caller ranks the disconnected peers. Those that were connected before come first, then those that sync an object with no connected
-/// peer. The first eight are dialled as often as a configured peer. For the others, the delay grows with the square of the rank.
-/// So the redials total at most about 40 a minute, however many peers are known.
+/// The caller ranks the disconnected peers. A peer ranks first if it was connected before, and next if one of its objects has no connected
+/// peer. The first eight peers are dialled as often as a configured peer. For the others, the delay grows with the square of the rank.
+/// So there are at most about 40 redials a minute, however many peers are known.
 /// </remarks>
 internal static class RedialBackoff
 {

@@ -14,8 +14,8 @@ internal static class ReportedAddress
 {
     /// <summary>Returns true if an address may be passed on to other peers, because they could use it.</summary>
     /// <remarks>
-    /// An address with a host name normally requires TLS.
-    /// A relay address is exempt, because the receiver can take the peer's name from it, and try that name at the receiver's own relays.
+    /// An address with a host name normally requires TLS, but a relay address does not. The receiver need not dial that relay.
+    /// It can look for the same peer at its own relays, by the name at the end of the address.
     /// </remarks>
     public static bool MayBeShared(string address) => IsAllowed(address, static uri => uri.Scheme == "wss" || RelayedAddress.IsDoor(uri), static _ => true);
 

@@ -26,14 +26,15 @@ public sealed record SwarmSettings
     public TimeSpan ExploreMax { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The number of peers at which an object keeps no extra peers. A node occasionally dials an extra peer although it has enough.
-    /// At this limit, it stops syncing with that peer after <see cref="VisitFor"/>.
+    /// The number of connected peers from which extra connections are only temporary.
+    /// A node occasionally dials an extra peer although an object has enough peers.
+    /// If this limit is reached, the node stops syncing with the extra peer after <see cref="VisitFor"/>.
     /// </summary>
     public int PeersMax { get; init; } = 24;
 
     /// <summary>
-    /// How long to sync with an extra peer that was dialled although the object already has <c>PeersMax</c> peers.
-    /// The time should be long enough to learn which changes that peer has.
+    /// How long to sync with an extra peer if the object already has <c>PeersMax</c> peers.
+    /// The time should be long enough to learn which changes the extra peer has.
     /// </summary>
     public TimeSpan VisitFor { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -81,8 +81,8 @@ namespace Hhs.Protocols.Swarm;
     {
         var dialled = input.Dialled is { } address ? new SwarmCandidate(input.KeyId, address)
             : FindDialling(input.KeyId) ?? _peers.GetValueOrDefault(input.Peer).Dialled;
-        // A peer that was dialled only as an extra, beyond the target number, is temporary if PeersMax is reached.
-        // It then stays just long enough to exchange changes.
+        // This node sometimes dials an extra peer although it has enough peers.
+        // If PeersMax is already reached, the extra peer stays just long enough to exchange changes.
         bool visit = dialled is { } c && _candidates.GetValueOrDefault(c) is { IsExplored: true } && _peers.Count >= settings.PeersMax;
         _peers[input.Peer] = new(input.KeyId, dialled, input.Now, visit ? input.Now + settings.VisitFor : null);
         foreach (var (candidate, attempts) in _candidates) if (candidate.KeyId == input.KeyId) attempts.DialledAt = null;
@@ -161,9 +161,9 @@ namespace Hhs.Protocols.Swarm;
         _candidates.GroupBy(c => c.Key.KeyId).OrderBy(one => one.Min(c => c.Value.Failures))
             .SelectMany(one => one.OrderBy(c => c.Value.Failures).ThenByDescending(c => c.Value.DiscoveredAt));
 
-    // Returns the next time at which there is work to do.
-    // Times in the past are skipped, because they belong to work that cannot run now, such as the dial of an extra peer while there are too
-    // few peers. Such a time would make the timer fire at once, again and again.
+    // Returns the next time at which there is work to do. Some work is overdue but cannot run now.
+    // For example, no extra peer is dialled while there are too few peers.
+    // Such past times are skipped, because they would make the timer fire again and again.
     private TimeSpan NextWake(TimeSpan now, int dialling, Dictionary<KeyId, Attempts> activeDials)
     {
         var times = _peers.Values.Select(p => p.LeaveAt).Concat(_candidates.Values.Select(a => a.DialledAt + settings.DialPatience)).OfType<TimeSpan>();

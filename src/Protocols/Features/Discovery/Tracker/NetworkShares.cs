@@ -2,16 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>
-/// A tracker's stored announcements, grouped by the IP network that they came from, so that limited capacity is shared fairly between networks.
-/// </summary>
+/// <summary>Groups a tracker's announcements by their source IP network, so that the networks get fair shares of the limited capacity.</summary>
 /// <remarks>
-/// Sharing by key would not work, because an attacker can create keys for free, but not addresses in other networks.
-/// To make room, the newest announcement of the network with the most announcements is evicted.
+/// <para>Shares are per network, because an attacker can create keys for free, but not addresses in other networks.</para>
+/// <para>To make room, the network with the most announcements loses its newest one.
 /// This happens only if the newcomer's network has at least two announcements fewer.
-/// So a peer that is alone in its network is never evicted.
-/// An attacker with enough networks can keep newcomers out, but still cannot evict such a peer.
-/// Evicting the oldest or a random announcement would let a flood push out the honest peers.
+/// So a flood cannot push out the earlier, honest peers, and a peer that is alone in its network is never evicted.
+/// An attacker with enough networks can still keep newcomers out.</para>
 /// </remarks>
 internal sealed class NetworkShares
 {

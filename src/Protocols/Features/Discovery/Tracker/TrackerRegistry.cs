@@ -22,13 +22,15 @@ namespace Hhs.Protocols.Tracker;
 
 /// <summary>Registry of a tracker. It stores which peers have announced which topics, until the announcements expire.</summary>
 /// <remarks>
-/// <para>Times are measured from any fixed start, and must never decrease. A client can announce only the key that it proved in the handshake.
-/// A later announcement with the same key, instance and topic replaces the earlier one, even if the addresses differ or the registry is full.</para>
-/// <para>When a topic or the whole registry is full, the capacity is shared between networks. The newest announcement of the largest network is
-/// evicted for a newcomer from a smaller network. Otherwise the newcomer is not listed, and gets another chance when it renews.
-/// The request is acknowledged anyway, because the TypeScript client understands no other response.</para>
-/// <para>A response that cannot list all peers picks them round-robin across networks, so that many keys from a few networks cannot hide
-/// the other peers. Source: docs/protocol/trackers.md.</para>
+/// <para>A client can announce only the key that it proved in the handshake.
+/// A later announcement with the same key, instance and topic replaces the earlier one.
+/// This holds even if the addresses differ or the registry is full.</para>
+/// <para>When a topic or the whole registry is full, the IP networks share the capacity.
+/// A newcomer from a smaller network evicts the newest announcement of the largest network.
+/// Any other newcomer is not listed, and gets another chance when it renews.
+/// Its request is still acknowledged, because the TypeScript client understands no other response.</para>
+/// <para>If a response cannot list all peers, it picks them round-robin across networks. So many keys from a few networks cannot hide the other peers.</para>
+/// <para>Times are measured from any fixed start, and must never decrease. Source: docs/protocol/trackers.md.</para>
 /// </remarks>
 /// <param name="settings">The limits.</param>
 /// <param name="random">The random source for sampling peers.</param>

@@ -9,13 +9,12 @@ namespace Hhs.Protocols.Tracker;
 /// State machine of a tracker client. It announces this node's topics (object ids), renews and withdraws the announcements, and looks up peers.
 /// </summary>
 /// <remarks>
-/// <para>Only one request is in flight at a time.
-/// The tracker limits the request rate, so this client limits its own rate and sends topics in batches.
-/// Lookups go first, because a caller waits for them. Withdrawals come next, and then announcements.
-/// While lookups are queued, every second request is a withdrawal or an announcement, if one is due.
-/// Announcements that are due soon are included with those that are due now.</para>
-/// <para>A tracker that does not respond is retried with back-off.
-/// After an error response the client continues with the next request, and repeats a rejected announcement only after a delay.</para>
+/// <para>The tracker limits the request rate. So this client limits its own rate, sends one request at a time, and puts topics in batches.
+/// A batch also takes the announcements that are due soon.</para>
+/// <para>Lookups go first, because a caller waits for them. Withdrawals come next, and then announcements.
+/// So that lookups cannot starve the rest, every second request may be a withdrawal or an announcement.</para>
+/// <para>If the tracker does not respond, the client retries with back-off.
+/// After an error response, the client continues with the next request. It repeats a rejected announcement only after a delay.</para>
 /// <para>This class uses no clock, socket or thread. Source: docs/protocol/trackers.md.</para>
 /// </remarks>
 /// <param name="self">This node's key id and the addresses to announce. Without an address, nothing is announced.</param>
