@@ -37,7 +37,8 @@ internal static class AtomicFile
         }
     }
 
-    // Returns true for a regular or missing file. Replacing a device such as /dev/null would break it for the whole machine.
+    // Returns true for a regular or missing file. Only such a path may be replaced: replacing a device such as /dev/null would break it for
+    // the whole machine.
     private static bool IsRegularFile(string path)
     {
         if (IsDevice(path)) return false;

@@ -18,7 +18,7 @@ public sealed class HhsBuilder
     /// <summary>The host's services.</summary>
     public IServiceCollection Services { get; }
 
-    // Single collections
+    // Each of the following methods registers one collection.
 
     /// <summary>Registers a map, injected as <see cref="IReplicatedMap{T}"/>.</summary>
     /// <param name="name">The map's name on this node, which the <c>hhs</c> tool also uses. A new name creates a new map.</param>
@@ -137,8 +137,6 @@ public sealed class HhsBuilder
     /// They are injected as <see cref="IReplicatedTexts"/>. Web pages open each text as <c>FAMILY/KEY</c>.
     /// </summary>
     public HhsBuilder AddTexts(string family) => AddFamily<IReplicatedTexts>(family, "text", (host, objects) => new TextFamily(family, host, objects));
-
-    // Helpers
 
     private HhsBuilder Add<TCollection>(
         string name, Func<INamedObjects, TCollection> create, Func<TCollection, CancellationToken, Task> open, bool isPrivate = false)

@@ -62,8 +62,8 @@ public static class HhsServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, TokenFilter>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<CookieAuthenticationOptions>, CookieStamps>());
         // The factory blocks until the node runs, because constructor injection cannot await.
-        // Borrow() returns a wrapper whose disposal does not stop the node.
-        // The container disposes of every service that it provides, but the node must outlive the other services.
+        // The container disposes of its services, but the node must outlive them all.
+        // So the container gets a wrapper from Borrow(), and disposing of that wrapper does not stop the node.
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);
         return new(services);

@@ -13,9 +13,7 @@ namespace Hhs.Model;
     /// <remarks>A deeper payload is refused as <see cref="RejectCode.OverLimit"/>.</remarks>
     public const int JsonDepthMax = 64;
 
-    /// <summary>
-    /// The maximum nesting depth of a payload in an object that follows the rules of a newer release of the protocol's TypeScript implementation.
-    /// </summary>
+    /// <summary>The higher limit for the nesting depth of a payload. It applies to objects that follow the rules of newer TypeScript releases.</summary>
     internal const int TypeScriptDepthMax = 128;
 
     /// <summary>
@@ -33,7 +31,8 @@ namespace Hhs.Model;
 
     /// <summary>The maximum number of predecessors of a locally written entry. Nodes that run earlier releases refuse entries with more.</summary>
     /// <remarks>
-    /// It also limits how many entries of a permissions object an operation can name when it moves an object to a newer version of those permissions.
+    /// An operation can switch an object to a newer version of its permissions.
+    /// The same limit applies to the number of entry hashes that name that version.
     /// </remarks>
     public const int PrevEntryHashesMax = 1024;
 
@@ -93,9 +92,8 @@ namespace Hhs.Model;
     public const int TransactionOperationsMax = 1024;
 
     /// <summary>
-    /// Limits the lists in the explanation of a transaction's outcome.
-    /// At most this many conflicting transactions are listed that won against it, and at most this many that lost.
-    /// The explanation still gives the totals.
+    /// The explanation of a transaction's outcome has two lists of conflicting transactions: the winners and the losers.
+    /// This is the maximum length of each list. The explanation still gives the totals.
     /// </summary>
     public const int WinnersMax = 16;
 }

@@ -32,8 +32,7 @@ public enum RejectCode
     /// <summary>The data could not be stored, because the store is full, is read-only, or has failed.</summary>
     NotStored,
     /// <summary>
-    /// The entry was written for a different release of the protocol's TypeScript implementation than the one whose rules the local object
-    /// follows. The sender is not at fault.
+    /// The entry and the local object follow the rules of different releases of the protocol's TypeScript implementation. The sender is not at fault.
     /// </summary>
     OtherVersion,
 }

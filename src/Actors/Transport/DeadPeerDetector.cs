@@ -26,8 +26,8 @@ internal sealed class DeadPeerDetector : IDisposable
     public DeadPeerDetector(WebSocket socket, ReadCountingStream stream, TimeSpan keepAlive, Action onDead)
     {
         (_socket, _stream, _onDead) = (socket, stream, onDead);
-        // The remote counts as dead after five checks in a row without data, so five checks must outlast a ping and its reply.
-        // A ping is sent after `keepAlive`, plus a delay of up to a quarter of that or one second. The reply may take another `keepAlive`.
+        // The remote counts as dead after five checks in a row without data. Five checks take 2.5 times `keepAlive`, plus 1.25 seconds.
+        // That leaves one `keepAlive` until the next ping and another for its reply. The rest covers a late ping, which can be up to one second late.
         var checkInterval = (keepAlive / 2) + TimeSpan.FromMilliseconds(250);
         _timer = new(_ => Check(), null, checkInterval, checkInterval);
     }

@@ -45,7 +45,10 @@ internal static class DialableAddresses
         return [.. direct.Take(InvitationCodec.EndpointsMax - relayed.Count).Concat(relayed).Take(InvitationCodec.EndpointsMax)];
     }
 
-    /// <summary>Expands a wildcard address to this machine's address in each network that the listener serves. Omits link-local addresses.</summary>
+    /// <summary>
+    /// Turns a wildcard address such as <c>0.0.0.0</c> into this machine's real addresses, one for each network.
+    /// Omits link-local addresses, and IP versions that the listener does not accept.
+    /// </summary>
     public static IReadOnlyList<Uri> ExpandWildcard(Uri listening, IReadOnlyList<AddressRange> networks)
     {
         bool acceptsIPv6 = listening.HostNameType == UriHostNameType.IPv6;

@@ -10,7 +10,7 @@ internal static class FileDescriptorLimit
     /// <summary>Advice for the user when the limit is too low.</summary>
     private const string Advice = "raise that with 'ulimit -n 4096', or LimitNOFILE= of a service";
 
-    /// <summary>The lowest limit of open files at which a command-line command may run. With a lower limit, the command would fail partway through.</summary>
+    /// <summary>The <c>hhs</c> tool refuses to run if fewer files than this may be open. It would otherwise fail partway through a command.</summary>
     public const int MinForCommands = 128;
 
     /// <summary>The lowest limit of open files at which a node may listen for connections.</summary>
@@ -21,7 +21,7 @@ internal static class FileDescriptorLimit
     {
         get
         {
-            // Keep this code to a few basic APIs. Every command-line command reads this property at its start, and each further API would add loading time.
+            // Use only a few basic APIs here. The hhs tool reads this property at every start, and each further API would add loading time.
             string limits = File.Exists(LimitsPath) ? File.ReadAllText(LimitsPath) : "";
             int at = limits.IndexOf(LimitName, StringComparison.Ordinal);
             if (at < 0) return null;

@@ -93,7 +93,7 @@ internal static class HappyEyeballs
             indexed.Index).Select(indexed => indexed.Item);
 
     // Returns true for an error that arises on this machine, such as "IPv6 is unavailable".
-    // If several attempts fail, an error from the remote machine is reported instead, because it helps the user more.
+    // Such an error helps the user little, so it is reported only if no attempt failed for another reason.
     private static bool IsLocalError(SocketException failure) =>
         failure.SocketErrorCode is SocketError.NetworkUnreachable or SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported;
 

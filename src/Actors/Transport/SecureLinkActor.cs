@@ -23,7 +23,7 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>The error because of which the connection is ending. Null while the connection is open, and also after a normal close.</summary>
+    /// <summary>The error that ends the connection. Null while the connection is open, and also after a normal close.</summary>
     protected Reject? CloseReason { get; private set; }
 
     /// <summary>The reason that the transport reported when the remote closed the connection.</summary>
@@ -95,8 +95,7 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
             else if (!wasSecured && _link.Remote is { } remote)
             {
                 _note.Phase = "Secured";
-                // Start the timeout for the first message after the handshake.
-                // The value is capped at the handshake timeout, so MaxValue selects that timeout.
+                // Give the remote as much time for its first message as it had for the handshake. ArmDeadline lowers MaxValue to the handshake timeout.
                 _link.ArmDeadline(TimeSpan.MaxValue);
                 OnSecured(remote);
             }

@@ -157,7 +157,8 @@ namespace Hhs.Actors.Transport;
         return new WebSocketConnection(socket, bytes!, address.Authority, limits) { Local = local };
     }
 
-    // Returns an explanation for the user of an HTTP status with which a relay or a proxied node refuses a WebSocket. Returns null for other statuses.
+    // A relay or a proxied node can refuse a WebSocket with an HTTP status.
+    // Returns a message that explains the status to the user, or null for other statuses.
     internal static string? DescribeStatus(HttpStatusCode status) => status switch
     {
         HttpStatusCode.NotFound => "the peer behind this relay is offline: it has to run, and be connected to the relay",

@@ -86,7 +86,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         if (write) _committer.Put(ProbeKey, null);
     }
 
-    // Writing
+    // The following members change the stored objects.
 
     /// <inheritdoc/>
     public Epoch Acquire(ContentHash objectId)
@@ -148,7 +148,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         }
     }
 
-    // Reading
+    // The following members read the stored objects.
 
     /// <inheritdoc/>
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number)
@@ -242,7 +242,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         return new(Objects.Sum(o => o.EntryCount), bytes, quarantined);
     }
 
-    // Quarantine
+    // The following members manage the quarantine, which lists damaged records.
 
     /// <inheritdoc/>
     public IReadOnlyList<QuarantinedRecord> Quarantine => _quarantine.ReadAll();
@@ -257,7 +257,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         if (all.Length > 0) _committer.Put(all);
     }
 
-    // Settings and the recovery phrase
+    // The following members store the settings and the recovery phrase.
 
     /// <inheritdoc/>
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _tableSettings.TryGet(name, out value);
@@ -301,7 +301,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         }
     }
 
-    // Helpers for writing
+    // The following private methods help to write objects.
 
     // Updates an object's cached state after this process has taken ownership of the object.
     // That changes only the object's summary (Head), so the cached entries remain valid.
@@ -318,8 +318,8 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
     private StreamAppend BuildIndexEvent(ContentHash id, long sequence, string manifest, Head head, IReadOnlyCollection<long>? condemned = null) =>
         new(IndexStream(id), sequence, [IndexEvents.Write(id, new(IndexStream(id), sequence, manifest), head, condemned: condemned)]);
 
-    // Removes the cached state of each object in the batches if the database has newer events.
-    // That can happen when a reader caches a state that it read before the latest write. Returns true if any state was outdated or not cached.
+    // A reader can load an object's state just before a write, and cache it afterwards. The cached state is then outdated.
+    // This method evicts such states for the objects in the batches. Returns true if any state was outdated or not cached.
     private bool EvictOutdated(IReadOnlyList<ObjectBatch> batches)
     {
         bool any = false;
@@ -400,7 +400,7 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
 
     private JournalException FencedError(ContentHash id) => PostgresFaults.Fenced(id, _system.Store);
 
-    // Helpers for reading
+    // The following private methods help to read objects.
 
     private Head HeadOf(ContentHash id)
     {
@@ -518,9 +518,9 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
         foreach (var condemned in scan.BadRecords) quarantined.Add(new(id, condemned.Entry, condemned.Reason));
         if (scan.Missing > 0) quarantined.Add(new(id, null, $"{scan.Missing} records are missing"));
 
-        // If another node owns the object, it still has the damaged entries in memory and must not build on them.
-        // So the repair sets a new epoch (ownership number), which makes that node's next write fail.
-        // If this process owns the object, the epoch stays, because the local writer finds the damage through its own reads.
+        // Another node may own the object, and still hold the damaged entries in memory.
+        // To make that node's next write fail, the repair sets a new epoch (ownership number).
+        // If this process is the owner, the epoch stays: the local writer finds the damage when it reads.
         bool isOwned = _ownedEpochs.TryGetValue(id, out var epoch) && (log.Head.Epoch == epoch.Number || !log.IsTrusted);
         var head = new Head(
             Epoch: isOwned ? epoch.Number : log.LastSequence + 1,
@@ -550,8 +550,6 @@ internal sealed class AkkaPersistenceJournal : IServerStore, ICountsQuarantine, 
             bytes += PayloadEvents.Read(e).Where(p => numbers.Contains(p.Key)).Sum(p => (long)p.Value.Body.Length);
         return bytes;
     }
-
-    // Other helpers
 
     private void RewriteSqlite()
     {

@@ -13,7 +13,7 @@ internal static class PayloadEvents
     internal const string Payloads = "payloads-1";
 
     /// <summary>
-    /// The size in bytes at which an event takes no further payloads. It is small, because reading one payload reads the whole event that contains it.
+    /// Payloads are grouped into one event until the event reaches this size in bytes. The size is small, because reading one payload reads its whole event.
     /// </summary>
     internal const int GroupBytes = 16 << 10;
 

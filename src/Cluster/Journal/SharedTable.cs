@@ -112,8 +112,8 @@ internal sealed class SharedTable(StreamClient streams, string stream, Func<long
     }
 
     /// <summary>
-    /// Returns true if <paramref name="addition"/> appends to this table's stream with a sequence number that was already used.
-    /// The database alone would not notice the duplicate if compaction has deleted the earlier event.
+    /// Returns true if <paramref name="addition"/> would reuse a sequence number in this table's stream.
+    /// The database normally refuses a used number, but cannot do so after compaction has deleted the event with that number.
     /// </summary>
     internal bool IsOutdated(StreamAppend addition) => addition.Stream == stream && streams.LastSequence(stream) >= addition.Sequence;
 

@@ -27,7 +27,7 @@ internal sealed class StreamClient(JournalSystem system, TimeSpan retryTimeout)
     private readonly CancellationTokenSource _closing = new();
 
     /// <summary>
-    /// Tracks whether the database is currently unreachable. Writes need not update it, because every failed write is followed by a read, which does.
+    /// Tracks whether the database is currently unreachable. Only reads update it. That is enough, because a read follows every failed write.
     /// </summary>
     internal Outage Outage { get; } = new(system.Store);
 

@@ -30,8 +30,8 @@ internal sealed class TableSettings(SharedTable table, StreamCommitter committer
         table.Refresh();
         committer.Commit(() =>
         {
-            // Build the event before comparing the value, because that fixes its sequence number.
-            // Any later change to the table takes that same number, so this write then fails and is retried.
+            // Build the event first, so that it gets its sequence number before the value is compared.
+            // If the table changes after that, the other change uses up the number. This write then fails and is retried.
             var addition = table.Prepare(changes);
             byte[]? current = table.Find(SettingPrefix + name);
             bool isExpected = before is null

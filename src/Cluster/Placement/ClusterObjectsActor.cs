@@ -14,13 +14,13 @@ namespace Hhs.Cluster.Placement;
 /// Manages the objects on a cluster node, in place of <see cref="ObjectsActor"/>. It forwards each request to the node that runs the object.
 /// </summary>
 /// <remarks>
-/// <para><see cref="ObjectMessageExtractor"/> hashes an object's id to a shard, and Akka's default strategy assigns the shard to a node.
-/// A peer's session uses the shard region only to locate an object, and then sends to it directly.
-/// The region would buffer the session's messages without limit while the object moves.
-/// The session cannot move to the object's node instead, because one connection carries all of a peer's objects.</para>
-/// <para>If another node takes an object over, this node waits for <c>hhs.cluster.left-after-fenced</c> before it takes the object back,
-/// even if sharding assigns the object to it. Otherwise two nodes would keep taking the object from each other.
-/// An object's discovery mode (<c>SetMode</c>) applies only on the node where it was set (decision 060).</para>
+/// <para><see cref="ObjectMessageExtractor"/> hashes an object's id to a shard, and Akka's default strategy assigns the shard to a node.</para>
+/// <para>One connection carries all of a peer's objects, so the peer's session often runs on a different node than an object.
+/// The session uses the shard region only to locate the object, and then sends to it directly.
+/// Sending through the region would buffer messages without limit while the object moves.</para>
+/// <para>Two nodes could keep taking an object from each other.
+/// So after losing an object, a node waits for <c>hhs.cluster.left-after-fenced</c> before it takes the object back.</para>
+/// <para>An object's discovery mode (<c>SetMode</c>) applies only on the node where it was set (decision 060).</para>
 /// </remarks>
 internal sealed class ClusterObjectsActor : ReceiveActor
 {

@@ -87,8 +87,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         public IActorRef? Outbox { get; set; }
         public TimeSpan RetryAt { get; set; }
         public int JoinAttempts { get; set; }
-        // The peer's messages that wait until the object's node has confirmed the subscription.
-        // The list stays small: the messages are not yet reported as processed, so the connection stops reading when too many wait.
+        // The peer's messages wait here until the object's node has confirmed the subscription.
+        // The list stays small, because the connection stops reading when too many of its messages are unprocessed.
         public List<MeshProtocol.TopicMessage> Waiting { get; } = [];
         public Dictionary<long, (Action Release, TimeSpan At)> Unprocessed { get; } = [];
         public long Received { get; set; }
@@ -113,9 +113,9 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         SendJoin(route);
     }
 
-    // Asks the object's node to subscribe a session to the object, unless this node is shutting down.
-    // The request goes through the shard region, which does not stop until it has forwarded all buffered messages.
-    // So a request for an object that is moving would delay the shutdown until the move has finished.
+    // Asks the object's node to subscribe a session to the object.
+    // Nothing is sent during shutdown, because the request could delay it: the shard region buffers requests for a moving object, and does
+    // not stop until it has delivered them.
     private void SendJoin(Route route)
     {
         if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null) return;

@@ -75,7 +75,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
     {
         /// <summary>
         /// The ids of the store's attachments, or null if they have not been read.
-        /// They are read only if the listing contains an object that this node does not know yet.
+        /// They are read only if <c>Objects</c> includes an object that is new to this node.
         /// </summary>
         public IReadOnlySet<ContentHash>? Quiet { get; init; }
     }
@@ -107,8 +107,8 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         Receive<PollStore>(_ => Poll());
         Receive<ClusterEvent.MemberUp>(_ =>
         {
-            // A node has joined the cluster. It misses broadcasts about new objects until the other nodes have learned of its subscription.
-            // So poll the store twice in the next seconds to find those objects.
+            // A node has joined the cluster. The other nodes take a moment to include it in their broadcasts, so it can miss new objects.
+            // Poll the store twice in the next seconds to find those objects.
             Timers.StartSingleTimer(nameof(FirstPollDelay), PollStore.Instance, FirstPollDelay);
             Timers.StartSingleTimer(nameof(SecondPollDelay), PollStore.Instance, SecondPollDelay);
         });

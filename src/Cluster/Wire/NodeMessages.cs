@@ -25,7 +25,7 @@ internal sealed record SettingsChanged : IRelayMessage
     public static readonly SettingsChanged Instance = new();
 }
 
-// Messages from the cluster node that holds a peer's connection (its session) to the node that runs the object
+// A peer can be connected to one cluster node while an object runs on another. The following messages go to the object's node.
 
 /// <summary>
 /// Subscribes a session (a peer's connection to one cluster node) to an object that runs on another node.
@@ -66,7 +66,7 @@ internal sealed record FromPeer(ContentHash Topic, long Route, long Number, Read
 /// </summary>
 internal sealed record Drained(IReadOnlyList<(long Route, int Channel, int Bytes)> Parts) : IRelayMessage;
 
-// Messages from the cluster node that runs the object to the node that holds a peer's connection (its session)
+// The following messages go from an object's cluster node back to the node that holds the peer's connection.
 
 /// <summary>
 /// Confirms a <see cref="Join"/>, which subscribes a peer's connection to an object.

@@ -79,9 +79,9 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
             if (_objects is [.., { Entries: 0 }]) throw lines.Damaged("an object before it has no entries");
             if (line.Text(ArchiveExport.Object) is { } text && ContentHash.TryParse(text, out var id))
             {
-                // An archive names the hashing and validation rules of each object, except if an earlier release wrote it.
-                // Those releases knew only the rules D3c0937.
-                // The value matters only for data types that are shared with the TypeScript implementation.
+                // An archive names each object's hashing and validation rules.
+                // Archives from earlier releases do not, because those releases knew only one rule set, named D3c0937.
+                // The rules matter only for data types that are shared with the TypeScript implementation.
                 _rules = line.Text(ArchiveExport.Rules) ?? RuleSet.D3c0937.Name;
                 if (!RuleSetResolver.IsSupported(_rules))
                     throw new InvalidDataException("an object follows rules that are not known here: install a newer release");
@@ -107,9 +107,9 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         if (_batch.Count % BatchEntries == 0 || _batchBytes >= BatchBytes) await StoreAsync(isComplete: false).ConfigureAwait(false);
     }
 
-    // Stores the entries in _batch. An archive can list an entry after its successors, if the exporting node had to download that entry
-    // again after damage. The successors then stay in the batch until the entry has been read.
-    // If `isComplete` is true, the object has no more entries, so a missing predecessor is an error.
+    // Stores the entries in _batch. An entry can come before its predecessor in the archive, because the exporting node may have downloaded
+    // a damaged predecessor again. Such an entry stays in the batch until the predecessor has been read.
+    // Pass true for `isComplete` after the object's last entry. A missing predecessor is then an error.
     private async Task StoreAsync(bool isComplete = true)
     {
         while (_batch.Count > 0)

@@ -15,15 +15,15 @@ internal sealed record ArchivedAttachments(IReadOnlyList<ContentHash> Stored, in
 
     public static async Task<ArchivedAttachments> OfAsync(HhsNode node, IReadOnlyList<ContentHash> objects, CancellationToken cancel)
     {
-        // Listing an object's attachments requires loading the object, which an export otherwise avoids.
-        // So if the node knows no attachments, keep only the objects whose stored data may refer to one.
+        // Listing an object's attachments is costly, because it loads the object.
+        // If the node knows no attachments, most objects probably have none.
+        // So skip each object whose stored data shows no sign of an attachment reference.
         if (AttachmentIndex.All(node.Journal).Count == 0) objects = [.. objects.Where(id => ReferenceMarkers.Has(node.Journal, id))];
         var referenced = new List<ListedAttachment>();
         foreach (var id in objects) referenced.AddRange(await node.Kept.ListAsync(id, cancel).ConfigureAwait(false));
         var files = referenced.Where(status => status.Attachment.Size > 0).DistinctBy(status => status.Attachment.Id).ToList();
-        // Export only attachments that have stored bytes.
         // A forged attachment reference can hold the id of an unrelated object, which must not leak into the archive.
-        // Such a reference counts as having no stored bytes.
+        // Such a reference reports no stored bytes, so this filter removes it.
         var stored = files.Where(status => status.StoredBytes > 0).Select(status => status.Attachment.Id);
         return new([.. stored], files.Count(status => status.StoredBytes < status.Attachment.Size));
     }

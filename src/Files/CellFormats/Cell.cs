@@ -8,9 +8,9 @@ namespace Hhs.Files.Reading;
 internal readonly record struct Cell(string Text, Literal? Value = null)
 {
     /// <summary>
-    /// The raw number behind a date or time whose cell format depends on the spreadsheet's language
-    /// (<see cref="Spelling.NumberFormat.IsLocal"/>), or null.
-    /// Earlier releases imported this number instead of the date, so it is needed to recognize the rows that they stored.
+    /// The raw number of a date or time cell. It is set only if the cell's format depends on the spreadsheet's language
+    /// (<see cref="Spelling.NumberFormat.IsLocal"/>).
+    /// Earlier releases imported this number instead of the date, so the import uses it to recognize their rows.
     /// </summary>
     public string? Serial { get; init; }
 

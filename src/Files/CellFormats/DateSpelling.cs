@@ -21,8 +21,8 @@ internal static partial class DateSpelling
         {
             int first = Number(match, "a"), second = Number(match, "b"), third = Number(match, "c");
             if (match.Groups["a"].Length == 4) (year, month, day) = (first, second, match.Groups["c"].Length <= 2 ? third : 0);
-            // Reject dates whose year is unclear. For example, 24-01-31 could begin or end with the year.
-            // A date with dots is always read with the day before the month.
+            // Reject a date if its year is unclear. For example, the year of 24-01-31 could be 2024 or 2031.
+            // The last branch reads a date with dots as day first, whatever `dayFirst` says.
             else if (match.Groups["a"].Length > 2 || match.Groups["c"].Length == 3) return null;
             else if (match.Groups["c"].Length < 3 && match.Groups["s"].Value == "-") return null;
             else (year, month, day) = dayFirst || match.Groups["s"].Value == "." ? (Year(third), second, first) : (Year(third), first, second);

@@ -62,7 +62,7 @@ internal static class NumberSpelling
 
     /// <summary>
     /// Replaces the decimal point in a number's text with <paramref name="mark"/>.
-    /// It also pads exactly three decimals with a zero, so that an import cannot mistake the mark for a thousands separator.
+    /// A number with exactly three decimals gets a trailing zero, because an import could read 1.234 as 1234.
     /// </summary>
     public static string Write(string text, char mark)
     {

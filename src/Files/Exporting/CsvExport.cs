@@ -34,9 +34,8 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
             if (areMaps) foreach (var (name, value) in ((Literal.Map)row).Entries.ToArray()) Scan(ColumnOf(name), value);
         }
         bool isTable = _isMap || (areMaps && _columns.Count > 1);
-        // In a one-column export, strings such as "1.10" are escaped as text instead of being written as numbers.
-        // Otherwise the elements "1.10" and 1.1 of a set would be imported as one element.
-        // The exception is a log that also holds values other than strings.
+        // A set can hold both the string "1.10" and the number 1.1. If both were written as numbers, an import would merge them.
+        // So a one-column export writes such strings as text. They may become numbers only in a log that also holds values other than strings.
         _singleColumn.HasTexts |= !_singleColumn.HasValues || rows.ValueName != LogWriter.RecordColumn;
         var csv = CsvWriter.Create(to, new() { Separator = separator, WriteByteOrderMark = false }, leaveOpen: true);
         await using (csv.ConfigureAwait(false))

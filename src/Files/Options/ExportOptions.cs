@@ -13,6 +13,6 @@ public sealed record ExportOptions
     /// </summary>
     public char? Separator { get; init; }
 
-    /// <summary>The decimal mark. Choose the mark that the spreadsheet which opens the file expects.</summary>
+    /// <summary>The decimal mark. Choose the one that your spreadsheet program expects.</summary>
     public DecimalMark Decimal { get; init; }
 }

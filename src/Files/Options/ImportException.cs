@@ -5,7 +5,7 @@ namespace Hhs.Files;
 /// </summary>
 public sealed class ImportException : Exception
 {
-    /// <summary>Creates the exception for a file that no option makes readable.</summary>
+    /// <summary>Creates the exception for a problem that cannot be solved by setting an import option.</summary>
     public ImportException(string cause) : base(cause) => Cause = cause;
 
     /// <summary>Creates the exception for an ambiguous file, which needs an option.</summary>

@@ -47,7 +47,7 @@ public sealed record ImportOptions
 /// <summary>Format of a file with rows.</summary>
 public enum FileFormat
 {
-    /// <summary>Lines of cells that a comma or another character separates.</summary>
+    /// <summary>Lines of cells, separated by commas or by another character.</summary>
     Csv,
 
     /// <summary>Lines of cells that tabs separate.</summary>

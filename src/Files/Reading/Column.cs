@@ -125,8 +125,8 @@ internal sealed partial class Column(string name, CellText.Kind? knownKind, bool
         if (HasUnits && kind is not (CellText.Kind.Number or CellText.Kind.Nothing)) _firstNonNumber ??= at;
         if (knownKind is not null && kind != knownKind) return;
         _kinds[kind] = _kinds.GetValueOrDefault(kind) + 1;
-        // A cell with plain text turns the whole column into text, unless the cell starts with an apostrophe.
-        // The export writes that apostrophe before every string in a column of mixed types, and such a column must stay mixed.
+        // One text cell normally turns the whole column into text. A cell with a leading apostrophe does not.
+        // The export marks the strings of a mixed-type column that way, and the column must still be mixed after an import.
         if (kind == CellText.Kind.Word && text[0] != CellText.Mark)
         {
             _firstWord ??= at;

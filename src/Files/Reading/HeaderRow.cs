@@ -41,9 +41,8 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
         return new(names.Line, AssignNames(names, notes), notes);
     }
 
-    // Returns true if two rows together form one header.
-    // The upper row then has titles for groups of columns, and the lower row has the column names.
-    // This is recognized by a column outside any group, whose name is merged across both rows.
+    // Returns true if two rows form one header, with group titles in the upper row and column names in the lower row.
+    // The telltale sign is a column without a group: its name is merged across both rows.
     private static bool HasGroups(SheetRow upper, SheetRow lower) =>
         lower.Filled > upper.Filled && upper.Cells.Zip(lower.Cells).Any(c => !c.First.IsEmpty && c.First == c.Second);
 

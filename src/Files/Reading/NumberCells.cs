@@ -39,8 +39,8 @@ internal sealed partial class NumberCells
     }
 
     /// <summary>
-    /// A cell such as 1.10, which could be a version number and would lose its trailing zero as a number.
-    /// Null unless all cells look like version numbers and some cell has a single decimal, such as 2.5.
+    /// A cell such as 1.10, which may be a version number. Importing it as a number would turn it into 1.1.
+    /// It is reported only if all cells look like version numbers, and one of them has a single decimal, such as 2.5. Otherwise null.
     /// </summary>
     public (int Line, string Text)? LostZero => _hasNoVersion || _beforeOneDigit.Count == 0 ? null : _endsInZero;
 
@@ -51,8 +51,8 @@ internal sealed partial class NumberCells
     public bool AreVersions => LostZero is not null && _beforeZero.Overlaps(_beforeOneDigit);
 
     /// <summary>
-    /// The column's first cell if all its numbers could be dates, and otherwise null.
-    /// Spreadsheets store a date as a count of days, and the counts for the years 1950 to 2100 qualify.
+    /// Spreadsheets store a date as a count of days, so a column of numbers may really hold dates.
+    /// This is the column's first cell if every number would be a date between 1950 and 2100. Otherwise null.
     /// </summary>
     public (int Line, string Text)? SerialDate { get => _hasNonDate ? null : field; private set; }
 

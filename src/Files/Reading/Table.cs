@@ -159,9 +159,8 @@ internal sealed class Table : IImportSource
                     nameof(DateOrder.DayFirst),
                     nameof(DateOrder.MonthFirst));
             }
-            // In much of the world, 15.000 means fifteen thousand.
-            // Evidence for a decimal point is weak if it comes from commas between cells, or from another column, where 8.30 may be a time.
-            // The decimal point then counts as guessed, which causes a warning.
+            // In much of the world, 15.000 means fifteen thousand. So warn if the point is taken as the decimal mark on weak evidence.
+            // Commas between cells are weak evidence. So is a value such as 8.30 in another column, because it may be a time.
             bool mayBeThousands = mark == '.' && !assumesDecimalPoint && column.AmbiguousNumber?.Text.Contains('.') == true;
             bool isGuessed = options.Decimal is null && (mark is null || mayBeThousands);
             char ownMark = options.Decimal is null ? column.OwnMark ?? mark ?? '.' : mark!.Value;

@@ -16,7 +16,7 @@ internal sealed record ItemType(IReadOnlyList<string> Properties, Func<string, T
         new([.. format.Names], format.TypeOf, value => format.TryRead(value, out _, out string why) ? null : why);
 
     /// <summary>
-    /// Returns the type that a column's cells must have to fit the app's property of that name, or null if any type may fit.
+    /// Returns the cell type that is required by the app's property for this column, or null if any type may fit.
     /// For example, a string property requires text, so a telephone number is not converted to a number.
     /// </summary>
     public CellText.Kind? KindOf(string column) => TypeOf(_names.Nearest(column) ?? column) is not { IsEnum: false } type ? null : Type.GetTypeCode(type) switch

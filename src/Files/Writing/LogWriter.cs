@@ -12,10 +12,11 @@ namespace Hhs.Files.Writing;
 
 /// <summary>Imports rows as the records of a log.</summary>
 /// <remarks>
-/// A log may contain equal records, so an equal stored record does not prove that a row was already imported.
-/// Instead, each write carries an id in its nonce field. The id is derived from the import's name, the row's content, and the number of equal rows before it.
-/// A repeated import, on any device, computes the same ids and skips those rows.
-/// A row whose id is not found may still be stored with other types, such as the string "12" for the number 12.
+/// <para>Repeating an import must not add its rows again. Comparing values is not enough, because a log may contain equal records.
+/// So each write carries an id in its nonce field. The id is derived from the import's name, the row's content, and the number of equal rows before it.
+/// A repeated import, on any device, computes the same ids and skips those rows.</para>
+/// <para>A row's id changes if a cell gets another type, such as the string "12" instead of the number 12.
+/// So a row with an unknown id is also compared with the imported records, ignoring types.</para>
 /// </remarks>
 internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, ImportOptions options) : RowWriter(options)
 {
@@ -45,9 +46,8 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
 
     private async IAsyncEnumerable<(ulong Record, bool IsOwn, Literal? Value)> ImportedAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        // Earlier imports are recognized by ids in their log entries.
-        // If the target is nested in another object, those entries belong to the outermost (root) object.
-        // If that object is end-to-end encrypted, the entries must be decrypted first.
+        // Read the log entries, because they hold the ids of the imported rows.
+        // A nested log keeps its entries in the outermost (root) object, so read that object. Decrypt the entries if it is end-to-end encrypted.
         var root = new ObjectHandle(log.Host, log.Root);
         bool isPrivate = (await root.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate;
         await foreach (var page in root.LogAsync(cancel).Chunk(PageEntries).WithCancellation(cancel).ConfigureAwait(false))
@@ -65,7 +65,7 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
     }
 
     // Returns the value that an operation appends to the target log.
-    // Returns null for an operation on another object, which occurs if several logs are nested in one parent and share its entries.
+    // Nested objects share the entries of their parent, so the operation may belong to another object. The result is then null.
     private Literal? Appended(Literal.Map payload)
     {
         string owner = log.Root.ToString();
@@ -73,9 +73,10 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
         return owner == log.Id.ToString() ? payload["value"] : null;
     }
 
-    // Loads the stored records that may be rows of this file with other types, such as the string "12" for the number 12.
-    // A log can be long, so only likely candidates are loaded.
-    // A candidate's import id matches no row of the file, but its type-independent hash matches a row that seems new.
+    // An earlier import may have stored a row with other types, such as the string "12" for the number 12.
+    // The row then looks new, because its import id differs. This method loads the stored records that may be such rows.
+    // A log can be long, so a record is loaded only if its id matches no row of the file, and its hash matches a new-looking row.
+    // That hash ignores types.
     private async Task FindRespelledAsync(IImportSource source, CancellationToken cancel)
     {
         HashSet<ulong> found = [];

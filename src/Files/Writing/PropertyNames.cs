@@ -40,10 +40,8 @@ internal sealed class PropertyNames
 
     /// <summary>Assigns a distinct property to each column of a file.</summary>
     /// <param name="columns">The column names.</param>
-    /// <param name="shouldUseSimilar">
-    /// Decides whether a column should use a property whose name differs in symbols or accents, such as "Tax" for "Tax %".
-    /// </param>
-    /// <returns>A message for the user about each column that has such a near match with a property that no other column uses.</returns>
+    /// <param name="shouldUseSimilar">Decides whether a column should use a property with a similar name, such as "Tax" for the column "Tax %".</param>
+    /// <returns>Messages for the user. Each names a column and a similar, otherwise unused property, and says whether the column uses it.</returns>
     public List<string> Assign(IReadOnlyList<string> columns, Func<string, string, bool> shouldUseSimilar)
     {
         var taken = new HashSet<string>(StringComparer.Ordinal);

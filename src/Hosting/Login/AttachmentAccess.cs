@@ -20,9 +20,9 @@ internal sealed class AttachmentAccess(HhsNode node)
     private readonly LoginRecords _records = new(node.Journal);
     private readonly RightsHistory _history = new(node.Journal);
     private readonly AttachmentRecords _attachments = new(node.Journal);
-    // Avoids repeating a permission check that cannot have a new result.
-    // For each file, it holds the total size, at the last check, of the objects that refer to the file but are not yet approved to share
-    // it. The check runs again only if that size changes.
+    // Prevents repeating a download check when nothing has changed.
+    // The check reads the objects that refer to a file without approval to share it.
+    // This maps each file to the total size of those objects at the last check. The check runs again only if that size changes.
     private readonly ConcurrentDictionary<ContentHash, long> _checkedSizes = new();
     private readonly ConcurrentQueue<ContentHash> _pending = new();
     private int _isScheduled;
@@ -49,9 +49,8 @@ internal sealed class AttachmentAccess(HhsNode node)
 
     private IEnumerable<ContentHash> UndecidedOf(AttachmentRecord record) => record.Referrers.Except(SourcesOf(record));
 
-    // Decides for each queued file which of the objects that refer to it may share it with their readers.
-    // A reference can be copied from object A to B, and then from B to C.
-    // So all referring objects are examined, even those that this device has not opened.
+    // Checks the copied references to the queued files. If a copy is approved, the readers of its object may download the file.
+    // A reference can be copied from object A to B, and then from B to C. So this also checks objects that the device has not opened.
     private async Task DecidePendingAsync()
     {
         Volatile.Write(ref _isScheduled, 0);
@@ -81,8 +80,9 @@ internal sealed class AttachmentAccess(HhsNode node)
         var copies = new List<Copy>();
         foreach (var written in found.GroupBy(one => one.Author))
         {
-            // Read the author's current rights before their history.
-            // A change of rights is added to the history before it takes effect, so in this order a concurrent change cannot be missed.
+            // The author's rights can change at this very moment.
+            // A change first saves the old rights in the history, and then takes effect.
+            // So read the current rights first and the history second: if they have changed, the history already has the old rights.
             ContentHash[] currentlyReadable = _records.OwnerOf(written.Key) is { } user ? [.. _records.RightsOf(user).Select(right => right.Object)] : [];
             var history = _history.Of(id, written.Key);
             copies.AddRange(written.Select(one =>
@@ -98,9 +98,10 @@ internal sealed class AttachmentAccess(HhsNode node)
         return isAllowed;
     }
 
-    /// <summary>
-    /// A file reference that <c>Author</c> wrote into the object <c>To</c>, although another object referred to the file first.
-    /// <c>Readable</c> lists the objects that the author could read when the server received the reference.
-    /// </summary>
+    /// <summary>A file reference that was copied from one object into another.</summary>
+    /// <param name="File">The file.</param>
+    /// <param name="To">The object that received the copy.</param>
+    /// <param name="Author">The key that wrote the copy.</param>
+    /// <param name="Readable">The objects that the author could read when the copy reached the server.</param>
     private sealed record Copy(AttachmentRecord File, ContentHash To, KeyId Author, IReadOnlyList<ContentHash> Readable);
 }

@@ -7,10 +7,10 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Hosting;
 
-/// <summary>
-/// A group of collections whose names share a prefix.
-/// One instance is cached for each collection, because calls that the app does not await stay in order only within one instance.
-/// </summary>
+/// <summary>A group of collections whose names share a prefix.</summary>
+/// <remarks>
+/// The same key always returns the same instance. An app can make several calls without awaiting them, and they stay in order only on one instance.
+/// </remarks>
 internal class CollectionFamily<TCollection>(string family, HostedNode host, Func<string, TCollection> create) : IReplicatedFamily
 {
     private readonly ConcurrentDictionary<string, TCollection> _collections = new(StringComparer.Ordinal);

@@ -8,10 +8,10 @@ namespace Hhs.Hosting;
 
 /// <summary>Records the time of the original sign-in in each of the app's authentication cookies. Source: SECURITY.md.</summary>
 /// <remarks>
-/// When ASP.NET Core renews a cookie, it overwrites <c>IssuedUtc</c> and can replace the claims, but it keeps the custom items of the
-/// authentication ticket. So the time is stored as such an item.
-/// The item is added by wrapping the code that writes and reads tickets. Cookie events are not used, because an app can replace them.
-/// A cookie from an earlier release gets the item when it is first read, before a renewal can overwrite its time.
+/// <para>Renewing a cookie overwrites <c>IssuedUtc</c> and can replace the claims.
+/// The custom items of the authentication ticket survive, so the time is stored as such an item.</para>
+/// <para>This class adds the item whenever a ticket is written or read. So a cookie from an earlier release gets the item before its next renewal.
+/// A handler for cookie events would be unreliable, because an app can replace it.</para>
 /// </remarks>
 internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOptions>
 {

@@ -76,9 +76,8 @@ public sealed class HhsUsers
         }
     }
 
-    // Revokes the user's rights, and all logins that began before the next full second.
-    // Cookies and tokens record their time only in whole seconds.
-    // So the method waits for that next second before it returns, and a login made afterwards is accepted.
+    // Revokes the user's rights and logins. Cookies and tokens record their time only in whole seconds, so the revocation covers all logins
+    // until the current second ends. The method returns only after that second, so that the user can then log in again.
     private async Task RevokeAsync(ContentHash user)
     {
         var end = DateTimeOffset.FromUnixTimeSeconds(Time.GetUtcNow().ToUnixTimeSeconds() + 1);

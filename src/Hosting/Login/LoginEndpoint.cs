@@ -26,9 +26,9 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         string? id = http.User.Identity?.IsAuthenticated == true ? users.Options.UserId(http.User) : null;
         var (node, now) = (await host.NodeAsync(http.RequestAborted).ConfigureAwait(false), users.Time.GetUtcNow());
         var user = HhsUsers.HashOf(id ?? "");
-        // `pass` is a secret that protects the WebSocket against cross-site requests: a page of another origin must present it to connect.
-        // A page learns the secret from this endpoint's HTTP response.
-        // Only pages of this origin can read that response, and pages that have a bearer token and are allowed by the app's CORS policy.
+        // `pass` is a secret that protects the WebSocket against cross-site requests. A page of another origin must present it to connect.
+        // The page learns the secret from this endpoint's HTTP response.
+        // To read that response, it needs a bearer token and the consent of the app's CORS policy.
         bool hasToken = http.Request.Headers.Authorization.Count > 0;
         string pass = Base64Url.EncodeToString(Convert.FromBase64String(NodeActor.SeedOf(node.Identity, $"\tpass {user} {hasToken}")));
         string origin = $"{http.Request.Headers.Origin}";

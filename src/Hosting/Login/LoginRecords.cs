@@ -79,8 +79,8 @@ internal sealed class LoginRecords(IJournal journal)
     public void Revoke(ContentHash user, DateTimeOffset at) => Put($"revoked/{user}", $"{at.UtcTicks}");
 
     /// <summary>
-    /// Returns true if the readers of the object <paramref name="to"/> may download a file, although the file was first attached to another
-    /// object. That is the case once the copying of the file's reference has been approved.
+    /// Returns true if a file's reference was copied into the object <paramref name="to"/>, and the server has approved that copy.
+    /// The readers of that object may then download the file.
     /// </summary>
     public bool IsCopied(ContentHash file, ContentHash to) => Get($"copied/{to}/{file}") is not null;
 

@@ -45,7 +45,7 @@ internal sealed partial class LoginSocket(
 {
     private readonly SemaphoreSlim _sendLock = new(1);
 
-    // A lock in front of which the device's requests and the access checks queue, so that they run one at a time.
+    // The device's requests and the access checks wait for this lock, so that they run one at a time.
     // It starts locked, and opens once the device has been registered for its user.
     private readonly SemaphoreSlim _queue = new(0);
     private readonly TokenBucket _rateLimit = TokenBucket.Allowing(users.Options.NamesMax, RequestInterval);

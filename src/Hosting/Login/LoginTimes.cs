@@ -20,7 +20,7 @@ internal static class LoginTimes
         var times = new List<DateTimeOffset?>();
         foreach (var ticket in tickets) times.Add(await BeganAsync(http, ticket).ConfigureAwait(false));
 
-        // If the request has several credentials, use the oldest login time. Otherwise a new cookie could make a revoked token in the same request valid.
+        // A request can carry both a new cookie and an old, revoked token. Use the oldest login time, so that the cookie cannot make the token valid.
         return times.Contains(null) ? null : times.Min();
     }
 
@@ -66,8 +66,8 @@ internal static class LoginTimes
     {
         if (ticket.Properties.IssuedUtc is { } time) return time;
 
-        // Tokens from ASP.NET Core's AddBearerToken have no time of issue, so compute it from their expiry time and lifetime.
-        // Such a token is recognized by a suffix of its scheme name, and by the assembly of the scheme's handler, whose type is not public.
+        // Tokens from ASP.NET Core's AddBearerToken have no time of issue, so subtract their lifetime from their expiry time.
+        // Their handler's type is not public. So recognize them by the suffix of the scheme name and by the handler's assembly.
         if (!ticket.AuthenticationScheme.EndsWith(BearerSuffix, StringComparison.Ordinal)) return null;
         string name = ticket.AuthenticationScheme[..^BearerSuffix.Length];
         if ((await SchemeAsync(http, name).ConfigureAwait(false))?.HandlerType.Assembly != typeof(BearerTokenOptions).Assembly) return null;

@@ -5,16 +5,14 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Hosting;
 
-/// <summary>
-/// A snapshot of a user's read access, stored for a collection that the user writes to.
-/// <c>Readable</c> lists the collections that the user could read.
-/// <c>Entries</c> is the length of the written collection's log at that time, so the snapshot applies to earlier entries.
-/// </summary>
+/// <summary>Records what a writer of one collection was allowed to read at some time in the past.</summary>
+/// <param name="Entries">The number of entries in that collection at the time. The record applies to those entries.</param>
+/// <param name="Readable">The collections that the writer could read.</param>
 internal sealed record PastRights(long Entries, IReadOnlyList<ContentHash> Readable);
 
 /// <summary>
-/// Stores which collections each writer could read in the past.
-/// <see cref="AttachmentAccess"/> needs this to decide whether a writer had access to a file when copying its reference into another collection.
+/// Stores which collections each writer could read in the past. A writer can copy a file reference into another collection.
+/// <see cref="AttachmentAccess"/> later uses this history to check that the writer could read the file at that time.
 /// </summary>
 /// <remarks>
 /// Before a user's rights change, a snapshot of the rights is stored for each collection that the user may write to.
@@ -24,8 +22,8 @@ internal sealed record PastRights(long Entries, IReadOnlyList<ContentHash> Reada
 internal sealed class RightsHistory(IJournal journal)
 {
     /// <summary>
-    /// Returns the snapshots of a writer's past read access that are stored for a collection, oldest first.
-    /// For the collection's entries after the last snapshot, the writer's current rights apply.
+    /// Returns the stored snapshots of read access for one writer of a collection, oldest first.
+    /// The writer's current rights apply to any entries that are newer than the last snapshot.
     /// </summary>
     public List<PastRights> Of(ContentHash collection, KeyId writer) =>
     [

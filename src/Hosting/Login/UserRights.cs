@@ -8,14 +8,12 @@ using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting;
 
-/// <summary>
-/// Grants and revokes write permissions for one user's devices, according to the results of the app's access callback.
-/// On each node, only one instance at a time changes a user's rights.
-/// </summary>
+/// <summary>Grants and revokes write permissions for one user's devices, as the app's access callback decides.</summary>
 /// <remarks>
-/// A revoked signing key never gets its permission back, because the writes that it made while revoked would then become valid.
-/// The server records a right before it grants the permission, and deletes that record only after it has revoked the permission.
-/// If a crash interrupts either change, the record remains, so the next access check can complete the change.
+/// <para>On each node, only one instance at a time changes a user's rights.</para>
+/// <para>A revoked signing key never gets its permission back. Otherwise its writes from the time in between would become valid.</para>
+/// <para>The server keeps its own record of each right. It writes the record before a grant, and deletes it after a revocation.
+/// So the record survives a crash during either change, and the next access check can complete the change.</para>
 /// </remarks>
 internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOptions options, ContentHash user)
 {
@@ -62,7 +60,7 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         }
     }
 
-    /// <summary>Gives a device the access to a collection that the app's access callback has decided. Returns the response for the device.</summary>
+    /// <summary>Sets a device's access to a collection, after the app's access callback has decided it. Returns the response for the device.</summary>
     /// <exception cref="HhsException">A limit is reached, or read-only access is requested for a collection that cannot restrict writing.</exception>
     public async Task<LoginMessage> ApplyAsync(LoginDevice device, string name, PublicKey writer, Access access)
     {
@@ -104,9 +102,9 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     }
 
     // Lowers a device's access to read-only or none.
-    // The user's other devices can lose their write permission too, because this device could otherwise send entries signed with their
-    // keys. Another device keeps the permission only if the app's callback still allows it.
-    // If the access has only just been lowered, that device must also have a newer login than this one.
+    // This device could still send entries signed with the keys of the user's other devices, so their write permissions are revoked too.
+    // Another device is spared if the app's callback still lets it write.
+    // When this device's access is first lowered, only devices with a newer login can be spared.
     private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old)
     {
         bool isNewlyLowered = access == Access.None ? old is not null : old is not { Writer: null };

@@ -90,14 +90,13 @@ namespace Hhs.Model.Types;
     internal string? StoredRuleSetName => Object is not null && RuleSet.IsTypeScriptType(Object.TypeId) ? _rules.StoredName : null;
 
     /// <summary>
-    /// Which of the two forms of canonical JSON this object's payloads must be hashed in.
-    /// Null if both forms are accepted, which is the case for an unknown data type of the TypeScript implementation (<c>hhs/*</c>).
+    /// The form of canonical JSON that this object requires for payload hashes. Null if both forms are accepted.
+    /// That applies to an unknown data type of the TypeScript implementation (<c>hhs/*</c>).
     /// </summary>
     internal Spelling? Spelling => Object is OpaqueObject && RuleSet.IsTypeScriptType(Object.TypeId) ? null : Rules.Spelling;
 
     /// <summary>
-    /// The numbers, in ascending order, of the entries whose payload hash is valid only with RFC 8785 canonical JSON, and not with this
-    /// library's default form.
+    /// The ascending numbers of the entries that need RFC 8785 canonical JSON. This library's default form would give their payloads a different hash.
     /// </summary>
     internal IReadOnlyList<int> Respelled => _respelled;
 
@@ -255,8 +254,8 @@ namespace Hhs.Model.Types;
         var why = CheckOperation(entry, at);
         if (decidesRules && _scope.PartialData is not null)
         {
-            // This replica starts from a snapshot, so it cannot tell whether an earlier entry has already decided which validation rules
-            // the object follows. If the result for this entry depends on those rules, the entry must wait.
+            // This replica starts from a snapshot, and lacks the earlier entries.
+            // One of them may already have settled the object's validation rules. So this entry must wait if its validity depends on the rules.
             bool dependsOnRules = assumed != Rules
                 || entry.SpellingDifference != 0
                 || Object!.IsVersionSpecific((Literal.Map)entry.Payload);
@@ -277,8 +276,8 @@ namespace Hhs.Model.Types;
     private Judgement? CheckOperation(Entry entry, DagVersion at)
     {
         var verdict = Object!.CheckEntry(entry, at);
-        // If the entry has to wait for a dependency, do not check its form of canonical JSON yet.
-        // Once the dependency arrives, the entry may still change which form the object uses.
+        // The object's form of canonical JSON may still be only assumed, and this entry may change it once its dependency arrives.
+        // So let a waiting entry wait, without checking its form yet.
         if (verdict is Verdict.Waiting(var on)) return new Judgement.Waiting([on]);
         if (entry.CheckSpelling(Spelling) is { } wrongSpelling) return new Judgement.Refused(wrongSpelling);
         return verdict is Verdict.Refused(var why) ? new Judgement.Refused(why) : null;
@@ -306,8 +305,8 @@ namespace Hhs.Model.Types;
         if (CheckBounds(entry) is { } outOfBounds) return new Judgement.Refused(outOfBounds);
         if (type.CheckCreate(create, _types, null) is { } why) return new Judgement.Refused(why);
         Object = type.Open(_scope, create);
-        // If this object's permissions are stored in another object, both must follow the same hashing and signing rules.
-        // So the rules that the caller chose remain only an assumption.
+        // This object must follow the same hashing and signing rules as the object that stores its permissions.
+        // Those rules may differ from the caller's choice, so treat the choice as only an assumption.
         if (isTypeScriptType && Object.References.Count > 0) _scope.IsRuleSetDecided = false;
         var tags = Object.TagsOfCreate();
         if (isTypeScriptType && registeredType is not null)

@@ -34,8 +34,8 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
     public static bool IsSupported(string storedName) => RuleSet.Find(storedName.TrimEnd(AssumedSuffix[0])) is not null;
 
     /// <summary>
-    /// Returns the name of the validation rules that the index tags of an object's entries record, in the format of
-    /// <see cref="StoredName"/>. Returns null if they record none. The tags must be in log order.
+    /// Searches an object's index tags for the name of its validation rules. The tags must be in log order.
+    /// Returns the name in the format of <see cref="StoredName"/>, or null if no tag names the rules.
     /// </summary>
     public static string? FindInTags(IEnumerable<Tag> tags)
     {
@@ -94,8 +94,8 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
             return;
         }
         string first = FindInTags(scope.Log.TagsOf(0)) ?? RuleSet.D3c0937.Name;
-        // If the rules were only assumed at the first entry, look for a later entry whose index tag names the final rules.
-        // Query each possible tag separately, because one query for all tags with this key would force the log to build its whole index.
+        // If the first entry only assumed the rules, a later entry may have settled them. That entry has an index tag with their name.
+        // Look up each possible name separately, because a search by tag key would make the log build its whole index.
         var decided = IsAssumed(first)
             ? RuleSet.TypeScriptVersions.FirstOrDefault(rules => scope.Log.EntriesWith(new(TagKey, rules.Name)).Count > 0)
             : null;
@@ -105,30 +105,29 @@ internal sealed class RuleSetResolver(Replica replica, ObjectScope scope, TypeRe
     }
 
     /// <summary>
-    /// Returns true if the entry settles which validation rules the object follows, while those rules were only assumed.
-    /// If they differ from the assumed rules, the replica switches to them.
+    /// Tries to learn the object's validation rules from an entry, and switches the replica to them if necessary.
+    /// Returns true if the entry settles the rules. Returns false if it does not, or if they were already settled.
     /// </summary>
     /// <remarks>Switching is safe, because all earlier entries of the log are valid under both the old and the new rules.</remarks>
     public bool TryDecide(Entry entry)
     {
         if (scope.IsRuleSetDecided || entry.Payload is not Literal.Map payload) return false;
         var difference = entry.SpellingDifference;
-        // True for an unsigned operation that reveals which validation rules its writer used.
+        // Some unsigned operations reveal which validation rules their writer used.
         // Anybody can write one, so an attacker could use it to make replicas choose different rules.
-        // It therefore never overrides rules that an invitation or the user has named.
+        // So ignore this evidence if an invitation or the user has named the rules.
         bool isByAnybody = replica.Object!.IsVersionSpecific(payload);
         var decided = isByAnybody && _isExplicit ? null : replica.Object.RulesRevealedBy(payload, entry.Header.PrevEntryHashes);
-        // The payload has control characters, which the two forms of canonical JSON escape differently.
-        // Adopt the form that the entry's writer used, because a set identifies its elements by the hash of their canonical JSON.
+        // The two forms of canonical JSON escape control characters differently, so the hash of this payload reveals the writer's form.
+        // Adopt that form. A set identifies its elements by hash, so all replicas must hash them alike.
         if (difference.HasFlag(TextDifference.Escapes) && isByAnybody && !_isExplicit) decided ??= RulesByHash(entry);
         if (decided is not null && decided != scope.Rules) replica.SwitchRules(decided);
-        // A payload with an array of over ten items also makes the assumed rules final.
-        // The two forms of canonical JSON order such an array differently, so under the other rules the same hash would stand for a
-        // different payload.
+        // An array of over ten items also settles the rules: the assumed rules can no longer change.
+        // The two forms of canonical JSON order such an array differently. After a switch, the entry's hash would stand for a different payload.
         return decided is not null || difference == TextDifference.Order;
     }
 
-    /// <summary>Returns true if a snapshot of a set shows that the set uses the other of the two forms of canonical JSON than was assumed.</summary>
+    /// <summary>Returns true if a set's snapshot shows that this replica has assumed the wrong form of canonical JSON.</summary>
     /// <remarks>A snapshot stores each element under the hash of its canonical JSON, so these hashes reveal which form the set uses.</remarks>
     public bool SnapshotUsesOtherSpelling(PartialCopyExtent held)
     {

@@ -10,8 +10,7 @@ namespace Hhs.Model.Dag;
 internal sealed class ChainDecomposition
 {
     private Chain[] _chains = new Chain[4];
-    // The chains (linear sequences of entries) that a new entry may reuse.
-    // A chain becomes idle when an entry of another chain has its last entry as a predecessor.
+    // The chains that are free for reuse by a new entry. A chain becomes free when its last entry gets a successor in another chain, for example in a merge.
     private readonly List<int> _idle = [];
 
     private struct Chain
@@ -30,13 +29,15 @@ internal sealed class ChainDecomposition
     public int EntryAt(int chain, int position) => _chains[chain].Entries[position];
 
     /// <summary>
-    /// Returns the positions of the chain's junctions. A junction is any entry whose predecessors are not exactly the chain's previous entry.
+    /// Returns the positions of the chain's junctions. An ordinary entry has one predecessor, the previous entry of its chain.
+    /// Every other entry is a junction.
     /// </summary>
     public ref readonly IntList JunctionsOf(int chain) => ref _chains[chain].Junctions;
 
     /// <summary>
-    /// Chooses the chain (a linear sequence of entries) for a new entry that cannot extend a predecessor's chain.
-    /// It reuses an idle chain whose entries are all in <paramref name="history"/>, the new entry's ancestors. Otherwise it starts a new chain.
+    /// Chooses a chain for a new entry that cannot extend a predecessor's chain.
+    /// <paramref name="history"/> holds the new entry's ancestors. An idle chain can be reused if all its entries are among them.
+    /// If no such chain is found, a new chain starts.
     /// </summary>
     public int ChooseChain(HistoryClock history)
     {

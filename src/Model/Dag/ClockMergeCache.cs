@@ -3,14 +3,14 @@ using System.Runtime.CompilerServices;
 
 namespace Hhs.Model.Dag;
 
-/// <summary>Caches the results of merging vector clocks. A clock is a trie, and merging the same two subtries again then allocates nothing.</summary>
+/// <summary>Caches the results of merging vector clocks, so that repeated merges allocate little.</summary>
 /// <remarks>
-/// Without the cache, each log entry that merges two large, different histories would allocate a new trie.
-/// A hostile peer could then consume kilobytes of memory with each small entry.
-/// With the cache, an entry allocates only the trie nodes that its own predecessors changed.
-/// Each pair of subtries maps to one slot, so a newer result can evict an older one.
-/// One attack remains. A peer can write two groups of entries with large, different histories, and merge each pair from the two groups.
-/// Each pair costs a new trie, but the attack needs thousands of valid entries.
+/// <para>A clock is a trie, and merging two large, different clocks allocates a new trie.
+/// Without this cache, a hostile peer could use up kilobytes with each small log entry.
+/// The cache stores the result for a pair of subtries, so an entry allocates only for the parts that are new.
+/// Each pair maps to one slot, and a newer result can evict an older one.</para>
+/// <para>One attack remains. A peer can write two groups of entries with large, different histories, and merge each pair from the two groups.
+/// Each pair costs a new trie, but the attack needs thousands of valid entries.</para>
 /// </remarks>
 internal sealed class ClockMergeCache
 {

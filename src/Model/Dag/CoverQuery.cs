@@ -1,20 +1,18 @@
 namespace Hhs.Model.Dag;
 
 /// <summary>
-/// Finds a cover: the latest entries in a history that match a tag filter and a predicate. "Latest" means that no other matching entry descends from them.
+/// Finds a cover: the latest entries in a history that match a tag filter and a predicate. "Latest" means that no other matching entry descends from
+/// them.
 /// </summary>
 /// <remarks>
-/// The specification defines a cover by walking back from the version's heads along every path, and stopping at the first matching entry.
-/// It then drops the stops that are ancestors of other stops. That gives the same result as the definition above:
-/// <list type="bullet">
-/// <item>The walk stops at each latest match, because no entry between a head and that match matches.
-/// For the same reason, no other stop descends from it.</item>
-/// <item>Any other stop is an ancestor of a latest match. That match is a stop too, so the other stop is dropped.</item>
-/// </list>
-/// The search can also be limited to entries that are concurrent with a second version.
-/// It visits candidates in descending order of entry number, so it sees descendants before their ancestors.
+/// <para>The search visits newer entries first, so it sees descendants before their ancestors.
 /// The log is split into chains, in which each entry is an ancestor of the next.
-/// Once an entry matches or is an ancestor of a match, the earlier entries of its chain are skipped.
+/// When the search reaches a match or an ancestor of a match, it skips the rest of that chain.
+/// The search can also be limited to entries that are concurrent with a second version.</para>
+/// <para>The specification describes another algorithm. It walks back from the heads along every path, and stops at the first match.
+/// Then it drops each stop that is an ancestor of another stop. The result is the same.
+/// No match lies between a head and a latest match, so every latest match is a stop and is kept.
+/// Every other stop is an ancestor of a latest match, and is dropped.</para>
 /// </remarks>
 internal readonly ref struct CoverQuery
 {
@@ -103,9 +101,9 @@ internal readonly ref struct CoverQuery
         return cursors;
     }
 
-    // Adds a cursor that covers only those entries of one chain (a linear sequence of entries) that are concurrent with _concurrentTo.
-    // The entries in that version's history come first in the chain, and cursor.Low already excludes them.
-    // The entries that descend from that version come last, and a binary search finds where they begin.
+    // Narrows a cursor to the entries that are concurrent with the version _concurrentTo, and adds it unless it is then empty.
+    // A chain has three parts: first that version's history, then the concurrent entries, and last the version's descendants.
+    // cursor.Low already excludes the first part. A binary search finds where the last part begins.
     private void AddConcurrent(List<Cursor> cursors, Cursor cursor)
     {
         int low = cursor.Low, end = cursor.At + 1;
@@ -123,11 +121,11 @@ internal readonly ref struct CoverQuery
     private int EntryAt(Cursor cursor) =>
         _log.Chains.EntryAt(cursor.Chain, _terms.Length > 0 ? _terms[0].Position(cursor.Nth, cursor.At) : cursor.At);
 
-    /// <summary>
-    /// The state of a backward search through one chain (a linear sequence of entries).
-    /// The candidates are the chain's entries that have the filter's rarest tag, or all its entries if the filter is empty.
-    /// <c>At</c> is the index of the current candidate, and <c>Low</c> is the last index to visit.
-    /// <c>Nth</c> is the chain's index in that tag's list of chains.
-    /// </summary>
+    /// <summary>The state of a backward search through one chain (a linear sequence of entries).</summary>
+    /// <remarks>The search visits only the entries with the filter's rarest tag. If the filter is empty, it visits all entries.</remarks>
+    /// <param name="Chain">The chain's number.</param>
+    /// <param name="Nth">The chain's index among the chains that contain the rarest tag.</param>
+    /// <param name="Low">The index of the last candidate to visit.</param>
+    /// <param name="At">The index of the current candidate.</param>
     private readonly record struct Cursor(int Chain, int Nth, int Low, int At);
 }

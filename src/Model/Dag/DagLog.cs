@@ -34,8 +34,8 @@ public sealed class DagLog
 {
     private readonly InternTable<ContentHash> _hashes;
     private readonly List<ContentHash> _payloadHashes = [];
-    // The vector clock of each entry. Consecutive entries of a chain share one clock, so its count for their own chain can be out of date.
-    // ClockOf corrects that count.
+    // The vector clock of each entry. Consecutive entries of a chain share one clock, so a stored clock can count too few entries for the
+    // entry's own chain. Use ClockOf, which corrects that count.
     private readonly EntryClocks _clocks = new();
     private readonly ClockMergeCache _merges = new();
     private readonly ChainDecomposition _chains = new();
@@ -156,9 +156,8 @@ public sealed class DagLog
     public IEnumerable<Tag> TagValues(string key) => Unindexed?.MayHave(key) == false ? [] : Index.TagsUnder(key);
 
     /// <summary>
-    /// Returns the values of the index tags with the given key that occur on exactly one entry of the log, each with that entry.
-    /// Only entries that are in <paramref name="from"/> and pass the predicate are included.
-    /// For such a tag, no search for its latest entry is needed.
+    /// Finds the tags with the given key that occur only once in the log. Such a tag needs no search for its latest entry.
+    /// Returns each tag's value and entry. Skips entries that are outside <paramref name="from"/> or fail the predicate.
     /// </summary>
     internal IEnumerable<(string Value, int Entry)> SingleEntryTags(string key, DagVersion from, Func<int, bool>? predicate) =>
         Index.SingleEntryTagsUnder(key)
@@ -360,8 +359,8 @@ public sealed class DagLog
     {
         if (versions.Length == 0) throw new ArgumentException("at least one version is required", nameof(versions));
         var meet = MinimalCover(versions[0]);
-        // Intersect with each further version only if it does not already contain the result so far.
-        // With many concurrent versions, the first two usually give the final result, so the others need only this cheap test.
+        // An intersection is costly, so skip a version if it already contains the result so far.
+        // With many concurrent versions, the first two usually give the final result, and all others are skipped.
         foreach (var version in versions[1..])
         {
             if (!Includes(version, meet)) meet = ForkQuery.CommonFrontier(this, meet, version);
@@ -370,8 +369,8 @@ public sealed class DagLog
     }
 
     /// <summary>
-    /// Returns the intersection of a version's history with the ancestors of <paramref name="entry"/>.
-    /// Returns <paramref name="version"/> itself if all its entries are such ancestors.
+    /// Returns the part of a version's history that comes before <paramref name="entry"/>, meaning that it consists of the entry's
+    /// ancestors. Returns <paramref name="version"/> itself if that part is the whole history.
     /// </summary>
     internal DagVersion SharedHistory(DagVersion version, int entry)
     {
@@ -480,8 +479,9 @@ public sealed class DagLog
     internal bool TrustsAllEntries => _baseEntry == int.MaxValue;
 
     /// <summary>
-    /// Marks the end of the generated entries that reproduce a snapshot, in a log that starts from that snapshot.
-    /// It appends one entry that stands for the snapshot's <paramref name="version"/>, so that real entries based on that version can follow.
+    /// Completes the start of a log that is built from a snapshot.
+    /// Call it after appending the generated entries that reproduce the snapshot's data.
+    /// It appends a placeholder entry for the snapshot's <paramref name="version"/>, so that real entries can build on that version.
     /// </summary>
     internal void FinishSnapshotBase(Position version)
     {
@@ -623,7 +623,7 @@ public sealed class DagLog
 
     private bool IsChainEnd(int entry) => _positionOf[entry] == _chains.LengthOf(_chainOf[entry]) - 1;
 
-    // Counts how many entries at the start of an encoded list of predecessors have the previous entry as their only predecessor.
+    // `numbers` encodes the predecessors of consecutive entries. Returns how many of the first entries simply follow the previous entry.
     // Each such entry is encoded as the two bytes 1, 1: one predecessor, at distance one.
     private static int RunLength(ReadOnlySpan<byte> numbers)
     {

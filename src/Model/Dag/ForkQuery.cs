@@ -2,12 +2,12 @@ namespace Hhs.Model.Dag;
 
 /// <summary>Computes where the histories of two versions diverge, as a <see cref="ForkPosition"/>.</summary>
 /// <remarks>
-/// A version's branch starts at the entries that only this version has, and that have a shared predecessor or no predecessor.
-/// The log is split into chains, in which each entry is an ancestor of the next.
-/// So in each chain, the unshared entries form one range after the shared entries.
-/// Most entries in that range have only the previous, unshared entry as their predecessor, and cannot start a branch.
-/// The query therefore checks only the range's first entry, and the entries that have other predecessors (junctions).
-/// The cost is proportional to the number of chains in which the versions differ, plus the junctions in those ranges.
+/// <para>An entry is shared if both histories contain it.
+/// An unshared entry starts a branch if it has a shared predecessor, or no predecessor at all.</para>
+/// <para>The log is split into chains, in which each entry is an ancestor of the next. In each chain, the shared entries come first.
+/// Most unshared entries only follow the unshared entry before them, so they cannot start a branch.
+/// The query therefore checks just the first unshared entry, and the entries with other predecessors (junctions).</para>
+/// <para>The cost is proportional to the number of chains that differ, plus their unshared junctions.</para>
 /// </remarks>
 internal static class ForkQuery
 {
@@ -59,8 +59,7 @@ internal static class ForkQuery
     }
 
     // Returns the heads of the history that versions `a` and `b` share.
-    // Such a head is either a head of `a`, or a predecessor of an entry that only `a` has.
-    // `commonOfA` holds those predecessors, so no candidates from the side of `b` are needed.
+    // Each of them is a head of `a`, or directly precedes an entry that only `a` has. The caller passes the second kind in `commonOfA`.
     private static DagVersion Frontier(DagLog log, DagVersion a, DagVersion b, HashSet<int> commonOfA)
     {
         var candidates = new SortedSet<int>(commonOfA);

@@ -44,9 +44,9 @@ public sealed class Header
 
     /// <summary>Parses a header that a peer sent. Returns false and the reason if the header is invalid.</summary>
     /// <remarks>
-    /// A header with extra fields is refused. This loses no compatibility with the protocol's TypeScript implementation.
-    /// That implementation includes extra fields in the hash at first, but drops them later, so it cannot store such a header under its original hash either.
-    /// Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.
+    /// A header with extra fields is refused.
+    /// The protocol's TypeScript implementation cannot keep such a header either: it hashes the extra fields but later drops them, which changes the
+    /// header's hash. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.
     /// </remarks>
     public static bool TryRead(Literal? literal, [NotNullWhen(true)] out Header? header, out Reject why)
     {

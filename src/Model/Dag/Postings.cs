@@ -17,14 +17,13 @@ internal struct Postings
     public readonly int ChainCount => _lists?.Chains.Count ?? Count;
 
     /// <summary>
-    /// Returns the id of the <paramref name="n"/>-th chain (linear sequence of log entries) among those that contain entries of this list.
-    /// The ids are in ascending order.
+    /// The list groups its entries by chain (a linear sequence of log entries), in ascending order of chain id.
+    /// Returns the chain id of group <paramref name="n"/>.
     /// </summary>
     public readonly int Chain(int n) => _lists is null ? _chain : _lists.Chains[n];
 
     /// <summary>
-    /// Returns how many of this list's entries in one chain (a linear sequence of log entries) come before the given position.
-    /// <paramref name="n"/> is the chain's index within this list.
+    /// The list groups its entries by chain. Returns how many entries in group <paramref name="n"/> come before the given position in their chain.
     /// </summary>
     public readonly int CountBelow(int n, int position)
     {
@@ -32,10 +31,7 @@ internal struct Postings
         return _position < position ? 1 : 0;
     }
 
-    /// <summary>
-    /// Returns where this list's <paramref name="k"/>-th entry in one chain (a linear sequence of log entries) lies within that chain.
-    /// <paramref name="n"/> is the chain's index within this list.
-    /// </summary>
+    /// <summary>The list groups its entries by chain. Returns the chain position of entry <paramref name="k"/> in group <paramref name="n"/>.</summary>
     public readonly int Position(int n, int k) => _lists is null ? _position : _lists.Positions[n][k];
 
     /// <summary>Returns true if the list contains the entry at this position of the chain.</summary>

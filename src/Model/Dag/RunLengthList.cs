@@ -1,8 +1,8 @@
 namespace Hhs.Model.Dag;
 
-/// <summary>A compressed list of integers. A block of values that are equal, or rise by a constant step, is stored as just its start and step.</summary>
+/// <summary>A compressed list of integers. A regular block of values, such as 7, 7, 7 or 4, 5, 6, is stored as just its start and step.</summary>
 /// <remarks>
-/// The log uses it for numbers that it keeps for each entry, which form such regular sequences while there is a single writer. The list is not thread-safe.
+/// The log keeps several numbers for each entry in such lists. With a single writer, those numbers are regular. The list is not thread-safe.
 /// </remarks>
 internal struct RunLengthList
 {

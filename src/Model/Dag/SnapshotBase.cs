@@ -31,7 +31,7 @@ internal sealed class SnapshotBase(Position version, int baseEntry, InternTable<
         return true;
     }
 
-    /// <summary>Returns those hashes in <paramref name="position"/> that this log, which starts from a snapshot, cannot convert to entry numbers.</summary>
+    /// <summary>Returns the hashes in <paramref name="position"/> that cannot be converted to entry numbers of this log.</summary>
     /// <remarks>
     /// For an empty position, all heads of the snapshot are returned.
     /// An entry without predecessors is concurrent with the snapshot, and so must not be accepted.
@@ -44,8 +44,8 @@ internal sealed class SnapshotBase(Position version, int baseEntry, InternTable<
     }
 
     /// <summary>
-    /// Converts entry numbers to hashes. One of the entries must be the base entry, which is a placeholder for the snapshot that the log
-    /// starts from. It is replaced by the hashes of the snapshot's heads.
+    /// Converts entry numbers to hashes. <paramref name="entries"/> must include the base entry, the placeholder for the log's initial
+    /// snapshot. The result has the hashes of the snapshot's heads in its place.
     /// </summary>
     public Position PositionOf(ReadOnlySpan<int> entries) =>
         Position.Of([.. version, .. entries.ToArray().Where(entry => entry != baseEntry).Select(entry => hashes[entry])]);

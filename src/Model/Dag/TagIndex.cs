@@ -14,8 +14,8 @@ internal sealed class TagIndex
     private readonly InternTable<Term> _tags = new();
     private readonly InternTable<string> _keys = new(), _texts = new();
     private IntList[] _tagsOfKey = [];
-    // For each tag that is on only one entry, that entry's location in the log: its chain and its position in the chain.
-    // For other tags, _chainOfTag is negative, and its bitwise complement is the index of the tag's entry list in _lists.
+    // These lists tell where each tag occurs. If a tag is on only one entry, they hold that entry's chain and its position in the chain.
+    // If a tag is on several entries, _chainOfTag holds a negative number n, and _lists[~n] lists the entries.
     private IntList _chainOfTag, _positionOfTag;
     private readonly List<Postings> _lists = [];
     private Postings[] _byKey = new Postings[4];

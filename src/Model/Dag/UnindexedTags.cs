@@ -62,7 +62,10 @@ internal sealed class UnindexedTags
     /// <param name="filter">The tags and tag keys to find.</param>
     /// <param name="locate">Returns an entry's location in the log: its chain and its position in the chain.</param>
     /// <param name="terms">The lists, shortest first, if the result is true.</param>
-    /// <returns>False if no entry has one of the tags or keys. Null if the filter has tag keys, which only the index can look up.</returns>
+    /// <returns>
+    /// True if every tag was found. False if a tag or key occurs nowhere.
+    /// Null if the caller must ask the index, because a scan cannot list entries by key.
+    /// </returns>
     /// <exception cref="InvalidDataException">The stored tags are corrupt.</exception>
     public bool? TryFind(TagFilter filter, Func<int, (int Chain, int Position)> locate, out Postings[] terms)
     {
@@ -171,8 +174,9 @@ internal sealed class UnindexedTags
     private const int SampleEntries = 1 << 14;
     private const int CachedKeysMax = 64;
 
-    // The tag index is built once searches without it have cost as much as this many full scans.
-    // Measurements show that building the index costs at least a hundred scans, and that decoding a byte costs as much as scanning ten bytes.
+    // The tag index is built once the searches without it have cost this many full scans.
+    // For comparison, building it was measured to cost at least a hundred scans.
+    // The next constant is measured too: decoding a byte costs as much as scanning ten bytes.
     private const int SearchesMax = 64;
     private const int DecodeCostFactor = 10;
     // The estimated cost of searching the tags of one entry in memory, expressed as the equivalent number of stored bytes to scan.

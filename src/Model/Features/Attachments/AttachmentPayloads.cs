@@ -20,8 +20,7 @@ internal static class AttachmentPayloads
     public static Literal.Map Piece(byte[] ciphertext) => Literal.Map.Of(("action", "piece"), ("bytes", new Literal.String(ciphertext)));
 
     /// <summary>
-    /// Returns the number of file pieces that the payload of an attachment's first entry lists.
-    /// Returns null if the value is not a valid payload of that kind.
+    /// Returns the number of pieces in an attached file, given the payload of the attachment's first entry. Returns null if that payload is invalid.
     /// </summary>
     public static int? PieceCountOf(Literal create)
     {
@@ -57,8 +56,8 @@ internal static class AttachmentPayloads
     }
 
     /// <summary>
-    /// Returns the JSON text of any payload. For a piece of an attached file that <see cref="Piece"/> has built, the text is generated only
-    /// when it is read. See <see cref="PieceJson"/>.
+    /// Returns the JSON text of any payload. If the payload came from <see cref="Piece"/>, the text is generated only when it is read.
+    /// See <see cref="PieceJson"/>.
     /// </summary>
     public static ReadOnlyMemory<byte> TextOf(Literal payload) =>
         BytesOf(payload)?.Bytes is { } ciphertext ? PieceJson.Of(ciphertext) : JsonText.Write(payload);

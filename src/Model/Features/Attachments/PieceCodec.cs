@@ -60,7 +60,7 @@ internal static class PieceCodec
     /// <summary>The encrypted length of a full piece, in bytes. A longer piece is refused.</summary>
     public const int EncryptedBytes = Bytes + SealedBox.Overhead;
 
-    /// <summary>The maximum number of pieces in an attachment. A create entry with more is refused.</summary>
+    /// <summary>The maximum number of pieces in an attachment. An attachment is refused if its first entry lists more.</summary>
     public const int CountMax = 16_384;
 
     /// <summary>The maximum file size, in bytes. A larger file is refused as <see cref="RejectCode.OverLimit"/>.</summary>

@@ -26,8 +26,9 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
         bool isByPersonKey = right == Right.None && entry is { Keys: null, Needs.Count: 0, Changes.Count: > 0 }
             && entry.Changes.All(change => change is Change.AddDevice or Change.Strikes);
         if (_judge.OfPerson(person, at) < Right.Read || (right == Right.None && !isByPersonKey)) return "the author may not read";
-        // A device that joined through an invitation link may not add devices for its own member.
-        // It may have been stolen, and a device that is added this way gets all of the member's rights instead of only the link's right.
+        // A device that joined through an invitation link has only the link's right.
+        // If it could add a device for its member, the new device would get all of the member's rights.
+        // A thief could exploit that, so it is forbidden.
         string? ownPerson = device is (_, < Right.Manage) ? null : person;
         var subjects = new HashSet<string>(StringComparer.Ordinal);
         for (int i = 0; i < entry.Changes.Count; i++)
@@ -49,8 +50,8 @@ internal sealed class AccessChangeRules(SealedObject obj, DagVersion at)
             // A device that is not known yet can be revoked too, because the entry that adds it may arrive later.
             ? "the device is already revoked" : null,
         Change.UndoEntry(var undone) => ValidateUndo(undone, right),
-        // A right can be removed from a member who has already lost it.
-        // That is useful because the first removal may be cancelled later, for example if its author turns out to have lacked the right to make it.
+        // Removing a right a second time is allowed, because the first removal may be cancelled later.
+        // For example, its author may turn out not to have been a manager.
         Change.Takes(var person, var changedRight) => ValidateRightChange(person, (Right)Math.Max((int)changedRight, (int)_judge.OfPerson(person, at)), right),
         _ => "an entry that joins by a link cannot do anything else",
     };

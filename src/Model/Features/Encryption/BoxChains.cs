@@ -1,14 +1,13 @@
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>
-/// Finds the readers of an encrypted object that can really obtain one of its encryption keys.
-/// Each key belongs to one period (an epoch), and is sent to each reader in an encrypted envelope (a box).
-/// </summary>
+/// <summary>Finds out which readers of an encrypted object can really obtain one of its encryption keys.</summary>
 /// <remarks>
-/// A long box opens with the reader's private key alone. A short box also needs the key of an earlier epoch, so short boxes form a chain back to a long box.
-/// One box with false content breaks the chain permanently.
-/// A device can then ask for the key again, but a reader that exists only as a recovery phrase on paper cannot.
-/// So a chain is trusted only while the authors of all its boxes still have read access. Source: docs/protocol/private.md#whose-key.
+/// <para>Each key belongs to one period (an epoch), and is sent to each reader in an encrypted envelope (a box).
+/// A long box opens with the reader's private key alone. A short box also needs the key of an earlier epoch.
+/// So short boxes form a chain back to a long box.</para>
+/// <para>One box with false content breaks the chain permanently. A device can then ask for the key again, but a recovery phrase on paper cannot ask.
+/// So a chain is trusted only while the authors of all its boxes still have read access.</para>
+/// Source: docs/protocol/private.md#whose-key.
 /// </remarks>
 /// <param name="obj">The encrypted object.</param>
 /// <param name="keys">The epoch keys that this device has.</param>
@@ -16,8 +15,8 @@ namespace Hhs.Model.Types.Sealed;
 internal sealed class BoxChains(SealedObject obj, Keyring keys, IReadOnlySet<ContentHash> trusted)
 {
     /// <summary>
-    /// Returns the readers that can obtain an encryption key using only key messages from trusted authors.
-    /// Opening such a message can require an earlier key, so the whole sequence of messages must be trusted.
+    /// Returns the readers that can obtain an encryption key from trusted authors alone.
+    /// A reader may need an earlier key to decrypt this key. In that case, the earlier key must have come from a trusted author too.
     /// </summary>
     /// <param name="epochs">The id of the key, and the ids of newer keys from which it can be recovered.</param>
     /// <param name="readers">The readers to which trusted authors have sent the key.</param>
@@ -28,7 +27,7 @@ internal sealed class BoxChains(SealedObject obj, Keyring keys, IReadOnlySet<Con
         int[] trustedEntries = [.. all.Where(entry => trusted.Contains(AuthorOf(entry)))];
         if (trustedEntries.Length == all.Count) return readers;
         var unbroken = new HashSet<ContentHash>();
-        // For each encryption key (epoch), the readers for which it remains to be shown that a trusted author sent them that key.
+        // Maps each encryption key (epoch) to the readers that still need a trusted source for it.
         // The search goes from newer keys to the older keys that they depend on.
         var pendingByEpoch = epochs.Distinct().ToDictionary(epoch => epoch, _ => readers.ToHashSet());
         for (int i = trustedEntries.Length - 1; i >= 0 && unbroken.Count < readers.Count; i--) FollowEntry(trustedEntries[i], pendingByEpoch, unbroken);

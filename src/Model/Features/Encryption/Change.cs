@@ -96,8 +96,8 @@ internal abstract record Change
         Literal.Map.Of(("object", objectId.ToString()), ("right", NameOf(right)), ("uses", uses));
 
     /// <summary>
-    /// The context string for signatures of <see cref="OpeningStatement"/>, which are made when an invitation link is created.
-    /// It keeps them from being valid for another purpose.
+    /// The context string for signing an <see cref="OpeningStatement"/> when an invitation link is created.
+    /// It prevents the signature from being reused for another purpose.
     /// </summary>
     public const string OpeningProtocol = "hhs-actors/link/v1";
 
@@ -109,8 +109,8 @@ internal abstract record Change
         Literal.Map.Of(("device", device), ("object", objectId.ToString()), ("prevEntryHashes", prevEntryHashes.ToLiteral()));
 
     /// <summary>
-    /// The context string for signatures of <see cref="JoinStatement"/>, which are made when a device joins through an invitation link.
-    /// It keeps them from being valid for another purpose.
+    /// The context string for signing a <see cref="JoinStatement"/> when a device joins through an invitation link.
+    /// It prevents the signature from being reused for another purpose.
     /// </summary>
     public const string JoinProtocol = "hhs-actors/join/v1";
 

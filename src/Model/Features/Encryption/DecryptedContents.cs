@@ -1,15 +1,14 @@
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>
-/// The decrypted view of an end-to-end encrypted object.
-/// From the encrypted (outer) log, it builds an inner log of the entries that this device can decrypt.
-/// An ordinary data type, such as a set, runs on that inner log.
+/// The decrypted view of an end-to-end encrypted object. It decrypts the object's (outer) log into an inner log.
+/// An ordinary data type, such as a set, runs on the inner log.
 /// </summary>
 /// <remarks>
-/// An entry has the same hash in both logs. Entries without a readable operation are left out of the inner log.
-/// An entry that cannot be decrypted yet waits, together with all entries based on it, so nobody sees a wrong state.
-/// Entries that revoke rights are copied to the inner log too, each with the earlier revocations as its predecessors.
-/// So a version of the inner log also shows which revocations were known at that version.
+/// <para>An entry has the same hash in both logs. Entries without a readable operation are left out of the inner log.
+/// If an entry cannot be decrypted yet, it waits. The entries based on it wait too, so nobody sees a wrong state.</para>
+/// <para>Revocations of rights are also copied to the inner log, with the earlier revocations as their predecessors.
+/// So each version of the inner log shows which revocations were known.</para>
 /// Source: docs/protocol/private.md#reading.
 /// </remarks>
 internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
@@ -23,8 +22,8 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
     // The ids of the encryption keys (epochs) that this device lacked when it tried to decrypt an entry.
     private readonly HashSet<ContentHash> _missingEpochs = [];
-    // The entries that announce that this object continues as another object.
-    // They are grouped by author, and map each entry's number in the encrypted log to the id of the new object.
+    // An entry can announce that a new object replaces this one. This holds those announcements by author.
+    // Each inner dictionary maps the entry's number in the encrypted log to the new object's id.
     private readonly Dictionary<string, Dictionary<int, ContentHash>> _moveNotes = [];
     private List<int> _waiting = [];
     private int _lastKeyCount;   // The number of encryption keys that this device had at the previous call of CatchUp.
@@ -55,7 +54,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     /// <summary>The ids of the encryption keys (epochs) that this device lacks and needs to decrypt its waiting entries.</summary>
     public IReadOnlyList<ContentHash> MissingEpochs => Waiting == 0 ? [] : [.. _missingEpochs.Where(epoch => _keys.SeedOf(epoch) is null)];
 
-    /// <summary>The objects that have been announced as replacements for this object, each with the device that wrote the announcement.</summary>
+    /// <summary>An owner can announce that a new object replaces this one. This lists each new object, and the device that announced it.</summary>
     /// <remarks>
     /// An announcement counts only while its author is a device of an owner. So revoking a stolen device also cancels an announcement by the thief.
     /// </remarks>
@@ -66,9 +65,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
             if (_moveNotes.Count == 0) return [];
             var known = _sealed.Scope.Log.FrontierVersion;
             var judge = _sealed.JudgeFrom(known);
-            // Keep only the announcements of a replacement object that an owner wrote.
-            // Check the rights once per author instead of once per announcement.
-            // Every write reads this property, and a removed member could slow it down by writing many announcements.
+            // Keep only the announcements that were written by an owner.
+            // A removed member could write many announcements to slow down this property, which every write reads.
+            // So check the rights only once per author.
             var notes = _moveNotes.Where(of => judge.Of(of.Key, known) == Right.Own).SelectMany(of => of.Value).OrderBy(note => note.Key);
             return [.. notes.DistinctBy(note => note.Value).Select(note => (note.Value, _sealed.AuthorOf(note.Key)))];
         }
@@ -78,7 +77,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     public void CatchUp()
     {
         _keys.CatchUp();
-        // Detect new keys by their count, because other code may already have loaded them into the shared keyring since the last call.
+        // The keyring is shared, so other code may have loaded new keys before the call above. Comparing the count detects those keys too.
         bool hasNewKeys = _keys.Count > _lastKeyCount;
         _lastKeyCount = _keys.Count;
         int known = _innerHeads.Count, from = hasNewKeys && _waiting.Count > 0 ? _waiting[0] : known;
@@ -101,7 +100,7 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
 
     /// <summary>
     /// Returns true if no entry in this version of the encrypted log still waits to be decrypted.
-    /// Otherwise a new operation on that version must list the decrypted entries that it is based on.
+    /// If one waits, a new operation is based on only part of the version. The operation must then list the decrypted entries that it builds on.
     /// </summary>
     public bool IsFullyDecrypted(DagVersion version) => !_waiting.Exists(entry => _sealed.Scope.Log.Includes(version, entry));
 
@@ -121,9 +120,9 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
         return areRightsSame ? ObjectDelta.BoundOf(Log, start, end) : ObjectDelta.StableBoundOf(Log, start, end);
     }
 
-    // Returns a predicate that tells whether an entry of the encrypted log still takes effect, given the revocations known at version
-    // `from`. An entry takes effect only if its author had the right to write.
-    // Returns null if there are no revocations, so that all entries take effect.
+    // A revocation can cancel an entry by taking away its author's right to write.
+    // Returns a predicate that is true for the entries of the encrypted log that still take effect.
+    // Only the revocations in version `from` count. Returns null if there are none.
     private Func<int, bool>? CountsFrom(DagVersion from)
     {
         var judge = _sealed.JudgeFrom(from);
@@ -147,8 +146,8 @@ internal sealed class DecryptedContents : IPayloadSource, IExternalPermissions
     private bool IsRevocation(int entry) => RightsJudge.RevocationTags.Any(key => _sealed.Scope.TagsOf(entry, key).Any());
 
     // Copies an entry that revokes rights into the decrypted log.
-    // Its predecessors there are only the earlier revocations, and no content entries.
-    // A writer that could not decrypt all earlier content has still seen this revocation, so it must be able to build on the revocation alone.
+    // A writer may see the revocation without being able to decrypt the content before it, and must still be able to build on it.
+    // So the copy depends only on earlier revocations, and not on content entries.
     private void AppendRevocation(int entry)
     {
         var hash = _sealed.Scope.Log.HashOf(entry);
