@@ -92,8 +92,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (!environment.IsOffline) StartAttachments();
         _objects.Refused += error => _connections.Pause(error);
         if (environment.IsOffline) return;
-        // If a login to an app's server is stored, create the login client now.
-        // It chooses the key that signs writes, and the app may write before it logs in again.
+        // If the user has logged in to an app's server before, create the login client now. That client chooses the key that signs writes.
+        // It must exist before the app's first write, which may come before the next login.
         if (journal.Settings(StoreKeys.Login).Count > 0) _ = Login;
         Names.DialStoredPeers();
         Loop.Post(_objects.OpenUnfinished);
@@ -126,8 +126,8 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     public LoginClient Login => _login ??= new(_objects, _connections, Device);
 
     /// <summary>
-    /// For each web page that shares this peer, the version after that page's last write to a text or list.
-    /// The key is an id that the page chose. The page that wrote most recently is last.
+    /// Several web pages can share this peer. This maps each page's id to the version after its last write to a text or list.
+    /// The pages choose their own ids. The page with the most recent write comes last.
     /// </summary>
     public OrderedDictionary<string, Position> LastWriteByPage { get; } = new(StringComparer.Ordinal);
 
@@ -191,7 +191,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         Journal.Dispose();
     }
 
-    // Connections
+    // The following members manage the connections to other peers.
 
     /// <summary>The current sessions, including those that are still in their handshake. Read them on the event loop.</summary>
     public IReadOnlyList<SessionDriver> Sessions => _connections.Sessions;
@@ -262,7 +262,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         _blindRelays.DialNow();
     });
 
-    // Objects
+    // The following members create, fetch, share and delete objects.
 
     /// <summary>Creates an object of any known type from its create payload.</summary>
     /// <param name="createPayload">The payload of the create entry.</param>
@@ -317,12 +317,13 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
     /// <inheritdoc/>
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Device.InviteAsync(id, link, cancel);
 
-    // Reads and writes
+    // The following members read and write the contents of objects.
 
     /// <summary>Runs a function on the event loop, and completes when all entries that the function wrote or read are stored.</summary>
     /// <remarks>
-    /// Inside the function, objects answer at once from memory, unless a request has to wait for other peers or objects.
-    /// So calls run in the order in which they were made, each call sees the writes of earlier calls, and many calls share one commit.
+    /// Inside the function, calls to objects are answered at once from memory.
+    /// So they run in order, each sees the earlier writes, and all can share one commit.
+    /// The exception is a call that must wait for other peers or objects.
     /// </remarks>
     public Task<T> RunAndCommitAsync<T>(Func<Task<T>> work) => RunAndCommitAsync(work, null);
 
@@ -407,11 +408,11 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     Task IAttachmentHost.CreateAsync(Literal.Map create, CancellationToken cancel) => CreateAsync(create);
 
-    // Presence
+    // The following members support presence: who has an object open, and where their cursors are.
 
     /// <summary>
-    /// For each web page that listens to presence (who has an object open, and their cursors), its presence handle.
-    /// The key is the id of the page's first presence session. Use it on the event loop.
+    /// The presence handles of the web pages that share this peer. Presence shows who has an object open, and their cursors.
+    /// The key is the id of a page's first presence session. Use it on the event loop.
     /// </summary>
     public Dictionary<string, ObjectPresence> PresenceByPage => field ??= new(StringComparer.Ordinal);
 
@@ -427,7 +428,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 
     void IPresenceHost.Post(PresenceRequest request) => Loop.Post(() => _connections.UsePresence().OnRequest(request));
 
-    // Services that the device needs from its host
+    // The following members implement IPersonHost and IDeviceHost, through which Device uses this peer.
 
     string IPersonHost.DeviceName => OperatingSystem.IsBrowser() ? "browser" : Environment.MachineName;
 
@@ -513,7 +514,7 @@ internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
         if (failure is not ObjectDisposedException) Logged?.Invoke($"{what}: {failure.Message}");
     }
 
-    // Helpers
+    // The following private methods set up and support the members above.
 
     private Device CreateDevice(PeerEnvironment environment)
     {

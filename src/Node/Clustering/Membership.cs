@@ -26,10 +26,10 @@ internal static class Membership
         return ClusterNode.StartAsync(settings, Bootstrap.IsNeeded(config) ? config.WithFallback(Bootstrap.Defaults) : config);
     }
 
-    // Raises the thread pool's minimum size, to prevent starvation.
-    // Database reads block pool threads, and hundreds run at once when this node takes over the objects of a dead node.
-    // The pool adds only about one thread a second, so Akka's heartbeats would be late, and the nodes would declare each other dead.
-    // The reads would stall too, because Npgsql needs a pool thread for all but the first statement of a batch.
+    // Prevents thread pool starvation. When this node takes over the objects of a dead node, hundreds of database reads block pool threads
+    // at once. The pool grows by only about one thread a second.
+    // Akka's heartbeats would then be late, and the nodes would declare each other dead.
+    // Even the reads would stall, because Npgsql needs a free pool thread to continue a batch.
     private static void RaiseMinThreads()
     {
         ThreadPool.GetMinThreads(out int workers, out int ports);

@@ -166,8 +166,8 @@ internal sealed class CreateOptions
         Func<StoredObjects, ObjectNames, NewObject> describe)
     {
         var context = new CommandContext(parsed);
-        // With --from, start a full node. Reading the source object may find a damaged entry, and only a full node then reloads the object,
-        // so that the copy can be retried.
+        // --from needs a full node. The source object may turn out to have a damaged entry, and the copy is then retried.
+        // Only a full node reloads the object for that retry.
         await using var store = from is null ? await context.StartStoredAsync(isSerial: true) : new(await context.StartOfflineAsync(), context.Identity);
         var names = new ObjectNames(store.Journal);
         var create = payload(describe(store, names));
@@ -195,8 +195,8 @@ internal sealed class CreateOptions
         return ExitCode.Ok;
     }
 
-    // Warns if copying a map drops properties. A property is dropped if it was overwritten under a name that differs only in case, such as
-    // "name" and "Name". An app with case-sensitive names may have meant them as two separate properties.
+    // Warns if the copy of a map loses properties. For example, a write of "Name" overwrites the property "name", so the copy leaves "name"
+    // out. A case-sensitive app may have meant them as two properties.
     private static async Task WarnOfOldSpellingsAsync(Report report, ObjectHandle source)
     {
         if ((await source.AskAsync<PlainValue>(new ObjectCopy.GetOldSpellings())).Value is not Literal.Map { Count: > 0 } fields) return;
@@ -208,14 +208,14 @@ internal sealed class CreateOptions
     private static string? RecoveryWarning(DeviceUser own)
     {
         if (own.Secret is not null) return "only this device can read it, so it is lost with the device. Write down your recovery phrase: 'hhs id --words'";
-        // own.Home is the list of the user's private objects, which the recovery phrase needs to restore them.
-        // It is null if the user wrote the phrase down under an older release, which had no such list.
+        // A recovery phrase finds the user's private objects through a list, own.Home. Older releases did not create that list.
+        // So it is null if the user wrote the phrase down under such a release.
         return own.Home is null ? "your recovery phrase cannot restore it yet: type the phrase once into 'hhs device add'" : null;
     }
 
-    // Checks whether an earlier run with the same --seed has already made the copy `id`.
-    // Returns true if that object has the source's contents, and throws if it has other contents.
-    // The caller must not write the contents twice, because that would double a counter, a list or a log.
+    // Returns true if an earlier run with the same --seed has already made the copy `id`.
+    // The caller must then not copy again, because that would double the contents of a counter, a list or a log.
+    // Throws if the object exists with different contents.
     private static async Task<bool> IsAlreadyCopiedAsync(StoredObjects store, ObjectHandle source, ContentHash id)
     {
         if (id == source.Id) throw CommandException.BadInput("this seed gives the id of the source, so it makes no copy: give another --seed, or none");

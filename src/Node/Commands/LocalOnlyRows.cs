@@ -1,14 +1,14 @@
 namespace Hhs.Node.Commands;
 
 /// <summary>
-/// Marks the rows of a private object that exist only on this device.
-/// This happens when the device was removed from the object and wrote before it learned of that, because the other members ignore those writes.
+/// Marks the rows of a private object that exist only on this device. A removed device can keep writing until it learns of its removal.
+/// The remaining members ignore those writes, so they never see those rows.
 /// </summary>
 internal static class LocalOnlyRows
 {
-    /// <summary>Returns the contents with an extra column that marks each row that the members do not have.</summary>
+    /// <summary>Returns the object's table with an extra column, which marks the rows that exist only on this device.</summary>
     /// <param name="local">The contents as this device sees them.</param>
-    /// <param name="ofMembers">The contents as the members see them, without this device's ignored changes.</param>
+    /// <param name="ofMembers">The contents as the object's remaining members see them. They ignore this device's writes after its removal.</param>
     public static ObjectDisplay Mark(ObjectDisplay local, ObjectDisplay ofMembers)
     {
         var shared = ofMembers.Rows.CountBy(row => KeyOf(ofMembers, row), StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);

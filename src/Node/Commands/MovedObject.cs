@@ -13,8 +13,8 @@ namespace Hhs.Node.Commands;
 internal static class MovedObject
 {
     /// <summary>
-    /// Prints a warning if the object's log says that the object has been replaced by a copy.
-    /// There is one warning for each such copy, and usually there is none.
+    /// Warns if a private object has moved, which means that its owner has replaced it with a new copy.
+    /// The object's log may announce several moves, and each gets a warning.
     /// </summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status)
     {
@@ -32,9 +32,12 @@ internal static class MovedObject
         }
     }
 
-    /// <summary>Downloads the copy to which an object has moved. If this device has access to the copy, the copy takes over the object's names.</summary>
+    /// <summary>
+    /// Switches from a private object to its replacement, a copy made by its owner. It downloads the copy.
+    /// If this device has access, the local names then refer to the copy.
+    /// </summary>
     /// <param name="context">The command's context.</param>
-    /// <param name="old">The id of the object that has moved.</param>
+    /// <param name="old">The id of the replaced object.</param>
     /// <param name="join">Downloads an object, and returns the exit code.</param>
     public static async Task<int> FollowAsync(CommandContext context, ContentHash old, Func<ContentHash, Task<int>> join)
     {

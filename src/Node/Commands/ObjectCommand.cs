@@ -18,7 +18,7 @@ internal static class ObjectCommand
     public static Option<string?> ChildOption() => new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
 
     /// <summary>
-    /// Returns the <c>--at</c> option. It names the version of a text or list in which the user counted the positions that the command is given.
+    /// Returns the <c>--at</c> option. Indices in a text or list shift with each edit, so this option says which version the user's indices refer to.
     /// </summary>
     public static Option<string[]> AtOption() => Options.Repeated("--at", "ENTRY",
         "Count indices in the version that you saw: repeat it for each entry of 'frontier' in 'hhs show --json'");

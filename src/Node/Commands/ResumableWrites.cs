@@ -25,8 +25,9 @@ internal sealed class ResumableWrites
         Description = "Any name for this import. A later run with the same name skips what is stored already", HelpName = "NAME",
     };
 
-    // A hidden option that carries a generated name for a new import. Unlike --import, it causes no search of the log for earlier writes.
-    // The calling process generates the name, so that it can tell the user how to resume even if the node that executes the command dies.
+    // A hidden option that passes the generated name of a new import to the node.
+    // The calling process generates that name, so that it can tell the user how to resume even if the node dies.
+    // A new import has no earlier writes, so this option does not search the log as --import does.
     private static readonly Option<string?> NewImportOption = new("--new-import") { Hidden = true };
 
     private readonly ObjectHandle _handle;
@@ -88,7 +89,7 @@ internal sealed class ResumableWrites
     public string ResumeHint() => _isResumable ? ResumeHint(_name) : "";
 
     /// <summary>Applies an operation unless an earlier run has already stored it, and returns the entry's hash in both cases.</summary>
-    /// <param name="value">The content as the input has it, which identifies the write.</param>
+    /// <param name="value">The value from the user's input. A later run recognizes the write by this value.</param>
     /// <param name="command">The operation.</param>
     public Task<ContentHash> WriteAsync(Literal value, IObjectCommand command) => WriteAsync(value, _ => command);
 
@@ -105,8 +106,8 @@ internal sealed class ResumableWrites
             : _handle.ApplyAsync(operation(value), new Byline(Mark: NextMark()) { Prefix = _importHash + content });
     }
 
-    // Returns the next mark, a short value that is stored in each entry.
-    // It is a counter, because that takes less space in the store than the default random bytes.
+    // Returns the next mark, which is the part of a nonce that keeps equal writes apart. Marks are normally random.
+    // This one is a counter, which takes less space in the store.
     private string NextMark() => (_writeCount++ % 100_000_000).ToString("D8", CultureInfo.InvariantCulture);
 
     private void AddIfOfImport(ContentHash entry, Literal? operation)

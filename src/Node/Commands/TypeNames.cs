@@ -20,8 +20,9 @@ internal static class TypeNames
 
     /// <summary>Returns the create payload for an object nested in a field, or null if the type is unknown or cannot be nested.</summary>
     /// <remarks>
-    /// A nested set gets the type <c>hhs/set_v1</c>, because earlier releases know that type.
-    /// That type has no nonce to keep equal operations apart, but the parent's operation around it has one.
+    /// A nested set gets the older type <c>hhs/set_v1</c>, so that earlier releases can read it.
+    /// Its operations have no nonce, so two equal operations would normally merge into one entry.
+    /// Here they do not, because the parent wraps each in an operation with a nonce.
     /// </remarks>
     public static Literal.Map? Nested(string kind, string seed) => Nested(kind)?.Create(new(seed) { ForOriginals = true });
 

@@ -23,10 +23,7 @@ internal sealed class CallerInput(CallerInput.Source from, ControlOutput to)
         else _ = Task.Run(() => TrySend(from.Lines.ReadLine));
     }
 
-    /// <summary>
-    /// Starts forwarding standard input without waiting for a request, if the command is one that reads input.
-    /// This is for nodes of older releases, which never request input.
-    /// </summary>
+    /// <summary>Supports nodes of older releases, which never request input. If the command reads input, this starts forwarding it at once.</summary>
     public void ForwardToOlderRelease(string[] arguments)
     {
         if (arguments.Any(argument => argument is "--stdin" or "--words" or "device")) ForwardAll();

@@ -156,9 +156,8 @@ internal sealed class ControlServer : IAsyncDisposable
         _closed = true;
         _listener.Dispose();
         await _accepting;
-        // Give running commands a moment to finish, then cancel them. Most finish at once.
-        // A longer wait would not help the rest: they run until cancelled, or are waiting up to a minute for another cluster node and have
-        // acknowledged no write yet.
+        // Give running commands a moment to finish, then cancel them. Most finish at once, and a longer wait would not help the others.
+        // Some run until they are cancelled. Some wait up to a minute for another cluster node, but have acknowledged no write yet.
         await Task.WhenAll(_running.Keys).WaitAsync(CommandsTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping.Cancel();
         // Wait again, for commands that are in the middle of a write and could not stop at once.

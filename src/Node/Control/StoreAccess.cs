@@ -14,8 +14,8 @@ internal sealed class StoreAccess(bool canForward, TimeSpan timeout, Cancellatio
     private string? _lastHolder;
 
     /// <summary>
-    /// Whether to wait for the lock if its holder is an app that embeds this library.
-    /// It is false for a command that can read a copy of the store instead, and for one that needs a running <c>hhs</c> node.
+    /// The store's lock may be held by an app that embeds this library. This says whether to wait for that app.
+    /// A command does not wait if it can read a copy of the store, or if it needs a running <c>hhs</c> node.
     /// </summary>
     public bool WaitsForApp { get; set; } = true;
 
@@ -57,7 +57,8 @@ internal sealed class StoreAccess(bool canForward, TimeSpan timeout, Cancellatio
         var commandsLock = await access.WaitForLockAsync(dataDirectory, JournalStore.CommandLockName);
         try
         {
-            // Take and release the store's main lock. If a starting node holds it, this waits until the command can be forwarded to that node.
+            // Check for a node that is still starting, by briefly taking the store's main lock.
+            // If a node holds that lock, this waits until the command can be forwarded to the node.
             (await access.WaitForLockAsync(dataDirectory, JournalStore.FileName)).Dispose();
             return commandsLock;
         }

@@ -89,9 +89,8 @@ internal sealed class ArchiveDemo(DemoStage stage, int count)
         var synced = clock.Elapsed;
         long bytes = await _archive.BytesSentAsync() + await node.BytesSentAsync() - before;
 
-        // These figures are for a full copy, which is too large for 'hhs show'.
-        // For a partial copy they are replaced below: 'hhs show' counts its cards, and its time ends when it is opened, because it is
-        // usable from then on.
+        // For a full copy, report the entry count and the time until it is synced. It is too large for 'hhs show'.
+        // For a partial copy, report the card count and the time until it is opened, because it is usable from then on.
         var result = new JoinResult(what, node, entries, synced, bytes, SignedBy: null);
         if (part is not null)
         {

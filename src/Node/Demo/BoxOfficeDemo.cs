@@ -61,8 +61,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         var created = await _theatre.DoAsync("create space house --cap sell --cap manage --require transact=sell --require member=manage --require op=manage");
         await _theatre.WriteAsync("member house seats record");
         await _theatre.WriteAsync($"member house stock counter --initial {Programmes}");
-        // Grant the permissions in order. The space orders concurrent sales by their sellers' grants, so the first office's sales come
-        // before those of the other offices.
+        // The order of these grants matters. When two sales are concurrent, the seller with the earlier grant comes first.
+        // So the first office wins its conflicts.
         foreach (var office in _offices)
         {
             await _theatre.WriteAsync($"enroll house {office.PublicKey}");
@@ -166,8 +166,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
             stage.Announce($"{first.Sale.Owner} tries again for seat {first.Sale.Seat}, and is refused: {why}.");
         }
 
-        // Retry each sale that failed only because the programmes (printed booklets) had run out, provided that its seat is still free.
-        // The seat may have been sold since, or be given to another of the retried sales.
+        // Some sales failed only because the programmes (printed booklets) had run out. Retry those whose seat is still free.
+        // Each retry takes its seat, so that two retries never compete for one seat.
         var taken = _ledger.Owners.Keys.ToHashSet();
         foreach (var loss in _losses) loss.IsRetried = loss.To is null && taken.Add(loss.Sale.Seat);
         foreach (var (loss, seat) in _losses.Where(loss => !loss.IsRetried).Zip(Seats.Except(taken))) loss.NewSeat = seat;
@@ -197,8 +197,8 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
         var plain = ofOthers.FindAll(sale => !sale.TakesProgramme);
         TicketSale[] victims = [.. (plain.Count > 0 ? plain : ofOthers).Take(BackdatedMax)];
 
-        // The copied store has the first office's key, and knows no sale yet, so its new sales look like the oldest.
-        // Stop the first office, because two nodes cannot use one key at the same time.
+        // Switch from the first office to the old copy of its store. The copy knows no sales, so its new sales look older than all others.
+        // Both use the same key, so they cannot run at the same time.
         await _offices[0].KillAsync();
         await _oldStore.StartAsync();
         var backdated = new List<string>();
@@ -325,7 +325,7 @@ internal sealed class BoxOfficeDemo(DemoStage stage, int seats, int seed)
     {
         public bool IsRetried { get; set; }
 
-        /// <summary>The seat that the buyer gets instead, or null if the sale is retried or given up.</summary>
+        /// <summary>The replacement seat for a buyer whose sale was rolled back. Null if the sale is retried or given up.</summary>
         public string? NewSeat { get; set; }
 
         public string Then => (IsRetried, NewSeat) switch

@@ -82,8 +82,8 @@ internal sealed class DiaryDemo(DemoStage stage)
     {
         var texts = new Dictionary<DemoNode, string>();
         foreach (var node in All) texts[node] = await OutputOfAsync(node, $"show {_diary}") + await OutputOfAsync(node, $"show {_list}");
-        // For the revoked phone, also search the output of 'hhs log', which has every entry that the phone's keys can decrypt.
-        // A thief could read those entries, although 'hhs show' leaves out the ones after the revocation.
+        // On the revoked phone, 'hhs show' hides the entries that were written after the revocation.
+        // But a thief could run 'hhs log', which prints everything that the phone can decrypt. So search that output too.
         texts[_phone] += await OutputOfAsync(_phone, $"log {_diary}");
         foreach (string file in Directory.GetFiles(_relay.Folder, "store.db*").Where(file => !file.EndsWith(".lock", StringComparison.Ordinal)))
         {

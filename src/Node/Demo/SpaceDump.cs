@@ -44,8 +44,7 @@ internal sealed record SpaceDump(IReadOnlyList<SpaceEntry> Entries, JsonElement 
         ValueOf(shown, name) is { } total ? long.Parse($"{total}", CultureInfo.InvariantCulture) : null;
 
     /// <summary>
-    /// Returns a counter's value in many past versions.
-    /// For each entry it reads two: the version at that entry, and the merge of that version with the version at a random entry.
+    /// Samples a counter's value in past versions. For each entry, it reads the counter twice: at that entry, and after merging that entry with a random one.
     /// </summary>
     public async Task<List<long?>> PastTotalsAsync(DemoNode node, string space, string counter, Random random)
     {

@@ -174,9 +174,9 @@ internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCou
             pauseMs: 500);
     }
 
-    // Returns a message for each node's copy of an object that still lacks entries.
-    // A complete copy has the create entry and all acknowledged writes.
-    // The nodes in `cutOff` are behind a network partition, so the two writes that each of them made during the partition are not expected.
+    // Checks each node's objects for missing entries, and returns a message for each incomplete object.
+    // The create entry and all acknowledged writes are expected.
+    // The exception is the nodes in `cutOff`: each wrote twice behind a network partition, so those writes cannot have arrived.
     private async Task<List<string>> FindLaggingCopiesAsync(DemoNode[] among, DemoNode[] cutOff)
     {
         var counts = await Task.WhenAll(among.Select(node => node.EntryCountsAsync()));

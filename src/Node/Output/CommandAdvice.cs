@@ -30,7 +30,7 @@ internal static class CommandAdvice
         (MessageHints.JoinById, "If it is yours, fetch it with: hhs join"),
         (MessageHints.RemoveUser, "'hhs members OBJECT remove KEYID' removes this user there:"),
 
-        // These texts are copied from the projects Model and Protocols, which cannot use the constants of MessageHints.
+        // The following messages come from the projects Model and Protocols. Those projects cannot use MessageHints, so their wording is repeated here.
         (", so the store is damaged", ": run 'hhs verify'"),
         ("relays no connections, since it is no relay", "relays no connections: only 'hhs relay' and 'hhs relay --blind' do"),
     ];

@@ -27,8 +27,8 @@ internal static partial class InheritedFiles
     /// </summary>
     public static bool IsInherited(int descriptor) => OperatingSystem.IsWindows() || Control(descriptor, GetFlags) == 0;
 
-    // Calls fcntl. With F_GETFD it returns 0 only for an open descriptor without the close-on-exec flag.
-    // That identifies an inherited descriptor, because the .NET runtime sets the flag on all files that it opens.
+    // Calls fcntl, to read a descriptor's flags. The .NET runtime sets close-on-exec on every file that it opens.
+    // So a result of 0 (open, and no flags) means that the descriptor was inherited.
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(int descriptor, int command);
 

@@ -4,11 +4,11 @@ namespace Hhs.Model.Types.Record;
 /// Computes the values of counter properties in a map's items at one version. It also hides the helper fields that store the added amounts.
 /// </summary>
 /// <remarks>
-/// <para>A write either sets an absolute value or adds an amount.
-/// The counter's value is the latest absolute value, plus every addition that its writer had not seen.
-/// An addition also stores the resulting total, and is called "exact" if that total includes all earlier additions.
-/// So reading starts at the latest exact write and adds only the additions that it had not seen.
-/// The cost depends on the number of concurrent writes, not on the length of the history.</para>
+/// <para>A write either sets a counter or adds to it. Suppose that Ann sets the stock to 10, while Bob concurrently adds 2.
+/// The value is 12: the number that was set, plus all later and concurrent additions.</para>
+/// <para>Each addition also stores the new total. The addition is "exact" if that total includes all earlier additions.
+/// A read starts from the latest exact total, and adds only the missing amounts.
+/// So its cost depends on the number of concurrent writes, not on the length of the history.</para>
 /// <para>Snapshots and transaction conditions use the stored fields without summing, because earlier releases of this library must compute
 /// the same results. Source: docs/protocol/counters.md.</para>
 /// </remarks>
@@ -22,10 +22,10 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
     private bool IsPartialCopy => record.Scope.PartialData is not null;
 
     /// <summary>
-    /// Returns a field's concurrent values with counter additions summed.
-    /// Returns null if nothing needs summing, so that the caller can use <paramref name="latestWrites"/> as they are.
+    /// Returns a field's concurrent values, including the amounts that were added to them. Returns null if nothing needs summing.
+    /// The caller then uses <paramref name="latestWrites"/> directly.
     /// </summary>
-    /// <remarks>A counter has one value for each conflicting write of an absolute number: that number plus all later and concurrent additions.</remarks>
+    /// <remarks>For example, Ann sets a counter to 10 and Bob concurrently sets it to 20. If Carl also adds 1, the values are 11 and 21.</remarks>
     public IReadOnlyList<ConflictCandidate>? Candidates(string field, IReadOnlyList<int> latestWrites)
     {
         if (latestWrites.Count == 0 || field[^1] == '/' || !field.Contains('/', StringComparison.Ordinal)) return null;
@@ -34,8 +34,7 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
         if (IsPartialCopy && Log.IsOfBase(latestWrites[0])) return CandidatesInSnapshot(field, latestWrites);
         var sums = SumsOf(field, latestWrites);
         int winner = sums[ConflictWinner.Index].Start;
-        // Drop a losing value if a later write had seen both that value and the winner.
-        // Such a write resolves the conflict, for counters as for other properties.
+        // Two concurrent writes may have set the counter to different values. A write that comes after both resolves that conflict, so drop the losing value.
         var unresolved = sums.Where(sum => sum.Start == winner || !latestWrites.Any(write => Log.Precedes(sum.Start, write) && Log.Precedes(winner, write)));
         return [.. unresolved.Select(sum => sum.AddedTo(record.CandidateOf(sum.Start, field)))];
     }
@@ -45,19 +44,16 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
     /// </summary>
     public (string Field, Literal Value)[] FieldsForAddition(string field, decimal amount, decimal number)
     {
-        // The new total is exact if it includes all earlier additions.
-        // A partial copy (a replica that starts from a snapshot instead of the full history) has only the latest writes.
-        // It can be sure of the total only if the field has no write, or a single write that is itself exact.
+        // Record whether the new total includes all earlier additions, which makes it "exact". A full replica always knows them all.
+        // A partial copy lacks the older history. So its total is exact only for the field's first write, or on top of a single exact write.
         bool isExact = !IsPartialCopy || LatestWrites(field, null) switch { [] => true, [var only] => IsExact(only, field), _ => false };
         return new ItemAddition(amount, isExact).FieldsFor(field, number);
     }
 
-    /// <summary>
-    /// A counter's value in two parts: the entry <c>Start</c>, which wrote a total, and the sum of the additions that this total does not include.
-    /// </summary>
+    /// <summary>A counter's value, as a stored total plus further additions. <c>Start</c> is the entry that stored the total.</summary>
     /// <remarks>
-    /// Whole parts and fractions are summed separately.
-    /// A single decimal could run out of digits and round, and the result would then depend on the order of the additions.
+    /// The whole parts and the fractions of the additions are summed separately, to avoid rounding.
+    /// With rounding, the result would depend on the order of the additions.
     /// </remarks>
     internal readonly record struct Sum(int Start, int Terms = 0, decimal Whole = 0, decimal Fraction = 0)
     {
@@ -73,8 +69,8 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
         }
     }
 
-    // Returns the counter's possible values: one for each conflicting write, with the additions that this write had not seen.
-    // They are sorted by the writes' hashes.
+    // Returns a counter's possible values, one for each conflicting write, sorted by the writes' hashes.
+    // Each value is the written number plus all later and concurrent additions.
     private Sum[] SumsOf(string field, IReadOnlyList<int> latestWrites)
     {
         var additionsByEntry = new Dictionary<int, ItemAddition?>();
@@ -93,13 +89,14 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
             additionsByEntry.TryGetValue(entry, out var known) ? known : additionsByEntry[entry] = record.AdditionIn(entry, field);
     }
 
-    // Updates the cached sums of a counter with the additions made since, or returns null if the cache cannot be used.
-    // The cache matters when all additions come from replicas without the full history, which may not know the exact total.
-    // No entry then stores that total, so each read would have to sum all earlier additions again.
+    // Adds the newest additions to a counter's cached sums. Returns null if the cache cannot be used.
+    // A replica without the full history may not know the counter's exact total. If only such replicas write, no entry stores that total.
+    // Without the cache, each read would then sum all additions again.
     private Sum[]? TryContinueCachedSums(string field, Func<int, ItemAddition?> additionOf)
     {
         if (isEffective is not null || !record.CachedSums.TryGetValue(field, out var known) || !Log.Includes(at, known.At)) return null;
-        // Remove the cached sums. They are stored again below, unless a newer write has the exact total and makes them unnecessary.
+        // Take the counter's sums out of the cache. The loop may find a newer write with the exact total, and the sums are then no longer
+        // needed. Otherwise they are put back after the loop.
         record.CachedSums.Remove(field);
         var sums = known.Sums;
         foreach (int entry in WritesSince(known.At, field))
@@ -118,7 +115,7 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
     }
 
     // Returns a counter's values when its latest writes come from a snapshot.
-    // A snapshot has no history from which to sum concurrent additions, so the total that the winning write stored is shown.
+    // A snapshot has no history, so concurrent additions cannot be summed. The result is the stored total of the winning write.
     // Concurrent additions are not reported as a conflict.
     private ConflictCandidate[] CandidatesInSnapshot(string field, IReadOnlyList<int> latestWrites)
     {
@@ -128,8 +125,9 @@ internal sealed class ItemCounterReader(ReplicatedRecord record, DagVersion at, 
             : [winner]);
     }
 
-    // Handles a field name with two meanings. "pen/Stock/+" normally holds the amounts added to the property "Stock" of the item "pen".
-    // Keys can contain slashes, so it may also be the property "+" of an item "pen/Stock". Returns only the writes with the second meaning.
+    // Returns a field's writes, without those that store a counter's added amounts.
+    // The name "pen/Stock/+" is ambiguous, because item keys can contain slashes.
+    // Normally it holds the amounts added to "Stock" of the item "pen". But it can also be the property "+" of an item "pen/Stock".
     private ConflictCandidate[]? CandidatesWithoutAmounts(string field, string propertyField) =>
         record.WasWritten(propertyField) ? ReadCandidates(field, LatestWrites(field, entry => record.AdditionIn(entry, propertyField) is null)) : null;
 

@@ -17,8 +17,8 @@ internal static class ItemLayout
     /// Splits a field name of the form <c>KEY/PROPERTY</c> into a map item's key and a property name. The key is null if the name has another form.
     /// </summary>
     /// <remarks>
-    /// The key is also null if the name has a lone surrogate.
-    /// Storing the log's index alters such a name, so lookups would give different results after a restart.
+    /// The key is also null if the name contains a lone surrogate. Such a name changes when the log's index is saved to disk.
+    /// The item would then be read differently after a restart.
     /// </remarks>
     public static (string? Key, string Property) ParseField(string field)
     {
@@ -35,15 +35,15 @@ internal static class ItemLayout
     public static Literal? AddedValueOf(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
     /// <summary>
-    /// Returns the value of a property, given the concurrent writes of its field.
-    /// Without writes, the value comes from the item as it was added. Returns <see cref="Absent"/> if the property has no value.
+    /// Returns the value of a map item's property, or <see cref="Absent"/> if it has none.
+    /// If the property was changed, the winning write decides. Otherwise the value comes from the item's initial JSON object.
     /// </summary>
     public static Literal ValueOf(Literal? added, string name, IReadOnlyList<ConflictCandidate> writes) =>
         (ConflictWinner.Among(writes) is { } winner ? winner.Value : (added as Literal.Map)?[name]) ?? Absent;
 
     /// <summary>
-    /// Returns the value by which map items are compared when their properties are disregarded.
-    /// It is the literal <c>true</c> for every JSON object, and the value itself for anything else.
+    /// Strips the properties from a map item, so that two items can be compared without them.
+    /// Every JSON object becomes the placeholder <c>true</c>. Other values stay unchanged.
     /// </summary>
     public static Literal WithoutProperties(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;
 
@@ -54,8 +54,8 @@ internal static class ItemLayout
     public static readonly Literal Absent = Literal.Map.Of(("absent", true));
 
     /// <summary>
-    /// The name of the record field that holds the order of a typed list (a list of an app's objects), as a nested list of item keys.
-    /// The same text is the <c>seed</c> in that nested list's create payload.
+    /// The name of the record field that stores the order of a list of app objects. The field holds a nested list of the items' keys.
+    /// The nested list also uses this name as its <c>seed</c>.
     /// </summary>
     public const string Order = "order";
 }

@@ -55,7 +55,7 @@ internal sealed class ItemPatch
     public bool ExistsAfterPatch(string key) => _existsAfterPatch.TryGetValue(key, out bool exists) ? exists : ItemIn(_now, key) is not null;
 
     /// <summary>
-    /// Returns true if the undo covers the entry that added the item, but the item remains, for example because someone has edited it since.
+    /// Returns true if an item stays in the map although its addition is being undone. This happens, for example, when someone has edited the item since.
     /// </summary>
     public bool SurvivesUndoneAdd(string key)
     {
@@ -113,9 +113,9 @@ internal sealed class ItemPatch
         return ItemNumber.TryRead(toValue, out decimal old) && ItemNumber.Fits(old + sum - count) ? ItemNumber.ToLiteral(old + sum - count) : null;
     }
 
-    // Returns true if every undone write of the property is a counter addition, which is undone by subtracting its amount.
-    // Always false when restoring an earlier version, which writes the old total instead.
-    // Otherwise two people who restore the same version offline would subtract twice.
+    // Returns true if only counter additions are being undone for this property. They are undone by subtracting their amounts.
+    // A restore of an earlier version writes the old total instead, so it always gets false.
+    // If a restore subtracted, two people who restore the same version offline would subtract twice.
     private bool AreUndoneWritesAdditions(string key, string name)
     {
         string field = ItemLayout.Field(key, name);
@@ -123,7 +123,8 @@ internal sealed class ItemPatch
     }
 
     // Undoes counter additions by adding the opposite amount, even if others have added more since.
-    // An addition is skipped if a later write replaced the total and that write is undone too, because undoing that write accounts for the addition.
+    // Suppose that an undo covers both "add 2" and a later "set to 10".
+    // Undoing the "set" already accounts for the addition, so the addition is skipped here.
     private void UndoAdditions(Item now, string[] overwritten, FieldWrites writes)
     {
         foreach (string name in _changedProperties[now.Key].Except(overwritten, StringComparer.Ordinal))
@@ -147,13 +148,13 @@ internal sealed class ItemPatch
         .SelectMany(entry => _record.FieldsOf([entry]).Select(name => (Field: name, Entry: entry)))
         .ToLookup(write => write.Field, write => write.Entry, StringComparer.Ordinal);
 
-    // Returns true if the property's value comes from a write that is not being undone, so the value must stay.
-    // An empty name means the item itself. Removals are then skipped, because they lose against concurrent writes.
+    // Returns true if a property must keep its value, because the winning write is not being undone.
+    // Pass an empty name to ask about the item itself. A removal of the item never counts as the winner, because it loses against concurrent writes.
     private bool IsWinnerPreserved(Item from, string name) =>
         _patch.Preserves(_record.CandidatesIn(_from, ItemLayout.Field(from.Key, name)).LastOrDefault(write => name.Length > 0 || write.Value is not null));
 
-    // Writes an earlier state of an item back. This includes each property whose field now holds another value.
-    // Removing an item does not remove its property fields, so their values would otherwise reappear.
+    // Brings back an earlier state of an item. A removed item leaves its property fields behind, possibly with newer values.
+    // This method overwrites those fields too, so that the newer values do not reappear.
     private void WriteItem(Item item, FieldWrites writes) =>
         writes.Set([.. PropertiesOf(item, DifferingProperties(item, item with { Sight = _now })), (ItemLayout.Field(item.Key, ""), item.Added)]);
 

@@ -11,12 +11,12 @@ internal static class LostUpdateDetector
 {
     /// <summary>
     /// Returns true if concurrent writes changed a number to the same new value, which suggests a lost update.
-    /// At least one write must have really changed the number, rather than just picked a value to resolve an earlier conflict.
+    /// The result is false if all those writes merely resolved an earlier conflict.
     /// </summary>
     /// <param name="record">The record.</param>
-    /// <param name="view">The view of the record in which the conflict is checked.</param>
+    /// <param name="view">The version of the record to check.</param>
     /// <param name="field">The name of the field.</param>
-    /// <param name="candidates">The field's concurrent writes in that view, whose values are equal. If there are several, none is an addition.</param>
+    /// <param name="candidates">The field's concurrent writes. They must have equal values. If there are several, none may be a counter addition.</param>
     public static bool IsLostUpdate(ReplicatedRecord record, RecordView view, string field, IReadOnlyList<ConflictCandidate> candidates)
     {
         // Report nothing in a partial copy. Such a replica starts from a snapshot, so it cannot tell which value a write replaced.
@@ -28,8 +28,8 @@ internal static class LostUpdateDetector
         {
             log.TryIndex(candidate.Entry, out int entry);
             var writerView = view.AtEarlierVersion(log.VersionOf(log.PrevOf(entry)));
-            // Skip this write if the property was already used as a counter.
-            // Increments are then written as additions, so a plain write deliberately sets the total, and no increment is lost.
+            // Skip this write if the property was already a counter. A counter is incremented by additions.
+            // So this write sets the total on purpose, and is not a lost increment.
             if (record.HasAmounts(field) && writerView.LatestWrites(ItemAddition.AmountFieldOf(field)).Count > 0) continue;
             var replaced = ValuesOf(writerView, key, property);
             if (replaced.Length == 0 || !replaced.All(IsNumber)) continue;
@@ -48,9 +48,8 @@ internal static class LostUpdateDetector
         return writes.Count > 0 ? [.. writes.Select(write => write.Value)] : [ItemLayout.ValueOf(added, property, writes)];
     }
 
-    // Returns true for a JSON number, and for a string that stands for a decimal.
-    // A decimal is stored as a string only if a double would print different digits, as for "9.50".
-    // The number 9 is never stored as "9", so that string is ordinary text.
+    // Returns true if a value is a number. A decimal such as 9.50 is stored as the string "9.50", because a double would drop the zero.
+    // Such strings count as numbers. The string "9" does not, because 9 is stored as a JSON number.
     private static bool IsNumber(Literal? value) => value switch
     {
         Literal.Number => true,

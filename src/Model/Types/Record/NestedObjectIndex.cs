@@ -2,9 +2,9 @@ namespace Hhs.Model.Types.Record;
 
 /// <summary>Index of the entries that assigned a nested object to a field of a record, across all versions.</summary>
 /// <remarks>
-/// Two operations do that: <c>add</c> assigns a new object, and <c>keep</c> an existing object.
-/// The log's own index identifies an <c>add</c>, but a <c>keep</c> looks like any write of one field.
-/// So this class reads the payload of each such write once. It reads no payloads if the record never had a nested object.
+/// An <c>add</c> operation assigns a new object, and a <c>keep</c> operation assigns an existing object.
+/// The log's index cannot tell a <c>keep</c> from an ordinary write of one field.
+/// So this class reads the payload of each one-field write once. It reads no payloads if the record never had a nested object.
 /// </remarks>
 internal sealed class NestedObjectIndex(ReplicatedRecord record)
 {

@@ -36,9 +36,10 @@ internal sealed class RecordPatch
             .SelectMany(childEntries => NestedOperations(childEntries.Key, childEntries, items))
             .ToLookup(update => ((Literal.Map)update["updatePayload"]!).Text("action") == "delete");
         var keeps = _childAfterPatch.Where(each => each.Value is not null).Select(each => RecordPayloads.Keep(each.Key, each.Value!.Value));
-        // A list of app objects stores its items in fields, and their order in a nested list of keys.
-        // Insert keys before writing the items, and delete keys last.
-        // Otherwise a peer that has only some of these entries could have an item without a key, and would show it at the end.
+        // The order of these operations matters for a list of app objects.
+        // Such a list stores its items in fields, and their order in a nested list of keys.
+        // An item without a key would be shown at the end.
+        // A peer may receive only the first few operations, so insert keys first and delete keys last.
         return [.. nested[false], .. keeps, .. _writes.Operations(), .. nested[true]];
     }
 
@@ -54,8 +55,8 @@ internal sealed class RecordPatch
     }
 
     // Returns true if an undo or restore must leave a nested object in its field.
-    // That is the case if the object has edits that are not being undone.
-    // It is also the case for the nested list that stores the order of a list's items, because other items still need it.
+    // An undo leaves the object if it has edits that are not being undone.
+    // A nested list that stores the order of items is never simply removed, because other items still need it.
     private bool MustStayInField(ContentHash id, ContentHash assignedBy, bool isReplaced)
     {
         var (log, child) = (_record.Scope.Log, _record.FindNested(id)!);

@@ -28,7 +28,8 @@ public sealed class RecordSchema
             ? new((Literal.Map)literal) : null;
 
     /// <summary>
-    /// A delegate that returns true for a valid schema. Its target is a <c>PayloadBound</c>, which can name an exceeded size limit for the error message.
+    /// A delegate that returns true for a valid schema.
+    /// It is a method of a <c>PayloadBound</c> object, so that an error message can ask that object which size limit was exceeded.
     /// </summary>
     internal static readonly Func<Literal, bool> Check = new SchemaCheck().Accepts;
 

@@ -100,7 +100,7 @@ public sealed class RecordView
 /// <summary>The difference of a record between two versions.</summary>
 /// <param name="Fields">The names of the fields whose latest writes differ, in ordinal order.</param>
 /// <param name="Children">The changes in nested objects, by object id.</param>
-/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
+/// <param name="RevisionBound">The point in the history where the comparison began. Entries up to this point have the same effect in both versions.</param>
 public sealed record RecordDelta(
     IReadOnlyList<string> Fields, IReadOnlyDictionary<ContentHash, ObjectDelta> Children, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {

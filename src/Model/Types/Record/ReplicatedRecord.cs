@@ -331,13 +331,14 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         return child.Check(operation["updatePayload"]!, at);
     }
 
-    // The verdict that leaves an operation on a nested object pending.
-    // A partial copy (a replica that starts from a snapshot instead of the full history) has no nested objects, so it cannot validate the
-    // operation. It gets the result with the next snapshot from a replica that has all data.
+    // The verdict "wait", for an operation on a nested object in a partial copy.
+    // A partial copy starts from a snapshot and has no nested objects, so it cannot validate the operation.
+    // A full replica validates it, and the outcome arrives with the next snapshot.
     private Verdict.Waiting WaitForFullCopy => new(Dependency.OnEntry(Id));
 
-    // Returns true if the nested object that a `keep` operation assigns to a field is already one of that field's concurrent values.
-    // This proves that the object exists and is allowed in the field. A replica without the full history has no other way to validate the operation.
+    // Validates a `keep` operation, which assigns an existing nested object to a field, without the full history.
+    // Returns true if the object is already among that field's concurrent values.
+    // That proves that the object exists and is allowed in the field. A partial replica has no other proof.
     private bool IsCandidateOfField(Literal.Map keep, DagVersion at)
     {
         string field = keep.Text("field")!;

@@ -13,7 +13,7 @@ public sealed record RegisterView(IReadOnlyList<ConflictCandidate> Candidates)
 /// <summary>The difference of a register between two versions.</summary>
 /// <param name="Before">The register at the start version.</param>
 /// <param name="After">The register at the end version.</param>
-/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
+/// <param name="RevisionBound">The point in the history where the comparison began. Entries up to this point have the same effect in both versions.</param>
 public sealed record RegisterDelta(RegisterView Before, RegisterView After, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

@@ -26,17 +26,17 @@ internal sealed record RuleSet(string Name)
     public bool RefusesWeakSignatures { get; init; }
 
     /// <summary>
-    /// Selects when an entry outside a version counts as concurrent with that version.
-    /// If true, it is enough that one of the version's heads is not an ancestor of the entry. If false, none of the heads may be an ancestor.
+    /// Selects when an entry counts as concurrent with a version.
+    /// Suppose that a version has the heads A and B, and a later entry descends only from A.
+    /// If true, that entry is concurrent with the version. If false, an entry is concurrent only if it descends from neither head.
     /// </summary>
     public bool IsBesideVersionIfBesideATip { get; init; }
 
     /// <summary>
-    /// Selects how a set applies barrier (remove-wins) deletes.
-    /// If true, such a delete hides its element in every version that is concurrent with the delete.
-    /// If false, it cancels only the adds that are concurrent with it.
+    /// Selects how far a barrier (remove-wins) delete reaches in a set. If false, the delete cancels only concurrent adds.
+    /// If true, the element is hidden in every version that is concurrent with the delete.
     /// </summary>
-    /// <remarks>If true, a set that supports barrier deletes accepts no other deletes.</remarks>
+    /// <remarks>If true, a set with support for barrier deletes also refuses ordinary deletes.</remarks>
     public bool JudgesBarrierDeletesByVersion { get; init; }
 
     /// <summary>True if a permission that is deleted and created again is the same permission. False if each creation is a new permission.</summary>
@@ -44,8 +44,8 @@ internal sealed record RuleSet(string Name)
     public bool HasCapabilitySlots { get; init; }
 
     /// <summary>
-    /// True if a ref-advance (an operation that switches an object to a newer version of its permissions) is ignored when its own author
-    /// turns out to lack permission.
+    /// A ref-advance operation switches an object to a newer version of its permissions. Its author may later turn out to lack permission.
+    /// If this property is true, the operation is then ignored.
     /// </summary>
     public bool JudgesRefAdvances { get; init; }
 

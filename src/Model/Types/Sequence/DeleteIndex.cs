@@ -10,11 +10,12 @@ namespace Hhs.Model.Types.Sequence;
 internal sealed class DeleteIndex(FugueTree tree)
 {
     private int[] _firstDelete = [];   // For each element, the first entry that deleted it. 0 means none, because entry 0 is the create entry.
-    // The deletes that cover an element which was already deleted, as ranges of element numbers. The key identifies the insert that created the elements.
+    // An element can be deleted more than once. This holds the second and later deletes, as ranges of element numbers.
+    // They are grouped by the insert that created the elements.
     private readonly Dictionary<int, List<(int From, int To, int Entry)>> _overlappingByRun = [];
     private readonly RangeSet _allOverlapping = new();
-    // A cache that holds, for each version, the merged ranges of _overlappingByRun whose deletes are in that version.
-    // A version's ranges are freed together with its PatchVersion object.
+    // Caches, for each version, the part of _overlappingByRun that belongs to that version, as merged ranges.
+    // The garbage collector frees a cache entry together with its PatchVersion.
     private ConditionalWeakTable<PatchVersion, Dictionary<int, RangeSet>>? _overlappingByVersion;
 
     /// <summary>The number of delete entries that have been added.</summary>

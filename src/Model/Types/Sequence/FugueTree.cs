@@ -42,10 +42,13 @@ internal sealed class FugueTree(DagLog log)
     /// <summary>Returns true if a later entry attached a right child to the given tree node. Pass -1 for the root.</summary>
     public bool HasRightChild(int place) => place < 0 ? _rootSlot != 0 : _right[place] != 0;
 
-    /// <summary>Returns the right children that later entries attached to the given tree node. Pass -1 for the root.</summary>
+    /// <summary>
+    /// Returns the right children of a tree node, or of the root for -1.
+    /// The next element of the same insert is not included, although it is a right child too.
+    /// </summary>
     public int[] RightChildren(int place) => ChildrenIn(place < 0 ? _rootSlot : _right[place]).ToArray();
 
-    /// <summary>Returns the number of the last tree node in a run (the nodes that one insert or move created), plus one.</summary>
+    /// <summary>Returns the exclusive end of a run's node numbers. A run consists of the tree nodes that one insert or move created.</summary>
     public int EndOfRun(int run) => run + 1 < _runFirst.Count ? _runFirst[run + 1] : Count;
 
     /// <summary>Returns the index of the run (the nodes that one insert or move created) that contains the given tree node.</summary>
@@ -79,8 +82,8 @@ internal sealed class FugueTree(DagLog log)
         int at = InsertionIndex(siblings, entry);
         if (side == TreeSide.Right)
         {
-            // Put the new nodes after the subtree of their previous sibling, or directly after the parent if there is no such sibling.
-            // The parent is always the last node of its own insert, so no other node of that insert can come in between.
+            // The new nodes go after the subtree of their previous sibling. Without such a sibling, they go directly after the parent.
+            // That is safe because only the last node of an insert can get a right child from another entry.
             if (at > 0) Order.AddAfter(RightEdge(siblings[at - 1]), first, length);
             else if (parent >= 0) Order.AddAfter(parent, first, length);
             else Order.AddFirst(first, length);

@@ -10,14 +10,13 @@ internal sealed class RecentSnapshot : RunSnapshot
     private readonly RunState _state;
     private readonly SpanTree _currentOrder;
     private readonly DagVersion _applied;
-    // The places (numbered slots that inserts and moves created) that are visible either in this snapshot or at the latest version, but not
-    // in both. They are in list order.
+    // The tree nodes whose visibility differs between this snapshot and the latest version, in list order.
     private readonly int[] _places;
     private readonly HashSet<int> _differing;
-    private IntList _ranks;           // For each element slot in _places, the number of slots before it in the list, whether visible or hidden.
-    private IntList _indices;         // For each element slot in _places, the number of elements before it that are visible in this snapshot.
-    // The offsets that convert an index at the latest version into an index in this snapshot.
-    // _shifts[i] applies just before _places[i], and the last offset applies at the end of the list.
+    private IntList _ranks;           // For each node in _places, its index among all nodes, visible or hidden.
+    private IntList _indices;         // For each node in _places, the number of visible elements before it in this snapshot.
+    // An index at the latest version, plus a shift, gives the index in this snapshot.
+    // _shifts[i] is the shift for the elements just before _places[i]. The last shift is for the end of the list.
     private IntList _shifts;
 
     private RecentSnapshot(RunState state, IEnumerable<int> places)

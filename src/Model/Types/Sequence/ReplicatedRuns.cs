@@ -105,8 +105,8 @@ public abstract class ReplicatedRuns : GuardedObject
 
     internal DagVersion BoundOf(DagVersion start, DagVersion end) => RevisionBoundOf(start, end);
 
-    // Returns filters that find the entries which change permissions, for this object and the objects that contain it.
-    // Such entries can change which operations are ignored.
+    // Returns the log filters that find permission changes. They cover this object and each object that contains it.
+    // A permission change can alter which operations are ignored.
     internal IEnumerable<TagFilter> AuthorityFilters()
     {
         if (Scope.ExternalPermissions is not null) yield return TagFilter.OfKeys(ObjectScope.ExternalPermissionsKey);
@@ -221,8 +221,8 @@ public abstract class ReplicatedRuns : GuardedObject
         return null;
     }
 
-    // Describes an insert or move. If it was found in the in-memory state, `First` is the number of its first tree node and `Payload` is
-    // null. Otherwise `Payload` is set and `First` is unused.
+    // Describes an insert or move. `Payload` is set if the entry was read from the log.
+    // Otherwise the entry was found in memory, and `First` is the number of its first tree node.
     private readonly record struct CreatedRun(bool IsMove, int Length, int First, Literal.Map? Payload);
 
     internal const string OperationKey = "op";

@@ -1,10 +1,10 @@
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Recognizes copies in a list or text: elements that an undo or restore inserted to bring deleted elements back.</summary>
+/// <summary>Recognizes the elements of a list or text that an undo or restore has brought back.</summary>
 /// <remarks>
-/// A deleted element can never become visible again, so an undo inserts an equal element directly after its tombstone.
-/// Ordinary inserts and moves always go directly after a visible element.
-/// So an insert is a copy if, in the list that its writer saw, it directly follows tombstones with the same contents.
+/// A deleted element can never become visible again. So an undo inserts a copy directly after the element's tombstone.
+/// An ordinary insert or move never goes after a tombstone, only after a visible element.
+/// This difference identifies a copy: in its writer's version of the list, it directly follows tombstones with the same contents.
 /// </remarks>
 /// <param name="state">The state of the list or text.</param>
 /// <param name="now">The version on which the undo or restore is written.</param>
@@ -28,11 +28,14 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
         return sources is null ? -1 : sources[place - _tree.FirstOfRun(run)];
     }
 
-    /// <summary>Returns true if two position numbers are equal, or lead back to the same original through the copies that undo and restore insert.</summary>
+    /// <summary>
+    /// Undo brings a deleted element back by inserting a copy.
+    /// This returns true if two tree nodes are the same node, an original and its copy, or copies of one original.
+    /// </summary>
     public bool HaveSameOrigin(int place, int other) => OriginalPlaceOf(place) == OriginalPlaceOf(other);
 
     /// <summary>
-    /// Returns the position number of the newest copy that an undo or restore inserted for the given position. Returns the given number if there is no copy.
+    /// Undo brings a deleted element back by inserting a copy. This returns the newest copy of a tree node, or the node itself if it has no copy.
     /// </summary>
     public int LatestCopyOf(int place)
     {
@@ -46,7 +49,10 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
         return place;
     }
 
-    /// <summary>Returns the element, then the deleted element of which it is a restored copy, and so on back to the original.</summary>
+    /// <summary>
+    /// Undo brings a deleted element back by inserting a copy, which can itself be deleted and copied.
+    /// This returns that chain backwards, from the given element to the original.
+    /// </summary>
     public IEnumerable<int> Ancestry(int element)
     {
         yield return element;
@@ -64,8 +70,8 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
     }
 
     /// <summary>
-    /// Undo brings a deleted element back by inserting a copy.
-    /// This returns the element's original and all copies of that original, except the element itself.
+    /// Undo brings a deleted element back by inserting a copy. An original and its copies form a family.
+    /// This returns the other members of the element's family.
     /// </summary>
     public IReadOnlyList<int> RelativesOf(int element)
     {
@@ -84,9 +90,9 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
         return place;
     }
 
-    // Scans the inserts that could be restored copies of the element `original`.
-    // A copy is made only after the original is deleted, so older inserts are skipped.
-    // An original that was never deleted may still be hidden for lack of permission. In that case, all inserts after the original are scanned.
+    // Searches the inserts for restored copies of the element `original`.
+    // A copy is made only after a delete, so the search covers the inserts since the element's first delete.
+    // An element can also be hidden without a delete, for lack of permission. Then the search covers all inserts since the element's own.
     private void ScanForCopies(int original)
     {
         int since = state.FirstDeleteOf(original) is var delete and > 0 ? delete : state.EntryOf(original);
@@ -121,8 +127,8 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
 
     private bool HasSameContents(int source, int place) => source >= 0 && areEqual(state.ElementAt(source), state.ElementAt(place));
 
-    // Returns the nearest position before `place` that already existed for the writer of `entry`.
-    // Returns -1 if there is none, or after skipping UnseenRunsMax inserts that the writer had not seen.
+    // Walks backwards through the list from `place`, skipping what the writer of `entry` had not seen.
+    // Returns the first tree node that the writer knew. Returns -1 at the start of the list, or after UnseenRunsMax skipped inserts.
     private int PreviousKnownPlace(int place, int entry)
     {
         for (int skipped = 0; skipped < UnseenRunsMax && (place = _tree.Order.Previous(place)) >= 0; skipped++)
@@ -140,8 +146,8 @@ internal sealed class RestoredCopies(RunState state, PatchVersion now, Func<int,
         return state.SpotIn(now with { At = now.Log.VersionOf(now.Log.PrevOf(entry)) }, state.ElementAt(place)) == place;
     }
 
-    // The maximum number of inserts that are skipped when searching backwards from a restored copy for its deleted original.
-    // Only inserts that the copy's writer had not seen can lie between the two.
-    // Beyond the limit, the element counts as new rather than as a copy. Without a limit, a list that grows at its start would cost O(n²).
+    // Limits the backward search from a restored copy to its deleted original.
+    // Concurrent and later inserts can lie between the two, and the search skips at most this many.
+    // After that, the element counts as new and not as a copy. Without a limit, a list that grows at its start would cost O(n²).
     private const int UnseenRunsMax = 256;
 }

@@ -2,13 +2,13 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>
-/// Computes the operations that undo changes to a list or text, or restore an earlier version.
-/// An insert is reverted by deleting its elements if they are still visible.
-/// A delete is reverted by inserting copies of the elements after their tombstones.
-/// A move is reverted by moving the element back, unless it was moved again.
-/// </summary>
-/// <remarks>If an earlier undo replaced an element with such a copy, the copy is treated as that element. See <see cref="RestoredCopies"/>.</remarks>
+/// <summary>Computes the operations that undo changes to a list or text, or restore an earlier version.</summary>
+/// <remarks>
+/// <para>To revert an insert, it deletes the elements that are still visible.
+/// To revert a move, it moves the element back, unless someone has moved it again.</para>
+/// <para>To revert a delete, it inserts copies, because a deleted element can never reappear.
+/// A later undo treats such a copy as the original element. See <see cref="RestoredCopies"/>.</para>
+/// </remarks>
 internal abstract class RunPatch
 {
     private readonly RunView _view;
@@ -30,8 +30,8 @@ internal abstract class RunPatch
     /// <param name="Element">The element.</param>
     /// <param name="Place">The number of the tree node after which the element must appear.</param>
     /// <param name="Reusable">
-    /// A visible element that would otherwise be deleted and can be used instead of inserting a new copy.
-    /// It is the element itself or an earlier copy of it. It is -1 if there is none.
+    /// The element itself or a restored copy, if one of them is visible and due to be deleted. Keeping it saves a delete and an insert.
+    /// It is -1 if there is none.
     /// </param>
     protected readonly record struct Placement(int Element, int Place, int Reusable);
 
@@ -75,10 +75,10 @@ internal abstract class RunPatch
 
     /// <summary>Returns the operations of the undo or restore: first inserts, then moves, then deletes.</summary>
     /// <remarks>
-    /// Two devices may restore the same elements concurrently. If operations are unsigned, the inserts get a fixed nonce.
-    /// Both devices then produce identical entries, so the elements are not duplicated.
-    /// The inserts must be followed by an operation with the writer's own nonce.
-    /// If no move or delete is planned, an already deleted element is deleted again to provide that operation.
+    /// <para>Two devices may restore the same elements concurrently.
+    /// To avoid duplicates, unsigned inserts get a fixed nonce, so that both devices produce identical entries.</para>
+    /// <para>A fixed nonce records no writer and no time, so the history takes both from the following operation.
+    /// If no move or delete follows, this method adds a harmless delete of an already deleted element.</para>
     /// </remarks>
     protected IEnumerable<Literal.Map> Operations()
     {
@@ -114,8 +114,8 @@ internal abstract class RunPatch
         return new(element, targetPlace, visible);
     }
 
-    // Returns the element if it is visible now. Otherwise returns a visible copy that an earlier undo inserted for it, or -1 if there is
-    // none. A copy is not used if the version `sight` already showed it as a separate element.
+    // Returns the element if it is visible now, or else a visible copy from an earlier undo, or else -1.
+    // A copy is passed over if it was already visible at the version `sight`, because it is then an element in its own right.
     private int VisibleElementOrCopy(int element, PatchVersion sight)
     {
         if (IsAvailable(element)) return element;
@@ -131,8 +131,9 @@ internal abstract class RunPatch
     }
 
     // Chooses the final position of each element that is brought back or moved.
-    // To save operations, it prefers to leave a visible element where it is, and to put a deleted element where its newest restored copy
-    // was. These positions are used only if they give the right order. That is checked separately for each gap between two untouched elements.
+    // The untouched elements divide the list into gaps, and each gap is handled separately.
+    // Within a gap, the positions from LatestPlaceOf are tried first, because they save operations.
+    // If they give the wrong order, the gap uses the elements' original destinations.
     private void Place(List<Placement> placements)
     {
         int[] deletedRanks = [.. ToDelete.Values.Select(RankOf).Order()];
@@ -150,9 +151,9 @@ internal abstract class RunPatch
         }
     }
 
-    // Returns the preferred position for an element that is brought back or moved.
-    // When restoring a version, a visible element may stay where it is.
-    // An undo moves it back even if the order stays the same, because a further undo of an earlier move expects to find the element there.
+    // Returns the preferred position for an element that is brought back or moved. A deleted element goes where its newest copy was.
+    // In a restore, a visible element stays where it is.
+    // An undo moves it back even if the order looks the same, because the next undo may expect it at its old position.
     private int LatestPlaceOf(Placement placement)
     {
         if (placement.Reusable >= 0)
@@ -170,7 +171,8 @@ internal abstract class RunPatch
         else ToInsert.Add(placement);
     }
 
-    // Does not bring deleted elements back if a user has since typed exactly the same elements at that position. They would otherwise appear twice.
+    // Avoids duplicates when a user has already retyped the deleted elements.
+    // If exactly the same elements now stand at that position, they are not inserted again.
     private void SkipRetyped()
     {
         var retyped = ToInsert.GroupBy(placement => _view.VisibleBefore(placement.Place)).Where(IsTypedBefore).SelectMany(gap => gap).ToHashSet();

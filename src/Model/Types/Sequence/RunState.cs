@@ -81,8 +81,8 @@ internal sealed class RunState
     }
 
     /// <summary>
-    /// Returns the element that a tree node shows. That is normally the node's own number.
-    /// For a node that a move created as its destination, it is the moved element.
+    /// Returns the element for a tree node. For the destination of a move, that is the moved element.
+    /// Any other node is itself an element, so its own number is returned.
     /// </summary>
     public int ElementAt(int place) => _elementOf.GetValueOrDefault(place, place);
 
@@ -99,7 +99,7 @@ internal sealed class RunState
         return Tree.TryFindRun(moves[^1], out int run) ? Tree.FirstOfRun(run) : throw new UnreachableException("a move without a spot");
     }
 
-    /// <summary>Returns the moves of an element that no later move has replaced at the version, in ascending order of their hashes.</summary>
+    /// <summary>Returns an element's latest moves at a version, sorted by hash. There are several if the moves were concurrent.</summary>
     public IReadOnlyList<int> LatestMoves(int element, DagVersion at, Func<int, bool>? isEffective) =>
         _log.Cover(at, TagFilter.Of(_runs.MoveTag(IdOf(element))), isEffective);
 
@@ -133,8 +133,8 @@ internal sealed class RunState
     }
 
     /// <summary>
-    /// Returns the numbers of the tree nodes that may be visible in only one of the two versions.
-    /// Only entries after the shared version <paramref name="bound"/> are examined.
+    /// Returns the tree nodes whose visibility may differ between two versions.
+    /// Both versions share the history up to <paramref name="bound"/>, so only later entries are examined.
     /// </summary>
     public SortedSet<int> AffectedPlaces(DagVersion start, DagVersion end, DagVersion bound)
     {

@@ -11,7 +11,7 @@ internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : 
     }
 
     /// <summary>
-    /// Computes an undo or restore for the list of item keys that stores the order of an app's list of objects. Each key must appear in that list only once.
+    /// Computes an undo or restore for a list of keys. Such a list stores the order of an app's objects, so each key must appear only once.
     /// </summary>
     /// <param name="list">The list of keys.</param>
     /// <param name="patch">The versions to patch between.</param>
@@ -34,7 +34,7 @@ internal sealed class SequencePatch(ReplicatedSequence sequence, Patch patch) : 
 
     protected override int SizeMax => Patch.OperationBytesMax;
 
-    // Returns the item's size in bytes, but at least SizeMax / ItemsMax. An insert that stays within SizeMax then also has at most ItemsMax items.
+    // An insert is limited both in bytes and in items. Each item counts as at least SizeMax / ItemsMax bytes, so that one check enforces both limits.
     protected override int SizeOf(int element) => Math.Max(JsonText.Write(sequence.ItemAt(element)).Length + 1, SizeMax / SequencePayloads.ItemsMax);
 
     protected override bool AreEqual(int element, int other) => sequence.ItemAt(element).Equals(sequence.ItemAt(other));

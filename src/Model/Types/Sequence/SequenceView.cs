@@ -36,7 +36,7 @@ public sealed class SequenceView : RunView
 
 /// <summary>The difference of a list between two versions.</summary>
 /// <param name="Splices">The changes, in ascending order of index. Apply them from last to first, because the indices refer to the old list.</param>
-/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
+/// <param name="RevisionBound">The point in the history where the comparison began. Entries up to this point have the same effect in both versions.</param>
 public sealed record SequenceDelta(IReadOnlyList<SequenceSplice> Splices, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

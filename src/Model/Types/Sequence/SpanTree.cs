@@ -3,15 +3,14 @@ using Hhs.Model.Packing;
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>
-/// A balanced tree (AVL) that keeps the element positions of a list or text in order.
-/// It converts between a position's fixed number and its current index in O(log n).
+/// A balanced tree (AVL) that keeps the positions of a list or text in order.
+/// Each position has a fixed number, but its index changes with edits. The tree converts between the two in O(log n).
 /// </summary>
 /// <remarks>
-/// <para>Each tree node holds one span: positions that have consecutive numbers, are adjacent in the list, and are all visible or all
-/// hidden. The node also counts the positions in its subtree.</para>
-/// <para>Spans are split and extended, but never removed. An array maps each position to its span.
-/// A split gives the new node the smaller half, so a position's array item is rewritten at most log n times.
-/// After visibility changes, the counts are updated at the next query, in one pass if many spans changed.</para>
+/// <para>Each tree node holds one span. A span is a range of adjacent positions with consecutive numbers and the same visibility.
+/// Spans are split and extended, but never removed.</para>
+/// <para>An array maps each position to its span. A split gives the smaller half to the new node, so each array item is rewritten at most log n times.</para>
+/// <para>Each node also counts the positions in its subtree. After a change of visibility, these counts are updated lazily, at the next query.</para>
 /// </remarks>
 internal sealed class SpanTree
 {

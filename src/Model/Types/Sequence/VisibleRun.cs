@@ -26,8 +26,8 @@ internal readonly record struct VisibleRun(int Entry, int Offset, int First, int
                 if (run + 1 < tree.RunCount && tree.FirstOfRun(run + 1) == element) run++;
                 else run = tree.RunOf(element);
                 count = element == place ? Math.Min(first + length, tree.EndOfRun(run)) - place : 1;
-                // Extend the current range if this element continues the same insert.
-                // VisibleRanges splits an insert wherever something else was put inside it, even if that has been deleted since.
+                // Join two ranges that continue the same insert.
+                // For example, someone types "ab", inserts "x" in the middle, and deletes the "x". VisibleRanges then reports "a" and "b" separately.
                 if (current.Length > 0 && element == current.First + current.Length && element > tree.FirstOfRun(run))
                 {
                     current = current with { Length = current.Length + count };

@@ -23,8 +23,8 @@ public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "dele
     public override TypeDescription Description => SharedDescription;
 
     /// <summary>
-    /// The description that the set types <c>hhs/set_v1</c> and <c>hhs-actors/set_v1</c> share. Tools present both as one type.
-    /// Only the first can be read by the TypeScript implementation.
+    /// Describes both set types, so that tools present them as one type.
+    /// They are <c>hhs/set_v1</c>, which the TypeScript implementation can read, and <c>hhs-actors/set_v1</c>, which it cannot.
     /// </summary>
     internal static readonly TypeDescription SharedDescription = new("set", "a set")
     {

@@ -9,9 +9,9 @@ namespace Hhs.Model.Types.Set;
 
 /// <summary>A replicated set of values or nested objects. This class validates and indexes the set's operations.</summary>
 /// <remarks>
-/// If a plain add and a plain delete are concurrent, the add wins.
-/// A "barrier" operation wins over concurrent operations: a barrier delete cancels every concurrent add, and a barrier add makes its
-/// element present in every concurrent version. Source: docs/protocol/sets.md.
+/// Normally an add wins over a concurrent delete. An operation can be marked as a "barrier" to change the outcome.
+/// A barrier delete cancels every concurrent add.
+/// A barrier add makes its element present even in versions that are concurrent with the add. Source: docs/protocol/sets.md.
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ReplicatedSet : ReplicatedObject, IConflictView
 {
@@ -19,8 +19,8 @@ namespace Hhs.Model.Types.Set;
     private readonly NativeSet? _owner;
 
     /// <summary>
-    /// Opens a set of the type <c>hhs/set_v1</c>, or the inner set that holds the elements of a <see cref="NativeSet"/>.
-    /// In the second case, <paramref name="owner"/> is that outer object, and checks the permissions.
+    /// Opens a set. <paramref name="owner"/> is null for a set of the type <c>hhs/set_v1</c>.
+    /// A <see cref="NativeSet"/> uses this class to hold its elements: it passes itself as the owner, and checks the permissions itself.
     /// </summary>
     internal ReplicatedSet(ObjectScope scope, SetCreate create, NativeSet? owner = null) : base(scope)
     {
@@ -48,9 +48,8 @@ namespace Hhs.Model.Types.Set;
 
     /// <summary>Returns the hash that identifies an element in this set, which is the hash of the element's canonical JSON.</summary>
     /// <remarks>
-    /// Old and new releases of the TypeScript implementation escape control characters differently.
-    /// In a set that both can write, an element with such characters has two possible hashes.
-    /// If the set contains the element under one of them, that hash is returned.
+    /// An element with control characters can have two hashes, because old and new releases of the TypeScript implementation escape those
+    /// characters differently. This method then prefers the hash that is already in the set.
     /// </remarks>
     public ContentHash HashOf(Literal element)
     {
@@ -72,14 +71,15 @@ namespace Hhs.Model.Types.Set;
         return [CanonicalHashOf(element), CanonicalJson.Hash(element, other)];
     }
 
-    // Hashes an element. While an entry is being validated, this uses the form of canonical JSON that the entry's author used.
-    // All replicas then get the same hash, even if they assume different protocol rules for the set.
+    // Hashes an element's canonical JSON. That JSON has an old and a new form, and replicas may disagree on which form the set uses.
+    // So validation uses the same form as the entry's author, and all replicas get the same hash.
     private ContentHash CanonicalHashOf(Literal element) =>
         CanonicalJson.Hash(element, IsSharedByAllReleases && Scope.ValidatingSpelling is { } judged ? judged : Scope.Rules.Spelling);
 
     /// <summary>
-    /// True if old and new releases of the TypeScript implementation can all write to this set.
-    /// That holds for their set type if it has no permissions and no remove-wins deletes. The releases then differ only in how they escape strings.
+    /// True if both old and new releases of the TypeScript implementation can write to this set.
+    /// That requires an <c>hhs/set_v1</c> set without permissions and without remove-wins deletes.
+    /// For such a set, the releases differ only in how they escape strings.
     /// </summary>
     internal bool IsSharedByAllReleases => Authority is null && !Create.SupportBarrierDelete && Scope.Rules != RuleSet.Native;
 
@@ -88,8 +88,8 @@ namespace Hhs.Model.Types.Set;
 
     /// <summary>
     /// Returns a delete operation that this set accepts.
-    /// If the set supports barrier (remove-wins) deletes, newer protocol rules allow no other kind.
-    /// So while the set's rules are still unknown, the delete is made a barrier, which all rules accept.
+    /// In a set that supports barrier (remove-wins) deletes, the newer protocol rules refuse ordinary deletes.
+    /// A barrier delete is valid under both old and new rules, so it is also used while the set's rules are unknown.
     /// </summary>
     internal Literal.Map CreateDelete(ContentHash element, bool barrier = false)
     {
@@ -155,8 +155,8 @@ namespace Hhs.Model.Types.Set;
     {
         if (payload.Text("action") == "update") return base.RulesRevealedBy(payload, prevEntryHashes);
         if (Authority is not null) return Authority.DetectRules(payload, prevEntryHashes);
-        // If the set supports barrier (remove-wins) deletes, newer rules forbid plain deletes.
-        // So a plain delete proves that the set follows the old rules of commit d3c0937.
+        // An ordinary delete can reveal the rules. The newer rules forbid it in a set that supports barrier (remove-wins) deletes.
+        // If such a set has one, the set must follow the old rules of commit d3c0937.
         bool isPlainDelete = payload.Text("action") == "delete" && payload["barrier"] != Literal.Boolean.True;
         return Create.SupportBarrierDelete && isPlainDelete ? RuleSet.D3c0937 : null;
     }
@@ -200,8 +200,8 @@ namespace Hhs.Model.Types.Set;
     }
 
     // Validates the create payload of a nested object.
-    // The TypeScript implementation skips this check, but then fails when it applies an invalid payload.
-    // So no honest peer has such an entry in its log, and refusing it here is compatible.
+    // The TypeScript implementation has no such check, but this one breaks no compatibility.
+    // That implementation fails when it applies an invalid payload, so no honest peer has one in its log.
     private Reject? CheckNestedCreate(string contentType, Literal element)
     {
         if (!Scope.Types.TryGet(contentType, out var type)) return new(RejectCode.Unsupported, $"unknown content type '{Reject.Excerpt(contentType)}'");
@@ -239,9 +239,9 @@ namespace Hhs.Model.Types.Set;
             return inner is Verdict.Refused(var why) ? why with { Detail = $"nested element update rejected: {why.Detail}" } : inner;
         }
 
-        // The nested object is unknown, which gets this far only if the set has the option acceptUpdateForDeleted.
-        // The entry that creates the object may be concurrent and still on its way.
-        // The TypeScript implementation accepts the update once that entry arrives, so wait for it instead of refusing.
+        // With the option acceptUpdateForDeleted, an update can name a nested object that is unknown here.
+        // The entry that creates the object may still be on its way.
+        // Wait for that entry, because the TypeScript implementation accepts the update once the entry arrives.
         return Scope.Log.Contains(id)
             ? Invalid($"'{Reject.Excerpt(elementHash)}' is not a nested object of this set")
             : new Verdict.Waiting(Dependency.OnEntry(id));
@@ -269,18 +269,18 @@ namespace Hhs.Model.Types.Set;
     protected override IEnumerable<Tag> DescribeCreate() =>
         Create.InitialElements.Select(CanonicalHashOf).Distinct().Select(element => new Tag(ElementsKey, element));
 
-    // Returns the tags (key-value pairs) under which the log indexes an operation.
-    // They are the same as in the TypeScript implementation, plus a `deletes` tag on each delete.
-    // With that tag, a reader can tell deletes from adds without loading their payloads.
+    // The log indexes each operation under tags, which are key-value pairs.
+    // This set uses the same tags as the TypeScript implementation, and gives each delete an extra `deletes` tag.
+    // A reader can then tell deletes from adds without loading their payloads.
     /// <inheritdoc/>
     public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) =>
         // Fast path for plain adds, which are most entries of a long history. An iterator would cost more than the tag itself.
         Authority is null && Create.ContentType is null && payload.Text("action") == "add" && !payload.Has("barrier")
             ? new Tag[] { ElementTag(payload, entry) } : DescribeAny(payload, entry);
 
-    // Returns the index tag that names the element of an add.
-    // A replica that starts from a snapshot has a made-up add entry for each element.
-    // The hash of such an entry is the element's hash, and is used as it is.
+    // Returns the index tag for the element of an add operation.
+    // A replica that starts from a snapshot lacks the real add entries, so it generates a placeholder entry for each element.
+    // A placeholder's hash is already the element's hash, and is used directly.
     private Tag ElementTag(Literal.Map add, ContentHash entry)
     {
         if (Create.ContentType is not null) return new(ElementsKey, entry);
@@ -327,15 +327,16 @@ namespace Hhs.Model.Types.Set;
     };
 
     /// <summary>
-    /// Returns a test for whether an operation could make a membership condition false.
-    /// The test's third argument is true for <c>has</c> and false for <c>lacks</c>.
+    /// Returns a function that tells whether an operation could make a <c>has</c> or <c>lacks</c> condition false.
+    /// The function takes the operation, the element, and a flag that is true for <c>has</c>.
     /// </summary>
     internal static Func<Literal.Map, Literal, bool, bool> Falsifies(Spelling spelling) => (operation, element, mustBePresent) => mustBePresent
         ? operation.Text("action") == "delete" && operation.Text("elementHash") == CanonicalJson.Hash(element, spelling).ToString()
         : operation.Text("action") == "add" && element.Equals(operation["element"]);
 
-    // Builds the transaction precondition that the set has, or lacks, the nested object with a given id.
-    // That id is the hash of the add entry, and cannot be seen in the payload. So every add is treated as able to make "lacks" false.
+    // Builds the transaction precondition that the set has, or lacks, a nested object.
+    // The object's id is the hash of its add entry, so a payload alone does not reveal which object it adds.
+    // Any add is therefore assumed to endanger a "lacks" condition.
     private Condition? ChildCondition(bool mustBePresent, Literal argument)
     {
         if (argument is not Literal.String text || !ContentHash.TryParse(text.Value, out var id)) return null;
@@ -373,7 +374,9 @@ namespace Hhs.Model.Types.Set;
     /// <summary>The key of the index tag that names the element that an entry deletes.</summary>
     public const string DeletesKey = "deletes";
 
-    /// <summary>The key of the index tag that names the nested object that an entry creates or changes.</summary>
+    /// <summary>
+    /// The key of the index tag for nested objects. An entry gets this tag, with the object's id, when it creates or changes a nested object.
+    /// </summary>
     internal const string ChildrenKey = "inner-elmts";
 
     internal static readonly Tag BarrierTag = new("barrier", "t");

@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Set;
 /// <param name="Removed">The hashes of the elements that only the start version contains.</param>
 /// <param name="Voided">The entries in both versions that apply at the start but are ignored at the end, because their author lost a permission.</param>
 /// <param name="Revived">The entries in both versions that are ignored at the start but apply at the end.</param>
-/// <param name="RevisionBound">A version whose entries have the same effect at the start and at the end. Only later entries were compared.</param>
+/// <param name="RevisionBound">The point in the history where the comparison began. Entries up to this point have the same effect in both versions.</param>
 [EditorBrowsable(Never)] public sealed record SetDelta(
     IReadOnlyList<ContentHash> Added, IReadOnlyList<ContentHash> Removed,
     IReadOnlyList<ContentHash> Voided, IReadOnlyList<ContentHash> Revived, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
@@ -13,10 +13,10 @@ namespace Hhs.Model.Types.Set;
     /// <inheritdoc/>
     public override bool IsEmpty => Added.Count + Removed.Count + Voided.Count + Revived.Count == 0;
 
-    /// <summary>Compares two versions of a set. It skips the shared history whose entries have the same effect in both versions.</summary>
+    /// <summary>Compares two versions of a set.</summary>
     /// <remarks>
-    /// An element's membership can differ only if an entry about it is in just one version, or is ignored for lack of permission in just
-    /// one version. Neither kind of entry is in the skipped history.
+    /// An entry can cause a difference in two ways: only one version contains it, or only one version ignores it for lack of permission.
+    /// The shared history before any such entry is skipped.
     /// </remarks>
     public static SetDelta Between(ReplicatedSet set, DagVersion start, DagVersion end)
     {

@@ -56,8 +56,9 @@ public static class SetPayloads
     private static Literal.Boolean? IfTrue(bool? option) => option == true ? Literal.Boolean.True : null;
 
     // Encodes the permission that each operation requires, for an hhs/set_v1 create payload.
-    // That format has no permission for updates of nested objects.
-    // If the rules require one, it is still written, so that validation rejects the set. Dropping it silently would leave the updates unprotected.
+    // That format cannot protect updates of nested objects.
+    // If the caller asks for that anyway, the requirement is still written, so that creating the set fails.
+    // Dropping it would silently leave the updates unprotected.
     private static Literal.Map Requirements(AuthorityRules rules, bool hasNestedObjects)
     {
         var required = AuthorityRules.ExpandAll(rules.Requirements, hasNestedObjects ? ["add", "delete", "update"] : ["add", "delete"]);

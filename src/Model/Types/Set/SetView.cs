@@ -12,8 +12,8 @@ namespace Hhs.Model.Types.Set;
 {
     private readonly ObjectScope _scope = set.Scope;
     private readonly Lazy<Func<int, bool>?> _isEffective = new(() => set.Scope.EffectiveEntries(set.Authority, from), isThreadSafe: false);
-    // The index of the set's create entry, or -1 until IsDelete has met it. That entry has one index tag for each initial element.
-    // Remembering that it deletes nothing avoids scanning all those tags again for each element.
+    // The index of the set's create entry, or -1 until IsDelete has seen that entry. IsDelete skips it from then on.
+    // It deletes nothing, and scanning it is slow, because it has one tag for each initial element.
     private int _initialEntry = -1;
 
     /// <summary>
@@ -114,7 +114,7 @@ namespace Hhs.Model.Types.Set;
 
     /// <summary>
     /// Returns the element with the given hash, even if it was deleted since.
-    /// Returns null if it was never added, up to either of the versions <c>at</c> and <c>from</c>.
+    /// Returns null if neither the version <c>at</c> nor the version <c>from</c> contains an add of the element.
     /// </summary>
     public Literal? ElementOf(ContentHash element) => ElementOf(element, at) ?? ElementOf(element, from);
 

@@ -12,7 +12,7 @@ internal sealed class TextPatch(ReplicatedText runs, Patch patch) : RunPatch(run
         return plan.Operations();
     }
 
-    // This is one code unit below the limit of an insert. A full insert then still has room for the second half of a surrogate pair, which must not be split.
+    // A surrogate pair must not be split between two inserts. So reserve one code unit, in case a full insert would end in the middle of a pair.
     protected override int SizeMax => TextPayloads.UnitsMax - 1;
 
     protected override int SizeOf(int element) => 1;

@@ -48,7 +48,7 @@ public sealed class TextView : RunView
 
 /// <summary>The difference between two versions of a text.</summary>
 /// <param name="Splices">The changes, in ascending order of index. Apply them from last to first, because the indices refer to the old text.</param>
-/// <param name="RevisionBound">A version up to which nothing differs: its entries have the same effect in both compared versions.</param>
+/// <param name="RevisionBound">The point in the history where the comparison began. Entries up to this point have the same effect in both versions.</param>
 public sealed record TextDelta(IReadOnlyList<TextSplice> Splices, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>

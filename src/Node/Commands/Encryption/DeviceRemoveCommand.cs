@@ -70,8 +70,8 @@ internal static class DeviceRemoveCommand
             () => Report.Visible(text));
     }
 
-    // Prints what the revoked device added to the user's private list of names and objects, so that the user can check it for tampering by
-    // a thief. It leaves out the device's name for itself, and objects that the device merely stored.
+    // Prints the names and objects that the revoked device entered in the user's private list.
+    // A thief may have written them, so the user should check them. Two things are left out: the device's own name, and objects that it only stored.
     private static void PrintWrittenNames(Report report, IReadOnlyList<HomeField> written)
     {
         string[] names = [.. written.Where(field => field.Kind is HomeNames.Person or HomeNames.Device && field.Key != field.Device.ToString())

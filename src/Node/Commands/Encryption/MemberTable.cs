@@ -6,8 +6,8 @@ using Hhs.Model.Identity;
 namespace Hhs.Node.Commands.Members;
 
 /// <summary>
-/// Prints the output of <c>hhs members OBJECT</c>: the members, the guests who joined too late and must be added or removed by hand, and
-/// the open invitations.
+/// Prints the output of <c>hhs members OBJECT</c>: the members, the late guests and the open invitations.
+/// A late guest joined while the invitation was being revoked, and must be added or removed by hand.
 /// </summary>
 /// <param name="report">The command's output.</param>
 /// <param name="target">The object's name or id, as the user typed it.</param>

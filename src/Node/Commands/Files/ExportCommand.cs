@@ -66,9 +66,9 @@ internal static class ExportCommand
         await MissingData.WarnAsync(context.Report, node.PrivateIndex.Home, await source.StatusAsync(cancel), name, "exported");
         if (path is null)
         {
-            // Rows already printed to standard output would be duplicated by a retry.
-            // So retry after newly found damage only without --accept-loss.
-            // The second attempt then fails with a clear error before it prints anything.
+            // The export may find new damage after it has printed some rows.
+            // With --accept-loss, a retry would print those rows twice, so there is no retry.
+            // Without that option, the retry only serves to fail with a clear error, before it prints anything.
             await (acceptsLoss ? PrintAsync() : DamageCheck.RetryOnNewDamageAsync(node.Journal, PrintAsync));
             CheckLoss();
             return ExitCode.Ok;

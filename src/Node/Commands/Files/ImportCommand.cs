@@ -131,8 +131,8 @@ internal static class ImportCommand
         }
     }
 
-    // Throws if the file is an identity file or a store's database. Importing an identity would sync its secret key to peers.
-    // Opening its own database as a plain file would make a running node lose SQLite's locks on it.
+    // Refuses two kinds of file. An identity file is refused because importing it would send its secret key to peers.
+    // A store's database is refused because a running node would lose its SQLite locks by opening that file a second time.
     private static void RequireImportable(string path)
     {
         try

@@ -145,8 +145,8 @@ internal static class TablesCommand
     {
         var all = new List<(string Path, IReadOnlyList<TableStatus> Tables)>();
         foreach (string path in files.Paths) all.Add((path, await files.SyncAsync(path, cancel)));
-        // Sync all databases but the last a second time.
-        // Edits in a later database are written back to their objects, and an earlier database may mirror the same objects.
+        // Syncing a database also writes the edits in its tables back to the objects.
+        // A database that was synced earlier may mirror the same objects, and is now out of date. So sync all but the last database again.
         for (int i = 0; i < all.Count - 1; i++)
             if (all[i].Tables.All(table => table.Trouble is null)) all[i] = (all[i].Path, await files.SyncAsync(all[i].Path, cancel));
         return all;

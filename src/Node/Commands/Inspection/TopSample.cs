@@ -64,7 +64,8 @@ internal sealed record TopSample(
             Objects: [.. growing.Select(o => new GrowingObject(o.Id.ToString(), Report.Visible(string.Join(", ", names![o.Id])), rates.PerSecond(o.Grown)))]);
     }
 
-    // Counts the loaded objects, each of which has a child actor. One is subtracted for the extra child that stands in for all passivated objects.
+    // Counts the loaded objects by counting child actors. Each loaded object has one.
+    // One further child represents all unloaded objects together, so it is subtracted.
     private static int CountLoadedObjects(HhsNode node) => ((node.Actors("objects/registry", most: 0) ?? node.Actors("objects", most: 0))?.ChildCount ?? 1) - 1;
 
     private const int RowsMax = 20;

@@ -68,7 +68,7 @@ internal static class AttachmentWait
 
     private const int ProgressBytesMin = 16_384;   // Less traffic than this is not progress, because it may be only pings and requests.
     // The longest pause between two polls of the pending transfers.
-    // It must stay below five seconds, because after that time the attachment manager treats a peer's refusal as final.
+    // The attachment manager treats a peer's refusal as final after five seconds. The next poll must come before that.
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 }

@@ -89,8 +89,9 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
                 bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
                 wasConnected |= isConnected;
                 if (_remaining.Count == 0) return;
-                // If this command started the node, all peers have already been tried, so waiting for a connection is pointless.
-                // A node that was already running may still be connecting.
+                // Give up at once if no peer has ever connected and this command started the node itself.
+                // In that case, all peers were already tried during the start.
+                // A node that was already running may still be connecting, so it gets the full timeout.
                 bool hasNoPeerToWaitFor = !wasConnected && CommandIo.Current is null;
                 if (!isConnected && (hasNoPeerToWaitFor || idle.Elapsed > idleTimeout))
                     throw IncompleteError(ExitCode.Network, "no peer is connected", "Give a --peer KEYID@ws://HOST:PORT that has it");

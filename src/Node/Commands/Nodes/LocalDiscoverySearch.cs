@@ -9,8 +9,7 @@ namespace Hhs.Node.Commands.Nodes;
 
 /// <summary>Searches the local network for the devices that invited this device to an object.</summary>
 /// <remarks>
-/// If peer or tracker addresses are known, they get a head start: the search waits until all were tried, or for one second.
-/// It is skipped if an inviter is connected by then.
+/// Known addresses of peers and trackers are tried first, for at most one second. If that connects to an inviting device, the search is skipped.
 /// </remarks>
 internal sealed class LocalDiscoverySearch(HhsNode node, HhsSettings settings, PeerErrors errors, bool json) : IDisposable
 {

@@ -83,8 +83,8 @@ internal sealed class NewPhraseCommand
                 PrintOutcome(outcome);
             },
         };
-        // Damaged entries are an error only with --move, and otherwise a warning.
-        // A move replaces each object with a copy, which would lack those entries for good.
+        // --move replaces each private object with a copy, and a copy would lack the damaged entries for good.
+        // So damage is an error with --move, and otherwise only a warning.
         DamageCheck.Check(_report, _node.Journal, PrivateObjects.In(_node.Journal), isAccepted: !_parsed.GetValue(Move) || _parsed.GetValue(AcceptLoss));
         var (words, move) = ChoosePhrase(await change.AnnouncedAsync());
         var outcomes = await change.RunAsync(words, move, cancel);
@@ -124,15 +124,15 @@ internal sealed class NewPhraseCommand
 
     private PhraseLocation PhraseLocation => new DeviceUser(_node.Journal, _node.Identity).Phrase;
 
-    // Returns the error for replacing a recovery phrase that is still stored on this device.
-    // The replacement would overwrite the stored phrase, which the user's objects still depend on.
+    // Returns the error for a user who wants a new recovery phrase although this device still stores the old one.
+    // The new phrase would overwrite it, and the user's objects still depend on it.
     private static CommandException NotLostError() =>
         new(ExitCode.Refused, "your recovery phrase is not lost: 'hhs id --words' shows it. If somebody has seen it, add --move");
 
     private SecretKey ReadExpectedPhrase(KeyId person) => RecoveryPhraseInput.ReadPhrase(_report) is var words && words.KeyId == person ? words
         : throw CommandException.BadInput("that is another recovery phrase, so nothing has changed: type the new one");
 
-    // Asks whether a member of an object should also be added to the copies that replace the user's objects.
+    // With --move, each private object is replaced by a copy. This asks whether a member of the old object should get access to the copies.
     // The question shows the member's full key, because an attacker with the old recovery phrase may have changed the names.
     private bool ConfirmMember(ObjectMember member, HomeObject obj)
     {

@@ -69,8 +69,8 @@ internal static class ServeCommand
         using var metrics = healthAddress is null ? null : new PrometheusMetrics();
         using var exporter = TelemetryExporter.Start();
         await using var node = await StartAsync(context, settings);
-        // In a cluster, do not wait at shutdown for calls to objects, because a lost call never completes.
-        // Commands still get time to finish, when the control socket closes.
+        // In a cluster, a call to an object can get lost and never complete. So the node's shutdown must not wait for such calls.
+        // Running commands still get time to finish while the control socket closes.
         if (context.IsInCluster) node.AbandonCalls();
         node.PrivateIndex.FetchAll();
         await using var tables = context.IsInCluster ? null : RegisteredDatabases.Start(node, context.Report.Warn);

@@ -61,7 +61,7 @@ internal static class ShareCommand
         return command;
     }
 
-    // Returns settings without any connections, so that the node only contacts the peers that the invitation names.
+    // Returns settings under which the node makes no connections by itself. The command then connects it only to the peers in the invitation.
     private static HhsSettings WithoutConnections(HhsSettings settings) => settings with { Listen = [], Peers = [], Trackers = [], Lan = false };
 
     // Returns this node's addresses, for an invitation. If the node is not listening, it uses the configured addresses.

@@ -96,7 +96,7 @@ internal sealed record DifferenceDisplay(string At, Literal? Removed, Literal? A
         var items = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(MapItems.KeysOf(delta.Fields)), at);
         var values = items.ToDictionary(item => item.Key, item => item.Itself is Literal.Boolean { Value: true } ? item.Properties : item.Itself!);
         // Collect the keys of the changed map items. An item is stored as the fields "KEY/" and "KEY/PROPERTY".
-        // A plain field's name can contain a slash too, so only "KEY/" identifies an item.
+        // Only the first form is trusted here, because "a/b" could also be an ordinary field with a slash in its name.
         var keys = delta.Fields.Select(ItemLayout.ParseField).Where(field => field is (not null, "")).Select(field => field.Key).ToHashSet();
         var plain = delta.Fields.Where(name => ItemLayout.ParseField(name).Key is not { } key || !(keys.Contains(key) || values.ContainsKey(key))).ToHashSet();
         if (plain.Count == 0) return values;

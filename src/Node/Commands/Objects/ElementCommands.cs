@@ -53,9 +53,8 @@ internal static class ElementCommands
         return new(SetPayloads.Create(new SetOptions { Seed = seed }));
     }
 
-    // Parses FIELD=TYPE into the operation that creates a nested object in a record's field.
-    // The field name is used as the new object's seed, and the hash of the resulting entry becomes its id.
-    // The text is split at the last '=', because a field name can contain '=' but a type name cannot.
+    // Parses FIELD=TYPE, and returns the operation that creates a nested object of that type in that field.
+    // The field name also serves as the object's seed. It can contain '=', so the text is split at the last '='.
     private static RecordMessages.Add Nested(Literal element, Target target)
     {
         if (element is not Literal.String { Value: var text } || text.LastIndexOf('=') is not (> 0 and var at))
@@ -136,7 +135,7 @@ internal static class ElementCommands
     private sealed class WriteBatch(Report report, string verb, ResumableWrites writes, Func<Literal, IObjectCommand> operation)
     {
         // The writes that have started, in order. A null item marks the end.
-        // Completing the channel instead would load .NET's exception messages, which slows down the command.
+        // Writer.Complete is avoided because it loads .NET's exception messages, which slows down the command.
         private readonly Channel<PendingWrite?> _inFlight = Channel.CreateBounded<PendingWrite?>(InFlightMax);
         private readonly Lock _startLock = new();
         private Exception? _failure;

@@ -87,7 +87,8 @@ internal static class LogCommand
         {
             var prev = entry.Header.PrevEntryHashes;
             var ended = Enumerable.Range(0, _tips.Count).Where(i => _tips[i] is { } tip && prev.Contains(tip)).ToList();
-            // Draw the entry in the column of its leftmost predecessor. If no column ends in a predecessor, take a free column.
+            // Each column remembers its latest entry. Continue the leftmost column whose latest entry is a predecessor of this one.
+            // If there is none, take a free column.
             int ownLane = ended.Count > 0 ? ended[0] : _tips.IndexOf(null);
             if (ownLane < 0)
             {
@@ -104,7 +105,7 @@ internal static class LogCommand
             foreach (int lane in ended) _tips[lane] = null;
             _tips[ownLane] = entry.Hash;
             while (_tips is [.., null]) _tips.RemoveAt(_tips.Count - 1);
-            // If no column ends in a predecessor of this entry, no line connects the two in the graph. So print the predecessor's hash.
+            // If this entry continues no column, the graph has no line to its predecessor. So print the predecessor's hash instead.
             string from = prev.Where(p => !ended.Any()).Take(1).Select(p => $" (from {p.Short})").FirstOrDefault("");
             return string.Join(' ', cells) + from;
         }

@@ -23,7 +23,7 @@ internal sealed class NamedFields
     private NamedFields(IReadOnlyList<RecordField> fields, IReadOnlyList<StoredItem> items, string? part, bool hadItems)
     {
         _part = part;
-        // Only maps have items. So a partial copy that was requested as "item ..." or "items ..." is of a map, even if it is empty.
+        // A partial copy may be empty, but its requested part still shows whether the record is a map. Only maps have parts named "item ..." or "items ...".
         _hadItems = hadItems || part?.StartsWith("item", StringComparison.Ordinal) == true;
         _fields = [.. fields.Select(field => field.Name)];
         _nested = [.. fields.Where(field => field.Child is not null).Select(field => field.Name)];
@@ -55,9 +55,9 @@ internal sealed class NamedFields
         return new(fields, items, MissingData.PartOf(await record.StatusAsync()), hadItems);
     }
 
-    // True if the record is a map whose items have properties, like a table with columns.
-    // Without properties, it may be a plain record whose field names only look like item keys, such as "docs/".
-    // Such a record accepts any other field.
+    // True if the record is clearly a map, because its items have properties like the columns of a table.
+    // Field names alone prove nothing: an ordinary record can have a field "docs/" that looks like an item.
+    // Such a record must still accept any field.
     private bool HasColumns => _isMap && _items.Values.Any(item => item.Properties.Count > 0);
 
     /// <summary>Returns true if a field holds a nested object.</summary>
@@ -107,8 +107,8 @@ internal sealed class NamedFields
         var (key, property) = StoredItem.Of(name);
         bool isCell = key is not null && property.Length > 0;
         if (isCell && (_items.TryGetValue(key!, out var old) ? old.Properties.Count > 0 : _isMap)) return new([Item(key!, Literal.Map.Of((property, value)))]);
-        // Decide whether the value is a whole row of a map. An empty map has no columns by which to recognize it as a map.
-        // So a JSON object counts as a row if the record has held map items before.
+        // Decide whether the value is a whole row of a map. A map is normally recognized by its columns, but an empty map has none.
+        // So a JSON object also counts as a row if the record has held map items before.
         bool isRow = AsRow(value) is not null && (key is null ? _isMap && _items.Count == 0 : _hadItems);
         if (!isCell && !_items.ContainsKey(name) && (HasColumns || isRow)) return PutWholeRow(name, value);
         if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return null;
@@ -117,8 +117,9 @@ internal sealed class NamedFields
         return new([AsRow(value) is { } all ? Item(name, all) : new(name, value, Literal.Map.Empty)], AreWhole: true);
     }
 
-    // Returns the operation that writes a whole row of a map. Throws if the value is not a JSON object, because it cannot be stored safely.
-    // Stored as a plain field, it would make every device treat the map as a plain record. Stored as an item, it would replace the whole row.
+    // Returns the operation that writes a whole row of a map. Throws unless the value is a JSON object.
+    // Another value, such as 5, has no safe place. As an ordinary field, 5 would make every device stop treating the record as a map.
+    // As an item, 5 would replace the whole row.
     private static MapMessages.New PutWholeRow(string name, Literal value)
     {
         string key = name.EndsWith('/') ? name[..^1] : name;
@@ -134,8 +135,8 @@ internal sealed class NamedFields
         if (_items.ContainsKey(name)) return new MapMessages.Remove(name);
         if (StoredItem.Of(name) is ({ } key, var property) && _items.GetValueOrDefault(key)?.Properties.Has(property) == true)
             return new MapMessages.Put([Item(key, Literal.Map.Of((property, ItemJson.Absent)))]);
-        // The name is not in this partial copy, but may exist in the full object. Remove it anyway if the object is a plain record.
-        // Do not for a map: there the name would mean a row, and removing a field does not remove a row.
+        // The name is not in this partial copy, but may exist in the full object. For an ordinary record, write the removal anyway.
+        // In a map the name would mean a row, and removing a single field does not remove a row. So a map gets the error below.
         if (_part is not null && _fields.Any(field => StoredItem.Of(field).Key is null)) return new RecordMessages.Remove(name);
         string reason = _part is null ? "the record has no such field" : $"it is not in this partial copy ({Report.Visible(_part)}). Join a part that has it";
         throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: {reason}"));

@@ -28,7 +28,7 @@ internal static class DropCommand
                 await RequireNoLossAsync($"'hhs join {id} --peer ... --until-synced' sends changes, and 'hhs serve' connects to peers");
                 await node.DropPartAsync(id, cancel);
             }
-            // Only the object's name is left. Dropping a partial copy keeps the name, for joining again later.
+            // The store has the object's name, but no data. An earlier drop of a partial copy leaves the name behind, so that the user can join again.
             else if (!node.Journal.Contains(id, id))
             {
                 if (!parsed.GetValue(whole))

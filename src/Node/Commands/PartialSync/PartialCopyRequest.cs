@@ -34,7 +34,7 @@ internal sealed class PartialCopyRequest(PartTerms? requested, IReadOnlyList<Key
 
     /// <summary>
     /// Returns which part of the object to sync and which keys to trust, or null for a full copy.
-    /// If the command requests no part but a partial copy exists, that copy keeps its part, and this command's trusted keys are added to it.
+    /// If the command names no part, an existing partial copy keeps its current part. It also gains the command's trusted keys.
     /// </summary>
     public PartTerms? Of(IJournal journal, ContentHash id)
     {

@@ -46,8 +46,8 @@ internal static class ReviewCommands
                 ])]);
                 Console.Out.WriteLine("decide with 'hhs resolve SPACE ENTRY retry' or '... dismiss'; 'hhs explain SPACE ENTRY' tells more");
             }
-            // With --json, the warning goes to standard error, because scripts expect each line of standard output to be a transaction.
-            // Each of those lines includes the warning too, but there may be no lines.
+            // With --json, scripts expect only transactions on standard output, so the warning goes to standard error.
+            // Each transaction's JSON has the warning too, but that is no help if the list is empty.
             if (contradiction is not null && context.Report.Json) Failure.Warn(Console.Error, json: true, contradiction.Text);
             else if (contradiction is not null) Console.Out.WriteLine(contradiction.Text);
             return ExitCode.Ok;

@@ -162,8 +162,7 @@ internal sealed class ClusterDemo
     }
 
     // Returns whether the peers and the cluster's database have the same entries.
-    // Comparing counts is enough: once the database has all writes of the peers, it has every entry that exists, so a peer with the same
-    // count lacks none.
+    // If the database has all of the peers' writes, it has every entry that exists. A peer with the same entry count then has them all too.
     private async Task<bool> AreSyncedAsync()
     {
         var stored = _database.Objects.ToDictionary(one => one.ObjectId.ToString(), one => one.EntryCount);

@@ -38,8 +38,8 @@ internal sealed class ClusterLogs
     public int LostOfCluster { get; }
 
     /// <summary>
-    /// The number of forks. A fork is an entry written by the cluster that is concurrent with an earlier entry of the cluster.
-    /// It shows that two nodes had the same object active.
+    /// The number of forks in the logs. A fork occurs when the cluster writes two concurrent entries to one object.
+    /// It shows that the object was active on two nodes at once.
     /// </summary>
     public int Forks { get; }
 
@@ -58,8 +58,8 @@ internal sealed class ClusterLogs
     /// <returns>The number of entries at which the history forks, and the number of entries that the cluster wrote.</returns>
     internal static (int Forks, int Written) CountForks(IReadOnlyList<Header> log, IReadOnlySet<ContentHash> peers)
     {
-        // The entries that the cluster wrote are numbered 1, 2, 3 in log order.
-        // For each entry, this holds the highest such number among the entry and its ancestors.
+        // Number the cluster's entries 1, 2, 3 in log order. `reach` maps any entry to the highest number in its history, including itself.
+        // Cluster entry 5 is a fork if its predecessors reach less than 4.
         var reach = new Dictionary<ContentHash, int>();
         int forks = 0, written = 0;
         foreach (var entry in log)

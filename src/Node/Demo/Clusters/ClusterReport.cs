@@ -79,8 +79,8 @@ internal sealed class ClusterReport(DemoStage stage, DemoNode[] nodes, Dictionar
     };
 
     /// <summary>
-    /// The failover of one node's objects. <paramref name="Took"/> has one time for each object, in ascending order: from stopping the node
-    /// until another node acknowledged a write to the object.
+    /// The failover of one node's objects. <paramref name="Took"/> has each object's downtime, in ascending order.
+    /// A downtime starts when the node is stopped, and ends when another node acknowledges a write to the object.
     /// </summary>
     public sealed record Failover(string What, string Node, TimeSpan[] Took, NodeExit? Exit = null)
     {

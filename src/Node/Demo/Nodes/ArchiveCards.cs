@@ -42,8 +42,9 @@ internal sealed class ArchiveCards(int count)
     }
 
     /// <summary>
-    /// Returns two hashes for comparing nodes: one of all cards from the year that the phone syncs, and one of the cards that only the
-    /// phone edited. It reads those cards directly, because <c>hhs show</c> and <c>hhs query</c> would read the whole archive.
+    /// Returns two hashes by which the demo compares its nodes. One covers the cards that the phone syncs.
+    /// The other covers the cards that only the phone edited.
+    /// The cards are read directly, because <c>hhs show</c> and <c>hhs query</c> would read the whole archive.
     /// </summary>
     public static async Task<JsonObject> ReadAsync(ObjectHandle archive, int count)
     {

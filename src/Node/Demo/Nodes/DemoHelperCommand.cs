@@ -27,7 +27,7 @@ internal static class DemoHelperCommand
             {
                 case ["watch", var name]: await WatchAsync(io, name, cancel); break;
                 case ["trace"]: await TraceAsync(io, cancel); break;
-                case ["bytes"]: Print(io, new() { ["sent"] = DemoNodeCommand.BytesSent }); break;   // Total bytes sent. 'hhs top' has only rates.
+                case ["bytes"]: Print(io, new() { ["sent"] = DemoNodeCommand.BytesSent }); break;   // 'hhs top' shows only rates, not this total.
                 case ["settled", var name]: await PrintSettledAsync(io, await OpenAsync(io.Node, name)); break;
                 case ["fill", var count]: await ArchiveCards.FillAsync(io.Node, Number(count), cancel); break;
                 case ["cards", var count]: Print(io, await ArchiveCards.ReadAsync(await OpenAsync(io.Node, ArchiveCards.Name), Number(count))); break;

@@ -42,7 +42,7 @@ internal static class DemoSteps
     public static async Task<Dictionary<string, int>> EntryCountsAsync(this DemoNode node) =>
         (await node.QueryAsync("list")).Lines.ToDictionary(line => line.Text("id"), line => line.Number("entries"));
 
-    /// <summary>Waits until all nodes have the same heads of an object. Returns each node's output of <c>hhs show</c>.</summary>
+    /// <summary>Waits until all nodes have the same version of an object. Returns each node's output of <c>hhs show</c>.</summary>
     public static async Task<JsonElement[]> AgreeAsync(this IReadOnlyList<DemoNode> nodes, string target)
     {
         JsonElement[] shown = [];
