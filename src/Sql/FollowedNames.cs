@@ -30,7 +30,7 @@ internal sealed class FollowedNames(HhsNode node)
     public ContentHash? NewObjectOf(FollowedName followed) =>
         new LocalNames(node.Journal).TryFind(followed.Name, out var now) && now != followed.Object ? now : null;
 
-    /// <summary>Returns whether the table still shows its old object, although the name that it was created for now belongs to another object.</summary>
+    /// <summary>Returns whether the table's object has lost its name to another object, and the table has not switched yet.</summary>
     /// <remarks>The table's edits must then stay pending. They would otherwise be written to the old object, which users no longer look at.</remarks>
     public bool HasLostName(TableDefinition table) =>
         _byTable.TryGetValue(table.Name, out var followed) && followed.Object == table.Object && NewObjectOf(followed) is not null;

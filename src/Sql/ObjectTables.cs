@@ -45,7 +45,7 @@ public sealed class ObjectTables : IAsyncDisposable
         _disposal = new(CloseAsync);
     }
 
-    // Status and updates
+    // The next methods report the status of the tables, and bring the tables up to date.
 
     /// <summary>Returns the status of each table.</summary>
     public async Task<IReadOnlyList<TableStatus>> StatusAsync(CancellationToken cancel = default)
@@ -73,8 +73,8 @@ public sealed class ObjectTables : IAsyncDisposable
     }
 
     /// <summary>
-    /// Updates the tables at startup, without waiting for peers.
-    /// If a table must switch to an object that has not arrived from a peer yet, that is no error, and the table is updated later.
+    /// Updates the tables at startup, without waiting for peers. A table may have to switch to a new object that has not arrived yet.
+    /// This method does not throw for such a table, which is updated later.
     /// </summary>
     internal Task WhenFilledAsync(CancellationToken cancel) => RequireCurrentAsync(table => table.Trouble != FollowedNames.LostNameError, cancel);
 
@@ -82,7 +82,7 @@ public sealed class ObjectTables : IAsyncDisposable
     /// <exception cref="HhsException">Another node owns the tables.</exception>
     internal Task<bool> SyncAsync(CancellationToken cancel) => _synchronizer.SyncAsync(retryFailed: true, cancel);
 
-    // Subscriptions
+    // The next methods let an app subscribe to the outcomes of edits, and to query results.
 
     /// <summary>
     /// Reports whether each edit that any program makes in the tables is accepted or refused, from this call until this instance is disposed of.
@@ -113,7 +113,7 @@ public sealed class ObjectTables : IAsyncDisposable
         }
     }
 
-    // Transactions
+    // The next methods run an app's SQL transactions on the tables.
 
     /// <summary>Writes to several tables in one SQL transaction, and waits until the objects have accepted or refused the edits.</summary>
     /// <remarks>
@@ -146,7 +146,7 @@ public sealed class ObjectTables : IAsyncDisposable
         }, cancel);
     }
 
-    // Adding and dropping tables
+    // The next methods add and drop tables.
 
     /// <inheritdoc cref="TableNameResolver.AddAsync"/>
     internal Task AddByNameAsync(TableChoice choice, bool isWritable, CancellationToken cancel) => _resolver.AddAsync(choice, isWritable, cancel);
@@ -171,7 +171,7 @@ public sealed class ObjectTables : IAsyncDisposable
         return await _catalog.DropAsync(table, cancel).ConfigureAwait(false);
     }
 
-    // Ownership
+    // The next methods check and change which node owns the tables.
 
     /// <inheritdoc cref="TableCatalog.TakeOverAsync"/>
     internal Task TakeOverAsync(bool force, CancellationToken cancel) => _catalog.TakeOverAsync(force, cancel);
@@ -183,7 +183,7 @@ public sealed class ObjectTables : IAsyncDisposable
         return _catalog.OwnershipError;
     }
 
-    // Repair
+    // The next methods repair tables that differ from their objects.
 
     /// <summary>Refills all tables, and adds a column for each property that their objects have now.</summary>
     /// <exception cref="HhsException">A table cannot be updated.</exception>
@@ -224,7 +224,7 @@ public sealed class ObjectTables : IAsyncDisposable
         return differences;
     }
 
-    // Starting and stopping
+    // The next members start and stop the background updates.
 
     /// <inheritdoc cref="TableSignals.MinBackoff"/>
     internal TimeSpan MinBackoff
@@ -261,7 +261,7 @@ public sealed class ObjectTables : IAsyncDisposable
         _database.Dispose();
     }
 
-    // Helpers
+    // Syncs the tables, and throws if a required table has an error.
 
     private async Task RequireCurrentAsync(Func<TableStatus, bool> isRequired, CancellationToken cancel)
     {

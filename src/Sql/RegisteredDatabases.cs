@@ -56,7 +56,8 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
                     warn($"{PostgresAddress.Redact(path)}: {error}");
                 return;
             }
-            // Opening has succeeded, and only the ownership check has failed. The database's own background loop retries from here on.
+            // The database is open, but the query for its owner failed.
+            // No retry is needed here, because an open database has its own background loop that retries.
             catch (Exception failure) when (failure is DbException or OperationCanceledException)
             {
                 return;
@@ -134,8 +135,8 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
             before = await tables.StatusAsync(cancel).ConfigureAwait(false);
             if (references.Count > 0)
             {
-                // The references can be validated only against filled tables, because the columns are derived from the rows.
-                // So add and fill the tables first. Passing null keeps the settings of existing tables, in case the validation fails.
+                // Add and fill the tables before validating the references, because the columns are derived from the rows.
+                // Pass null for isWritable, so that a failed validation leaves that setting of existing tables unchanged.
                 foreach (var (choice, id) in chosen) await tables.AddAsync(choice, id, null, cancel).ConfigureAwait(false);
                 await tables.SyncAsync(cancel).ConfigureAwait(false);
                 await tables.RequireReferencesAsync(references, cancel).ConfigureAwait(false);
@@ -165,11 +166,11 @@ internal sealed class RegisteredDatabases : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs <paramref name="work"/> for a database that has live tables, and returns its result; null if the database has no live tables.</summary>
+    /// <summary>Runs <paramref name="work"/> for a database, and returns its result. Returns null if the database has no live tables.</summary>
     /// <remarks>
-    /// The database need not be registered in this node's store, because an app or an earlier store may have created the tables.
-    /// <paramref name="path"/> can differ from the registered path: it can be a symbolic link, or an address without its password.
-    /// <paramref name="work"/> receives the registered path if there is one.
+    /// If the database is registered, <paramref name="work"/> receives its registered path.
+    /// That can differ from <paramref name="path"/>, which may be a symbolic link or an address without its password.
+    /// An unregistered database works too, because an app or an earlier store may have created its tables.
     /// </remarks>
     public async Task<string?> WithTablesAsync(string path, Func<string, Task<string>> work, CancellationToken cancel)
     {

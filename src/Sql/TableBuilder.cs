@@ -149,16 +149,17 @@ internal sealed class TableBuilder(
         if (Outdated() is not { } before) return;
         if (!names.Contains(name) && !HasNoStoredRows(before))
         {
-            // The name was given to another object while no node was updating the table. Sync with the old object first.
-            // If that fails, the store may lack the table's data, and the table may be the last copy. Do not switch then.
+            // The name was given to another object while no node was updating the table.
+            // Switching discards the table's rows, so first sync them with the old object.
+            // If that fails, do not switch, because the table may be the last copy of its data.
             await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
             if (Outdated() is not { Error: null }) return;
         }
         await synchronizer.RunRoundAsync(retryFailed: true, Switch, RequireFilled, cancel).ConfigureAwait(false);
 
-        // Points the table at the new object, and refuses its pending edits.
-        // Pending inserts are kept for the new object, unless the table belongs to a space (a group of objects with shared transactions).
-        // There, a transaction can span several tables, and these switch one by one, so it could not be applied as a whole.
+        // Points the table at the new object, and refuses its pending edits. Pending inserts are normally kept for the new object.
+        // In a space (a group of objects), they are refused too.
+        // A transaction there can span several tables, and the tables switch one by one. So the transaction could not be applied as a whole.
         void Switch()
         {
             if (Outdated() is not { } outdated) return;
@@ -174,7 +175,7 @@ internal sealed class TableBuilder(
         }
     }
 
-    // Returns whether the table would be empty without its pending edits.
+    // Returns whether the table had no rows before its pending edits were made.
     private bool HasNoStoredRows(TableDefinition table) => !database.Exists(table.Name) || database.Connection.QueryStrings(
         $"select 'row' from {SqlText.Quoted(table.Name)} where key not in (select key from hhs_edits where source = @p0 and what = 'insert') "
         + "union all select 'edit' from hhs_edits where source = @p0 and what = 'delete' limit 1", table.Name) is [];

@@ -122,7 +122,7 @@ internal sealed class TableCatalog(HhsNode node, TablesDatabase database)
         tables.GroupBy(table => table.Member is null ? table.Name : table.Object.ToString()).Select(group => group.ToArray());
 
     // The key id of another node that owns the tables; null if there is none.
-    // It is also null if all tables are read-only and have no pending edits, because any number of nodes may update such tables.
+    // Ownership is ignored while all tables are read-only and have no pending edits. Any number of nodes may update such tables.
     private string? OtherOwner => Tables is var tables && tables.FirstOrDefault(HasOtherOwner) is { } owned
         && tables.Any(table => table.IsWritable || EditStore.Any(database.Connection, table.Name)) ? owned.Owner : null;
 

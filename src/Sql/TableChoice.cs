@@ -23,8 +23,9 @@ public sealed class TableChoice
     internal IReadOnlyList<TableColumn>? TypedColumns { get; private init; }
 
     /// <summary>
-    /// The columns that contain keys of other tables, like foreign keys. <c>Table</c> is null for a column of this choice's own table.
-    /// It is set if the choice produces several tables, as for a space (a group of objects).
+    /// The columns that contain keys of other tables, like foreign keys.
+    /// A choice of a space (a group of objects) produces several tables, so <c>Table</c> names the table that has the column.
+    /// Null means this choice's own table.
     /// </summary>
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
 
@@ -82,7 +83,7 @@ public sealed class TableChoice
     /// <summary>Returns a copy of this choice with another name.</summary>
     internal TableChoice WithName(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };
 
-    /// <summary>Given that this choice selects a space (a group of objects), returns a choice for one of these objects, with the same references.</summary>
+    /// <summary>Returns a choice for one member of the space (group of objects) that this choice selects. The references are copied.</summary>
     internal TableChoice ForMember(string member) => new(member) { References = References };
 
     /// <inheritdoc cref="Of(string)"/>

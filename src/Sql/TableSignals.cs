@@ -1,8 +1,8 @@
 namespace Hhs.Sql;
 
 /// <summary>
-/// Signals that the helper classes of <see cref="ObjectTables"/> use to notify each other: the tables need a sync, a sync has committed, or
-/// the tables are shutting down.
+/// Carries signals between the helper classes of <see cref="ObjectTables"/>.
+/// There are three: the tables need a sync, a sync has committed, and the tables are shutting down.
 /// </summary>
 internal sealed class TableSignals
 {

@@ -11,7 +11,7 @@ namespace Hhs.Sql;
 /// <remarks>The members that open an object need the lock from <see cref="TableCatalog.LockAsync"/>.</remarks>
 /// <param name="node">The local node.</param>
 /// <param name="database">The database that contains the tables.</param>
-/// <param name="signals">Receives the requests for rounds.</param>
+/// <param name="signals">Receives the requests to sync the tables.</param>
 internal sealed class TableSources(HhsNode node, TablesDatabase database, TableSignals signals)
 {
     private readonly Dictionary<ContentHash, Task> _watchers = [];

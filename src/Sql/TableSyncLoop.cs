@@ -7,8 +7,8 @@ namespace Hhs.Sql;
 /// Background loop that syncs the live tables with their objects whenever the database or an object changes. It retries with back-off after errors.
 /// </summary>
 /// <param name="database">The database to watch.</param>
-/// <param name="synchronizer">Runs the rounds.</param>
-/// <param name="signals">Carries the requests for rounds, and stops the loop.</param>
+/// <param name="synchronizer">Syncs the tables.</param>
+/// <param name="signals">Carries the requests to sync the tables, and stops the loop.</param>
 internal sealed class TableSyncLoop(TablesDatabase database, TableSynchronizer synchronizer, TableSignals signals)
 {
     /// <summary>Synchronizes the tables after each request, until the tables stop.</summary>

@@ -26,12 +26,12 @@ internal static partial class Page
     private static LoopPeer? _peer;
 
     /// <summary>Loads the store from its files. Without this call, the peer uses memory only, and loses its data when the page closes.</summary>
-    /// <returns>Whether the script must create a key file for the recovery phrase.</returns>
+    /// <returns>Whether the worker's JavaScript must create a key file for the recovery phrase.</returns>
     [JSExport]
     internal static bool Load() => new UserSetting(_store = new(WorkerFile.Records, WorkerFile.Pieces, ReservedBytes)).NeedsKey;
 
     /// <summary>Starts the peer.</summary>
-    /// <param name="hasKeyFile">Whether the script could read or create the key file.</param>
+    /// <param name="hasKeyFile">Whether the worker's JavaScript could read or create the key file for the recovery phrase.</param>
     /// <returns>The names of the idempotent calls, separated by spaces.</returns>
     [JSExport]
     internal static string Open(bool hasKeyFile)

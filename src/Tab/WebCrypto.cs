@@ -5,8 +5,8 @@ namespace Hhs.Tab;
 
 /// <summary>Verifies Ed25519 signatures in batches with the browser's WebCrypto, which is several times faster than the C# implementation.</summary>
 /// <remarks>
-/// The C# implementation defines which signatures are valid. This class accepts no signature that it would refuse.
-/// Any signature that this class does not accept is checked again in C#.
+/// The C# implementation defines which signatures are valid, and this class never accepts more than those.
+/// If this class does not accept a signature, the C# implementation checks it again.
 /// </remarks>
 internal static partial class WebCrypto
 {

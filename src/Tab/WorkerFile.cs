@@ -23,9 +23,8 @@ internal sealed partial class WorkerFile(int number) : IStoreFile
 
     public void Dispose() => Close(number);
 
-    // Throws if a file function of the script has returned an error message; an empty string means success.
-    // The script returns errors instead of throwing, because a JavaScript exception would lose its name, such as QuotaExceededError, on the
-    // way to C#.
+    // Throws if a JavaScript file function has returned an error message; an empty string means success.
+    // These functions do not throw, because an exception would lose its name, such as QuotaExceededError, on the way to C#.
     private static void ThrowIfError(string error)
     {
         if (error.Length > 0) throw new IOException(error);

@@ -57,8 +57,8 @@ public sealed partial class SetHandle(ObjectHandle handle)
         handle.AskAsync<SetContents>(new SetMessages.AskNested(child, new SetMessages.Contents()), null, cancel);
 
     /// <summary>
-    /// Writes an entry that makes the latest locally known grants and revocations apply to the set.
-    /// Those are kept in a separate permissions object, which the set refers to.
+    /// Applies the latest locally known grants and revocations to the set, by writing an entry.
+    /// The set takes its permissions from a separate permissions object.
     /// </summary>
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.AdvanceReference(), cancel);
 

@@ -19,8 +19,8 @@ internal sealed class SyncWait(SyncGoal goal)
     public TimeSpan TimeoutWithoutPeers { get; init; } = TimeSpan.MaxValue;
 
     /// <summary>
-    /// The delay after which a goal that was met is checked once more before the wait succeeds.
-    /// The second check is needed because a peer that has just connected may not have announced all its entries yet.
+    /// The pause between two checks of the goal. A newly connected peer may not have announced all its entries yet.
+    /// So unless this is zero, the goal must be met twice in a row.
     /// </summary>
     public TimeSpan ConfirmDelay { get; init; } = goal == SyncGoal.PeerHasOurs ? TimeSpan.Zero : PollInterval;
 
@@ -45,9 +45,9 @@ internal sealed class SyncWait(SyncGoal goal)
         }
     }
 
-    // Waits for the sync progress with a long poll, and falls back to an ordinary poll if that times out or fails.
-    // A long poll gets no response if the object stops or moves to another node.
-    // It is refused by nodes of earlier releases, and for a partial copy on a node.
+    // Waits for the sync progress with a long poll. If that times out or fails, this method makes an ordinary poll.
+    // A timeout occurs when the object stops or moves to another node.
+    // Nodes of earlier releases refuse long polls, and so does a partial copy on a node.
     private async Task<SyncProgress> LongPollAsync(ObjectHandle handle, ObjectProtocol.AwaitProgress request, CancellationToken cancel)
     {
         using var timeout = new CancellationTokenSource(LongPollTimeout, handle.Host.Time);

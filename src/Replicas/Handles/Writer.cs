@@ -115,8 +115,8 @@ public sealed class Writer(string? name = null)
                 }
                 catch (HhsException refused) when (refused.Why.Code == RejectCode.NotStored)
                 {
-                    // Keep this part of the step after a storage failure, because a retry can succeed.
-                    // After any other refusal the part is dropped. It would fail again each time, and the earlier steps could never be undone.
+                    // After a storage failure a retry can succeed, so put this part of the step back.
+                    // Other refusals would recur on every retry, and block the undo of all earlier steps. So they drop the part.
                     step.Add(part);
                     throw;
                 }

@@ -8,10 +8,10 @@ namespace Hhs.Actors.Journal;
 /// <param name="Number">The epoch's number. It is positive if the store issued it.</param>
 public readonly record struct Epoch(long Number) : IComparable<Epoch>
 {
-    /// <summary>The epoch (fencing token) to use for a writer that does not share its store with other processes.</summary>
+    /// <summary>The placeholder epoch for a writer that does not track epochs itself, as in a store that only one process uses.</summary>
     /// <remarks>
-    /// A shared store replaces this value with the epoch that this process last acquired for the object.
-    /// If the process has none yet, the store first makes it the object's writer.
+    /// A store that several processes share accepts it too. That store uses the epoch that this process last acquired for the object.
+    /// If there is none yet, the store first makes this process the object's writer.
     /// </remarks>
     public static readonly Epoch OfTheProcess;
 

@@ -13,7 +13,7 @@ internal interface IIndexRow
     ReadOnlySpan<byte> PayloadHash { get; }
 
     /// <summary>
-    /// The payload's hash in the second of the two canonical JSON forms that entries can use.
+    /// The payload's alternative hash. A payload is hashed in one of two canonical JSON forms, and this is the hash of the second form.
     /// It is empty unless the store recomputed the hash and the two forms differ.
     /// </summary>
     ReadOnlySpan<byte> OtherPayloadHash => default;

@@ -33,11 +33,12 @@ public interface IJournal : IDisposable
     /// </remarks>
     IReadOnlyList<ObjectSummary> Objects { get; }
 
-    /// <summary>Returns the objects that have usable entries and a sequence number of at least <paramref name="number"/>, ordered by that number.</summary>
+    /// <summary>
+    /// Lists the objects in the order of their sequence numbers, starting at <paramref name="number"/>. Objects without usable entries are left out.
+    /// </summary>
     /// <remarks>
-    /// The cost depends on the size of the result, not on the size of the store.
-    /// An object gets the next sequence number at its first <c>Acquire</c> or <c>Append</c>, and keeps it.
-    /// But it is listed only once it has an entry. So an object can newly appear with a lower number than objects that were listed before.
+    /// An object gets its permanent number at its first <c>Acquire</c> or <c>Append</c>, which can be before it has an entry.
+    /// So object 7 can first appear after object 8 was listed. The cost depends on the size of the result, not on the size of the store.
     /// </remarks>
     IReadOnlyList<NumberedObject> ObjectsFrom(long number);
 

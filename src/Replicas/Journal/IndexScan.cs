@@ -52,8 +52,8 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
     }
 
     /// <summary>
-    /// Marks a record that the scan has already yielded as damaged, for use when its payload turns out to be missing.
-    /// The scan then also rejects the records that depend on it.
+    /// Marks an already yielded record as damaged. Call it when the record's payload turns out to be missing.
+    /// The scan then also rejects the records that depend on this record.
     /// </summary>
     internal void Withdraw(long place)
     {
@@ -89,8 +89,9 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
         return null;
     }
 
-    // Returns true if the object's first record, its create entry, is damaged or missing. Every entry needs the create entry.
-    // Checking predecessors is not enough, because the data types of the TypeScript implementation allow entries without predecessors.
+    // Returns true if the object's first record, its create entry, is damaged or missing.
+    // Every entry needs the create entry, but the TypeScript implementation's data types allow entries without predecessors.
+    // So the check of predecessors alone would miss this loss.
     private bool IsFirstLost(long number)
     {
         if (Intact > 0 || number == 0) return false;

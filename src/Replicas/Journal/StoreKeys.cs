@@ -35,7 +35,8 @@ internal static class StoreKeys
     public const string AttachmentsPeer = "attachments-peer/";
 
     /// <summary>
-    /// Key prefix, followed by a peer's key id. The setting holds the day up to which this device has reminded the peer which attachments are still needed.
+    /// Key prefix, followed by a peer's key id. This device regularly reminds each peer which attachments are still needed.
+    /// The setting holds the day of the last reminders.
     /// </summary>
     public const string AttachmentsReminded = "attachments-reminded/";
 
@@ -49,8 +50,8 @@ internal static class StoreKeys
     public const string ClusterStore = "cluster/store";
 
     /// <summary>
-    /// The key of the setting in which the command <c>hhs conflicts</c> records, for some objects, the version at which it last listed and
-    /// numbered the conflicting values.
+    /// The key of a setting for the command <c>hhs conflicts</c>, which lists and numbers an object's conflicting values.
+    /// For each recently listed object, the setting holds the version that was listed.
     /// </summary>
     public const string ConflictsShown = "conflicts-shown";
 
@@ -59,23 +60,26 @@ internal static class StoreKeys
     /// </summary>
     public const string BlindRelaySecret = "door/";
 
-    /// <summary>Key prefix, followed by a signer's key id. The setting holds a snapshot that this key signed, and that the local log proved false.</summary>
+    /// <summary>
+    /// Key prefix, followed by a signer's key id. The setting holds a false snapshot from that signer. The local log has proved the snapshot false.
+    /// </summary>
     public const string FalseClaim = "false-claim/";
 
     /// <summary>
-    /// Key prefix, followed by a device key. While the store is used with another device key, the setting keeps a backup of the first key's
+    /// Key prefix, followed by a device key. When the store switches to another device key, this setting backs up the old key's
     /// <see cref="Person"/> and <see cref="Home"/> settings.
     /// </summary>
     public const string FormerPerson = "former-person/";
 
     /// <summary>
-    /// Key prefix, followed by an object's id. The setting marks the object as the home object (the user's private list of devices and
-    /// objects) of an earlier recovery phrase.
+    /// Key prefix, followed by an object's id. Each recovery phrase has a home object: the user's private list of devices and objects.
+    /// The setting marks the home object of an earlier recovery phrase.
     /// </summary>
     public const string FormerHome = "former-home/";
 
     /// <summary>
-    /// Key prefix, followed by a private object's id. The setting records which state of the user's device list was last copied into that object.
+    /// Key prefix, followed by a private object's id. The user's device list is copied into each private object.
+    /// The setting holds the version of the list that was copied last.
     /// </summary>
     public const string AppliedDevices = "heard/";
 
@@ -103,7 +107,7 @@ internal static class StoreKeys
 
     /// <summary>
     /// Key prefix, followed by a private object's id. The setting marks that the object was deleted on this device.
-    /// The object is then not fetched again, even though the user's shared list of objects still names it.
+    /// The user's other devices may still list the object, but this device does not fetch it again.
     /// </summary>
     public const string DroppedPrivate = "left/";
 
@@ -131,7 +135,7 @@ internal static class StoreKeys
 
     /// <summary>
     /// Key prefix, followed by a sequence number and a key id.
-    /// The setting holds an additional key by which this device is a member of private objects, besides the node's own key.
+    /// Besides the node's own key, this device can use further keys as a member of private objects. The setting holds one such key.
     /// </summary>
     public const string Member = "member/";
 
@@ -141,7 +145,7 @@ internal static class StoreKeys
     /// <summary>Key prefix, followed by a local name. The setting holds the id of the object with that name.</summary>
     public const string Name = "name/";
 
-    /// <summary>The key of the setting that records a change of the recovery phrase that this device has started but not finished.</summary>
+    /// <summary>The key of the setting that records an unfinished change of the recovery phrase on this device.</summary>
     public const string NewPhrase = "new-phrase";
 
     /// <summary>
@@ -157,8 +161,8 @@ internal static class StoreKeys
     public const string PartBase = "part-base/";
 
     /// <summary>
-    /// Key prefix, followed by an object's id and a sequence number.
-    /// The setting holds an entry that the partial copy got after the snapshot that it starts from.
+    /// Key prefix, followed by an object's id and a sequence number. A partial copy consists of a snapshot and later entries.
+    /// The setting holds one of these later entries.
     /// </summary>
     public const string PartEntry = "part-entry/";
 
@@ -184,7 +188,8 @@ internal static class StoreKeys
 
     /// <summary>
     /// Key prefix, followed by an object's id and a sequence number.
-    /// The setting holds a change that a partial copy wrote on top of a snapshot that proved false, and that is invalid on the correct data.
+    /// A partial copy's snapshot can prove false, and a change on top of it can then be invalid on the correct data.
+    /// The setting holds one such change.
     /// </summary>
     public const string SetAside = "set-aside/";
 
@@ -193,7 +198,8 @@ internal static class StoreKeys
 
     /// <summary>
     /// Key prefix, followed by a private object's id.
-    /// The setting holds the object's entry count when this device last found that no keys or invitations needed maintenance.
+    /// The setting records the last check in which the object's keys and invitations needed no maintenance.
+    /// It holds the object's entry count at that time.
     /// </summary>
     public const string UpkeepDone = "tended/";
 

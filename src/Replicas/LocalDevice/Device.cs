@@ -62,7 +62,8 @@ internal sealed class Device : INamedObjects
     }
 
     /// <summary>
-    /// The component that fetches, serves and deletes attachments. The host starts it instead of this class, because in a cluster only one node may run it.
+    /// The component that fetches, serves and deletes attachments. This class does not start it.
+    /// The host does, because in a cluster only one node may run it.
     /// </summary>
     public AttachmentManager Attachments { get; }
 
@@ -70,7 +71,7 @@ internal sealed class Device : INamedObjects
     public PrivateIndexSync PrivateIndex { get; }
 
     /// <summary>
-    /// The component that closes expired invitations, and that distributes encryption keys to the members of private objects which are not loaded in memory.
+    /// The component that closes expired invitations. It also distributes encryption keys to the members of a private object while that object is not loaded.
     /// </summary>
     public KeyMaintenance Maintenance { get; }
 
@@ -100,7 +101,7 @@ internal sealed class Device : INamedObjects
         if (!_setup.IsStepped) await PrivateIndex.StopAsync().ConfigureAwait(false);
     }
 
-    // Names
+    // The next methods open objects by their local names, and assign these names.
 
     /// <inheritdoc/>
     public Task<NameBinding> OpenAsync(
@@ -108,9 +109,8 @@ internal sealed class Device : INamedObjects
         OpenAsync(name, create, null, isPrivate, cancel);
 
     /// <summary>
-    /// Opens the object with the given name, or creates it.
-    /// For a new object of a data type from the TypeScript implementation, <paramref name="rules"/> selects the release whose rules the
-    /// object follows.
+    /// Opens the object with the given name, or creates it. Some data types come from the TypeScript implementation.
+    /// A new object of such a type follows the release given in <paramref name="rules"/>.
     /// </summary>
     public Task<NameBinding> OpenAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel) =>
@@ -141,7 +141,7 @@ internal sealed class Device : INamedObjects
     public Task MoveNameAsync(string name, ContentHash id) =>
         ResolveNameAsync(name, () => _host.FollowAsync(id), CancellationToken.None);
 
-    // Inviting and joining. Source: docs/sharing.md.
+    // The next methods create invitations to objects, and join objects by invitation. Source: docs/sharing.md.
 
     /// <summary>Creates an invitation to an object. If <paramref name="link"/> is given, the invitation also gives access to a private object.</summary>
     /// <exception cref="HhsException">Guests could not reach the object, or an address cannot be used in an invitation.</exception>
@@ -182,12 +182,12 @@ internal sealed class Device : INamedObjects
     }
 
     /// <summary>
-    /// Joins an object by an invitation, without giving it a local name.
-    /// Completes when the object has arrived and, if the invitation gives access to a private object, this device is a member.
+    /// Joins an object by an invitation, without giving it a local name, and waits until the object has arrived.
+    /// If the invitation gives access to a private object, it also waits until this device is a member.
     /// </summary>
     /// <remarks>
-    /// The invitation's secret key is not stored, so the join does not resume after a restart.
-    /// That is not needed, because the caller waits for the result and sees any refusal.
+    /// The caller waits for the result and sees any refusal, so the join need not resume after a restart.
+    /// The invitation's secret key is therefore not stored.
     /// </remarks>
     public async Task<ObjectHandle> JoinAsMemberAsync(ObjectInvitation invitation, CancellationToken cancel)
     {
@@ -224,8 +224,8 @@ internal sealed class Device : INamedObjects
     }
 
     /// <summary>
-    /// Replaces the local object called <paramref name="name"/> with <paramref name="joined"/>, an object joined from a peer.
-    /// It copies the local object's items into <paramref name="joined"/>, and then moves the name there.
+    /// Replaces the local object called <paramref name="name"/> with a peer's object, <paramref name="joined"/>.
+    /// It copies the local items into the peer's object, and then gives the name to that object.
     /// </summary>
     /// <remarks>
     /// The name moves only after all items are copied.
@@ -246,10 +246,10 @@ internal sealed class Device : INamedObjects
         }, cancel, afterNaming: () => copier?.CopyAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
-    // Deleting objects. Source: docs/deleting.md.
+    // The next members delete objects from this device. Source: docs/deleting.md.
 
     /// <summary>
-    /// A callback that describes the unsaved data that deleting an object would lose, such as writes that the login server rejected.
+    /// A callback that runs before an object is deleted, to describe any unsaved data, such as writes that the login server rejected.
     /// It is null if this device is not logged in to a server.
     /// </summary>
     public Func<ContentHash, Task<string?>>? LoginLossAsync { get; set; }
@@ -292,8 +292,6 @@ internal sealed class Device : INamedObjects
         return await LastCopy.DescribeLossAsync(new(_setup.Objects, id), Attachments, isConnected, cancel).ConfigureAwait(false);
     }
 
-    // Private methods
-
     // Assigns the name to the object that find returns. Collections that were opened by this name switch to that object.
     private async Task<NameBinding> ResolveNameAsync(
         string name, Func<Task<ObjectHandle>> find, CancellationToken cancel, Func<Task>? afterNaming = null)
@@ -332,8 +330,8 @@ internal sealed class Device : INamedObjects
         }
         finally
         {
-            // The next caller waits for `done` and then for `before`.
-            // So if this call was cancelled while waiting, the next caller still waits for the earlier work.
+            // Make the next caller also wait for the work that was queued before this call.
+            // That work can still be running if this call was cancelled while waiting.
             done.SetResult(before);
         }
     }
@@ -347,13 +345,13 @@ internal sealed class Device : INamedObjects
         return handle;
     }
 
-    // Resumes the joins that were unfinished when the device stopped.
-    // A join call returns before the object has arrived, so the app relies on it to continue even if the app never opens the object again.
+    // Resumes the joins that were unfinished when the device stopped. A join call returns before the object has arrived.
+    // The app expects the join to finish, even if the app never opens the object again.
     private async Task ResumeJoinsAsync(CancellationToken stopped)
     {
         try
         {
-            await RunSerializedAsync(async () =>   // Deletions are serialized in the same way, so this cannot fetch an object that is being deleted.
+            await RunSerializedAsync(async () =>   // Deletions use this queue too, so this cannot fetch an object during its deletion.
             {
                 List<ContentHash> unfinished = [];
                 await _host.WithStoreAsync(() => unfinished = UnfinishedJoins(), stopped).ConfigureAwait(false);

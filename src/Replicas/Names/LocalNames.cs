@@ -8,8 +8,9 @@ namespace Hhs.Actors.Node;
 internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Name)
 {
     /// <summary>
-    /// Returns a second table of names, which maps the seed of each space that this node created to the space's id.
-    /// SQL queries can refer to a space by its seed. The table is separate because another object may have the same text as its ordinary name.
+    /// Returns a second table of names, for spaces (groups of objects).
+    /// A node creates a space from a string called its seed, and SQL queries can use the seed as the space's name.
+    /// The table is separate, because a seed can equal the ordinary name of another object.
     /// </summary>
     public static LocalNames OfSeeds(IJournal journal) => new(journal, StoreKeys.Seed);
 

@@ -11,7 +11,7 @@ internal static class NameNormalizer
 {
     /// <summary>
     /// Returns a name's Unicode spellings: unchanged, composed (NFC, as typed on Linux and Windows), and decomposed (NFD, as in macOS file
-    /// names). To compare two names, compare the last items of their lists.
+    /// names). The last spelling is the normalized one, so use it to compare two names.
     /// </summary>
     public static IReadOnlyList<string> Spellings(string name)
     {

@@ -58,9 +58,8 @@ internal static class CommandPlanner
             ? entry : throw new ArgumentException($"object {local.Replica.Id} has no such version here: it lacks entry {hash}");
     }
 
-    // Replaces an IConcurrentCommand with its operations.
-    // They are based on a version that excludes the writes that the command's author has not seen, which makes the operations concurrent
-    // with those writes.
+    // Replaces an IConcurrentCommand with its operations. The command's author has not seen some recent writes.
+    // The operations are based on a version without those writes, and so are concurrent with them.
     private static Reject? ExpandConcurrent(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
     {
         if (commands is not [IConcurrentCommand request]) return null;
@@ -77,16 +76,16 @@ internal static class CommandPlanner
         }
         commands = operations;
         if (unseen.Count == 0) return null;
-        // For a private object, take the version from the stored, encrypted log instead of the log of decrypted contents.
-        // Only the stored log has the entries that grant permissions.
+        // A private object has two logs: the stored, encrypted log, and the log of decrypted contents.
+        // Take the version from the stored log, because only that log has the entries that grant permissions.
         var on = log.PositionOf(log.VersionWithout(unseen, local.Count));
         commands = [.. operations.Select(operation => new ObjectMessages.At(on, operation))];
         return null;
     }
 
-    // Checks in advance that the author has the permission for each kind of operation in the list.
-    // Otherwise an author who may insert but not delete would write only half of an undo or edit.
-    // The first operation's kind needs no check here: if that operation is refused, nothing has been written yet.
+    // Checks the author's permissions before any operation is written. An undo or edit can both insert and delete.
+    // If the author may only insert, half of it would otherwise be written.
+    // The first operation's kind is skipped, because a refusal of that operation writes nothing.
     private static Reject? CheckPermissions(LocalObject local, IReadOnlyList<IObjectCommand> commands, SecretKey author)
     {
         if (commands.Count < 2) return null;

@@ -99,8 +99,8 @@ internal sealed class DurablePrefix(Replica replica, PayloadStore payloads) : IS
     }
 
     // The canonical JSON form in which the object's payloads are hashed.
-    // It is null while the object's rule set, which determines the form, is unknown.
-    // An incoming entry may reveal the rule set, so until then the sync code must leave the choice to the object.
+    // The form depends on the object's protocol rules, and is null while these are unknown.
+    // The sync code must then let the object choose the form, because an incoming entry may reveal the rules.
     Spelling? ISyncReplica.Spelling => replica.IsRuleSetDecided ? replica.Spelling : null;
 
     ReadOnlySpan<int> ISyncReplica.Respelled

@@ -172,7 +172,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         return claims;
     }
 
-    // The approximate maximum number of entries in a batch. It limits how long a request to the object waits for validation to pause.
+    // The approximate maximum number of entries in a batch. Requests to the object wait while a batch is validated, so this limits their delay.
     private const int BatchEntriesMax = 512;
     private const int VerifyingMax = 2;
     private const int VerifyAheadOffersMin = 64;

@@ -190,7 +190,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
                 case Judgement.Refused(var why): refused.Add((entry.Hash, why)); break;
                 case Judgement.Waiting:
                     // Report the entry as deferred only if all its predecessors are in the log.
-                    // A missing predecessor was itself reported as refused or deferred, and that result covers the entries that follow it.
+                    // Otherwise the missing predecessor was already reported as refused or deferred. That report also applies to this entry.
                     if (replica.Log.MissingOf(entry.Header.PrevEntryHashes).Count == 0) deferred.Add(entry.Hash);
                     break;
             }
@@ -340,7 +340,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     /// <inheritdoc cref="OriginalCompatibility.WhyNotShared"/>
     public Reject? WhyNotShared(string original) => OriginalCompatibility.WhyNotShared(replica, payloads, original);
 
-    // Steps of a write or read that CommandPlanner and EncryptedObject use too
+    // The next members are steps of a write or read. They are public because CommandPlanner and EncryptedObject use them too.
 
     /// <summary>Finds the version with the given heads. Returns a refusal if queries cannot see that version, and otherwise null.</summary>
     public Reject? WhyNoVersion(Position heads, out DagVersion version)
@@ -401,9 +401,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             if (payload is not Literal.Map operation) return payload;
             bool isOnLatest = ReferenceEquals(on, latest) || replica.Log.Includes(on, latest);
             if (isOnLatest) return payload;
-            // The write is based on an earlier version, so refuse it in two cases.
-            // An operation such as a revocation could cancel newer writes that its author has not seen.
-            // And if the author has lost the permission since that version, the entry would have no effect.
+            // The write is based on an earlier version. Refuse an operation such as a revocation, because it could cancel newer writes that
+            // its author has not seen. Also refuse the write if the author has since lost the permission, because the entry would have no effect.
             if (replica.Object!.AffectsConcurrentWrites(operation)) why = NeedsLatestVersion;
             else if (replica.Object.CheckPermission(operation, latest) is { } lost) why = lost;
             else return payload;

@@ -53,7 +53,7 @@ internal abstract record ObjectEffect
     /// </summary>
     public sealed record RefuseSoon(object To, ObjectProtocol.Refused Refusal) : ObjectEffect;
 
-    /// <summary>Tells the sync state machine to submit for validation again the entries that were waiting for another object.</summary>
+    /// <summary>Some entries were waiting for another object. Tells the sync state machine to resubmit them for validation.</summary>
     public sealed record RetryDeferred : ObjectEffect
     {
         public static readonly RetryDeferred Instance = new();

@@ -137,9 +137,7 @@ internal sealed class ObjectMachine(LocalObject local, ObjectMachineSetup setup,
         base.DependenciesChanged();
     }
 
-    /// <summary>
-    /// Handles a message from a peer that holds a partial copy. The component that builds snapshots for such peers is created at the first message.
-    /// </summary>
+    /// <summary>Handles a message from a peer that holds a partial copy. The first such message creates the component that builds snapshots.</summary>
     public void OnPartMessage(PeerId peer, PartMessage message) =>
         (_partHolders ??= new(local, Setup, Do)).OnRequest(peer, message);
 

@@ -27,8 +27,8 @@ internal sealed record ObjectMachineSetup(IForeignObjects Foreign, SecretKey Ide
     public Predicate<object>? HasStoppedWaiting { get; init; }
 
     /// <summary>
-    /// Returns true for a caller that itself waits for the next commit before it reports success to anyone.
-    /// A write of such a caller is acknowledged at once, before it is durable.
+    /// Returns true if a caller's writes may be acknowledged at once, before they are durable.
+    /// Such a caller must itself wait for the next commit before it reports success to anyone.
     /// </summary>
     public Predicate<object>? DelaysResponse { get; init; }
 }

@@ -88,8 +88,8 @@ public static class ObjectProtocol
         public static readonly Open Instance = new();
 
         /// <summary>
-        /// A request that also waits until a partial copy contains all the data that the app currently selects.
-        /// A copy that was fetched for an earlier selection may contain less.
+        /// A request that also waits until a partial copy is complete. The app chooses which part of the object to copy.
+        /// If the app has changed its choice, the existing copy may lack some of that part.
         /// </summary>
         public static readonly Open AsWanted = new() { IsAsWanted = true };
 
@@ -153,7 +153,7 @@ public static class ObjectProtocol
     }
 
     /// <summary>
-    /// Asks the object to follow the protocol rules of the TypeScript implementation's release that <c>Original</c> names.
+    /// Asks the object to follow the protocol rules of one release of the TypeScript implementation. <c>Original</c> names the release.
     /// The response is <see cref="Applied"/> with the object's id, or <see cref="Refused"/>.
     /// </summary>
     internal sealed record ShareWith(string Original);

@@ -24,7 +24,8 @@ public sealed record ObjectSettings
     public int ActiveMax { get; init; } = 1000;
 
     /// <summary>
-    /// Limits how many objects one peer can cause to be loaded into memory at a time. An object that gets new entries no longer counts.
+    /// A peer's requests can load objects into memory. This is the maximum number of such objects for one peer at a time.
+    /// An object stops counting toward the limit once it gets new entries.
     /// </summary>
     public int WakesPerPeerMax { get; init; } = 128;
 

@@ -6,20 +6,21 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Chooses the predecessors of a new entry when the version that it builds on has more heads (tips) than an entry may list.</summary>
+/// <summary>Chooses the predecessors of a new entry when there are more heads (tips) than an entry may list.</summary>
 /// <remarks>
-/// A head that is left out counts as concurrent with the new entry, until a later write merges the two.
-/// So every entry that the operation overrides, or needs for its validation, must be a chosen head or an ancestor of one.
-/// The remaining predecessors are drawn at random, so that different writers merge different heads.
-/// An operation that affects concurrent writes must leave out no head. For such an operation, empty entries are written first to merge the heads.
+/// <para>An omitted head counts as concurrent with the new entry, until a later write merges the two.
+/// But the operation must come after all entries that it overrides or needs for validation.
+/// So the heads that include those entries are chosen first. The rest are drawn at random, so that different writers merge different heads.</para>
+/// <para>Some operations, such as revocations, affect concurrent writes and may omit no head.
+/// Before such an operation, this class writes empty entries that merge the heads.</para>
 /// </remarks>
 /// <param name="replica">The object.</param>
 /// <param name="tipsMax">The maximum number of predecessors of an entry; at least two.</param>
 internal sealed class PredecessorChooser(Replica replica, int tipsMax)
 {
     /// <summary>
-    /// Returns the version whose heads become the predecessors of a new operation, or null if the operation cannot be written.
-    /// May first append empty entries that merge heads, to reduce their number.
+    /// Chooses the predecessors of a new operation, and returns them as the heads of a version.
+    /// Returns null if the operation cannot be written. To reduce the number of heads, it may first append empty entries that merge them.
     /// </summary>
     /// <param name="operation">The operation, built for the version <paramref name="on"/>.</param>
     /// <param name="on">The base version with all its heads.</param>
@@ -63,7 +64,7 @@ internal sealed class PredecessorChooser(Replica replica, int tipsMax)
         return new(RejectCode.OverLimit, $"{problem}. {cause}");
     }
 
-    // Returns some heads of the version, such that each given entry is one of these heads or an ancestor of one. Entries outside the version are skipped.
+    // Returns enough heads of the version to cover the given entries. A head covers itself and its ancestors. Entries outside the version are skipped.
     private List<int> HeadsCovering(DagVersion on, IEnumerable<int> entries)
     {
         var log = replica.Log;

@@ -37,8 +37,8 @@ internal static class ReplicaStorage
         return replica;
     }
 
-    // Returns the payload hash of an attachment's piece from the attachment's list of hashes; null for other entries.
-    // Computing the hashes instead would read the whole file whenever a peer requests the entry headers.
+    // Looks up the payload hash of one piece of an attachment; null for other entries. The attachment stores a list of these hashes.
+    // Without the list, each request for the entry headers would read and hash the whole file.
     private static ContentHash? PieceHashOf(Replica? replica, ContentHash entry) =>
         replica?.Object is AttachmentObject file && replica.Log.TryIndex(entry, out int number) && number > 0 ? file.HashOf(number - 1) : null;
 

@@ -73,8 +73,8 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
 
         object? ChangeFor(Subscription subscription)
         {
-            // If the log is still the same instance, the two versions can be compared directly. Only a partial copy ever gets a new log.
-            // Comparing the object instances would be wrong, because an object is recreated on the same log once its protocol rules are known.
+            // Two versions of the same log instance can be compared directly. Only a partial copy ever gets a new log.
+            // The test uses the log and not the object instance, because an object is recreated on the same log once its protocol rules are known.
             if (subscription.Target is null || subscription.Target.Scope.Log == now.Scope.Log)
                 return subscription.Delta.Between(now, subscription.LastSent, version);
             if (rebased?.From != subscription.LastSent)

@@ -49,10 +49,10 @@ internal abstract class EditPlanner(TableUpdate table)
     /// </summary>
     public virtual bool AppliesDifferences => false;
 
-    /// <summary>Whether new items are plain values without properties.</summary>
+    /// <summary>Whether new items are simple values, such as strings or numbers, and have no properties.</summary>
     protected bool ArePlain { get; } = table.Definition.ArePlain;
 
-    /// <summary>Maps the key under which a row was edited in SQL to the permanent key that the object has assigned to the item.</summary>
+    /// <summary>Maps an edited row's key in SQL to its permanent key, which the object assigns.</summary>
     protected Dictionary<string, string> FinalKeys => table.FinalKeys;
 
     /// <summary>
@@ -63,7 +63,10 @@ internal abstract class EditPlanner(TableUpdate table)
     /// <param name="cancel">Cancels the wait.</param>
     public virtual Task InspectAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel) => Task.CompletedTask;
 
-    /// <summary>Translates the first one or more of the edits into batches of operations. The caller passes the remaining edits again later.</summary>
+    /// <summary>
+    /// Translates edits into batches of operations. It translates at least the first edit, and may stop early.
+    /// The caller passes the remaining edits again later.
+    /// </summary>
     /// <param name="edits">The edits.</param>
     /// <param name="current">The object with all earlier edits applied.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -107,12 +110,13 @@ internal sealed class LogEdits(TableUpdate table) : EditPlanner(table)
         : new([edit], new LogMessages.Append(new EditedItem(edit).ToElement(null, ArePlain) ?? throw Refusal(EditedItem.NoValueError)));
 }
 
-/// <summary>Translates the edits of a set's table into operations. An element is removed when the last row that contains it is deleted.</summary>
+/// <summary>
+/// Translates the edits of a set's table into operations. Several rows can contain the same element, which is removed only with the last of them.
+/// </summary>
 /// <remarks>
-/// Other types store an identifier in each entry, to recognize applied edits after a crash.
-/// Set operations have no field for it, because their format comes from the TypeScript implementation.
-/// Instead, the translation is deterministic: it depends only on the edit and the edits before it.
-/// A retry thus produces identical entries, which are not stored twice.
+/// After a crash, an edit must not be applied twice.
+/// Other types mark each entry with an edit id, but the set format of the TypeScript implementation has no field for that.
+/// So this translation depends only on the edit and the edits before it. A retry then produces identical entries, which are stored only once.
 /// </remarks>
 internal sealed class SetEdits(TableUpdate table) : EditPlanner(table)
 {

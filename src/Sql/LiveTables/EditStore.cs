@@ -108,7 +108,8 @@ internal static class EditStore
                 edit.Cells.Add(new(column.Property, ItemJson.Null));
         }
         var inserted = new HashSet<string>(StringComparer.Ordinal);
-        // An update can be recorded before the insert of its row. If this page of edits ends with an update, look for that insert in the later edits.
+        // If a user's trigger updates a new row, the update can be recorded before the insert.
+        // So if this page of edits ends with an update, look for the row's insert in the later edits.
         const string Inserted = $"select key from hhs_edits {Next} and key = @p2 and what = 'insert' limit 1";
         if (edits is [.., { Statement: "update" } last]) inserted.UnionWith(database.Connection.QueryStrings(Inserted, table.Name, last.Number, last.Key));
         foreach (var edit in Enumerable.Reverse(edits))

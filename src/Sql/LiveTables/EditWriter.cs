@@ -8,12 +8,13 @@ using Hhs.Model.Json;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Writes a table's SQL edits to its object in order. The first edit is based on the version that the table shows, and each later edit on the previous one.
+/// Writes a table's SQL edits to its object in order. The first edit is based on the version that the table shows.
+/// Each later edit is based on the previous edit.
 /// </summary>
 /// <remarks>
-/// Each written entry carries an identifier (its nonce) that names the range of edits that it came from.
-/// So the object's log shows which edits are already applied, even after a refusal, a crash or a power cut. Edits are sent in batches.
-/// After a refusal the batch size drops to one, to find the refused edit, and then doubles with each success.
+/// <para>Edits are sent in batches. After a refusal the batch size drops to one, to find the refused edit. It then doubles with each success.</para>
+/// <para>Each written entry carries a nonce, which identifies the entry's batch of edits.
+/// So the object's log shows which edits are already applied, even after a refusal, a crash or a power cut.</para>
 /// </remarks>
 /// <param name="database">The database that contains the table.</param>
 /// <param name="table">The table, which receives the outcome of each edit.</param>
@@ -23,10 +24,11 @@ namespace Hhs.Sql.Kept;
 internal sealed class EditWriter(TablesDatabase database, TableUpdate table, EditPlanner planner, ObjectHandle source, Position shown)
 {
     private readonly Queue<Edit> _pending = [];
-    // The ranges of edits that are still listed as pending, although an earlier attempt has written them to the object, for example before a crash.
+    // An earlier attempt may have written edits to the object, and then crashed while they were still listed as pending.
+    // This queue holds the ranges of such edits.
     private readonly Queue<(long First, long Last, IReadOnlyList<ContentHash> Entries)> _alreadyWritten = [];
-    // For each row key, the properties to which a refused edit wrote a number.
-    // A later update of such a number is refused too, because it may have been computed from the refused value.
+    // The numeric properties that refused edits have written, by row key. Later updates of these properties are refused too.
+    // For example, "stock = stock - 1" may have started from the refused value.
     private readonly Dictionary<string, HashSet<string>> _refusedNumbers = new(StringComparer.Ordinal);
     private readonly Position _shown = shown;
     private Position _version = shown, _noncesReadUpTo = table.Definition.Version ?? Position.Empty;
@@ -39,8 +41,8 @@ internal sealed class EditWriter(TablesDatabase database, TableUpdate table, Edi
     public async Task<Position> WriteAsync(CancellationToken cancel)
     {
         FindAlreadyWritten(await ReadNoncesAsync(cancel).ConfigureAwait(false));
-        // Normally only one page of edits is processed. After a refusal, all pages are.
-        // The refused row cannot be restored while later edits of it are pending, so it would keep showing the refused values.
+        // Normally only one page of edits is processed.
+        // But a row with a refused edit keeps the refused values until none of its edits is pending. So after a refusal, process all pages.
         bool ShouldReadMore() => _lastRead == 0 || _hasRefused || _alreadyWritten.Count > 0 || planner.NeedsAllEdits;
         while (_pending.TryPeek(out var next) || (ShouldReadMore() && await ReadAsync(cancel).ConfigureAwait(false) && _pending.TryPeek(out next)))
         {
@@ -126,13 +128,14 @@ internal sealed class EditWriter(TablesDatabase database, TableUpdate table, Edi
         try
         {
             batches = [.. await planner.PlanAsync(edits, current, cancel).ConfigureAwait(false)];
-            // Edits in one batch can cancel out, such as an insert and a delete of the same row, and then no entry records them.
-            // After a crash they would be retried separately, and wrongly reported as refused. Throwing here makes this class resend them one by one.
+            // Edits in one batch can cancel out, such as an insert and a delete of the same row. The batch then writes no entry.
+            // After a crash, its edits would look unapplied, and a retry would wrongly refuse them.
+            // So throw, which makes this class resend the edits one by one.
             if (batches.Any(batch => batch.Commands is [] && batch.Edits.CountBy(edit => edit.Key).Any(row => row.Value > 1)))
                 throw EditPlanner.Refusal("the edits undo each other");
             var commands = batches.SelectMany(batch => batch.MarkedCommands).ToArray();
-            // An earlier attempt wrote edits that come after these, but wrote no entry for these.
-            // So it refused them, or they changed nothing. They must not be applied now, out of order.
+            // An earlier attempt wrote later edits, but wrote no entry for the current edits.
+            // So it refused the current edits, or they changed nothing. Applying them now would be out of order.
             if (commands.Length > 0 && _alreadyWritten.Count > 0) throw EditPlanner.Refusal("it was refused, and the reason was lost when hhs ended");
             if (commands.Length > 0) await current.ApplyAllAsync(commands, cancel).ConfigureAwait(false);
         }

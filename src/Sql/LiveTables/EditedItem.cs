@@ -54,10 +54,10 @@ internal sealed class EditedItem
 
     /// <summary>
     /// Returns the change to write to an item of a map.
-    /// The item keeps its form where possible: a plain value such as a string stays plain, and an item with properties keeps its properties.
+    /// Where possible, a simple value such as a string stays a simple value, and an item with properties keeps its properties.
     /// </summary>
     /// <param name="old">The previous item; null if there was none.</param>
-    /// <param name="arePlain">Whether new items are plain values without properties.</param>
+    /// <param name="arePlain">Whether new items are simple values, such as strings or numbers, and have no properties.</param>
     public StoredItem ToStored(StoredItem? old, bool arePlain)
     {
         if (IsNew) old = null;
@@ -69,7 +69,7 @@ internal sealed class EditedItem
 
     /// <summary>Returns the complete item for a log, set or sequence; null if all its cells are NULL.</summary>
     /// <param name="old">The previous item; null if there was none.</param>
-    /// <param name="arePlain">Whether new items are plain values without properties.</param>
+    /// <param name="arePlain">Whether new items are simple values, such as strings or numbers, and have no properties.</param>
     public Literal? ToElement(Literal? old, bool arePlain)
     {
         if (IsNew) old = null;

@@ -25,8 +25,8 @@ internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(ta
         var items = EditedItem.Of(batches.SelectMany(batch => batch)).ToDictionary(item => item.Key, StringComparer.Ordinal);
         EditedItem[] added = [.. items.Values.Where(item => item.IsNew)];
         if (added.Select(item => StoredItem.ValidateKey(item.Key)).FirstOrDefault(reason => reason is not null) is { } noKey) throw Refusal(noKey);
-        // In a table without property columns, an edit is translated differently if the existing item has properties, so fetch the complete
-        // items. For other tables, the items without their properties are enough.
+        // Even if the table has no property columns, an existing item can have properties, and its edit is then translated differently.
+        // So such a table needs the complete items. For other tables, fetch the items without their properties.
         IObjectQuery find = ArePlain ? new MapMessages.Get([.. items.Keys]) : new TableMessages.FindBare([.. items.Keys]);
         var used = ByKeys(await AskAsync<StoredItem>(find).ConfigureAwait(false));
         var old = ByKeys(used.Values.Where(item => item.Itself is not null));
@@ -53,9 +53,8 @@ internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(ta
         }
     }
 
-    // Splits the edits into batches. Stops at the first edit whose row is already in an earlier batch, because translating it would need
-    // the item's state after that batch. In a list, deletes are never in one batch with other edits, because the position in a later edit
-    // assumes that the deleted rows are gone.
+    // Splits the edits into batches. Stops when an edit returns to a row of an earlier batch, because the item's state after that batch is
+    // not known yet. In a list, deletes get their own batches, because the positions in later edits assume that the deleted rows are gone.
     private List<List<Edit>> SplitIntoBatches(IReadOnlyList<Edit> edits)
     {
         var (batches, batchOf, rows) = (new List<List<Edit>>(), new Dictionary<string, int>(StringComparer.Ordinal), 0);
@@ -90,8 +89,9 @@ internal sealed class ItemEdits(TableUpdate table, bool isList) : EditPlanner(ta
         return commands;
     }
 
-    // Returns whether the whole item can be stored in one field of the record, instead of one field for each property.
-    // The item must be small. The caller must also check that no earlier item with the same key has left property fields behind.
+    // A map is stored as a record, often with one field for each property of an item.
+    // Returns whether this item can be stored in a single field instead, which requires a small item.
+    // The caller must also check that an earlier item with this key has left no property fields behind.
     private static bool IsOneField(EditedItem item, StoredItem written) =>
         item.Edits.Sum(edit => edit.Bytes) < OneFieldBytes && written.Properties.Entries.ToArray().All(StoredItem.IsPresent);
 

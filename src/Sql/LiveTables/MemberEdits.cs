@@ -8,19 +8,19 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Translates the SQL edits of one table into operations of a transaction.
-/// The table shows one object of a space (a group of objects with shared transactions).
-/// The transaction also gets preconditions, so that it is refused if someone else has changed the edited data since the table showed it.
+/// Translates the SQL edits of one table into the operations of a transaction in a space (a group of objects).
+/// It also creates preconditions: the edited data must still be as the table showed it.
+/// So the transaction is refused if someone else has changed that data.
 /// </summary>
 internal sealed class MemberEdits
 {
     private readonly RowKind _kind;
-    private readonly bool _arePlain;   // Whether the items are plain values without properties.
+    private readonly bool _arePlain;   // Whether the items are simple values, such as strings, and have no properties.
 
     // The expected contents of the object: _fields for a record, _elements for a set, and _items for a list.
     // They start as the table showed them, and are updated as each transaction is translated.
     private readonly Dictionary<string, IReadOnlyList<ConflictCandidate>> _fields = new(StringComparer.Ordinal);
-    // For each item of a map, by its key: the names of the properties that are stored as separate fields of the underlying record.
+    // A map is stored as a record, in which an item's properties can be separate fields. This holds the names of such properties, by item key.
     private readonly Dictionary<string, HashSet<string>> _properties = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Literal> _elements = new(StringComparer.Ordinal);
     private readonly List<(string Key, Literal Value)> _items = [];
@@ -39,7 +39,7 @@ internal sealed class MemberEdits
         object? contents = shown.PlainOf(member);
         _kind = MemberRows.KindOf(member, contents);
         _arePlain = table.ArePlain;
-        // A map is stored as a record, so an empty map is detected as a record. If the table has property columns, it must be a map.
+        // A map is stored as a record, so an empty map looks like a record. Only a map's table has property columns, which tells the two apart.
         if (_kind == RowKind.Record && !_arePlain) _kind = RowKind.Map;
         foreach (var field in contents as IReadOnlyList<RecordField> ?? []) Put(field.Name, field.Candidates);
         if (_kind == RowKind.List) _items.AddRange(keys.Zip((IReadOnlyList<Literal>)contents!));
@@ -68,8 +68,9 @@ internal sealed class MemberEdits
     };
 
     /// <summary>
-    /// Applies an edit of a refused transaction to the expected contents only, without writing it to the object.
-    /// The row still shows the refused values, so later edits of that row were made from them, and their preconditions must expect them.
+    /// Applies a refused edit to the expected contents only, and not to the object.
+    /// The row still shows the refused values, and later edits of the row started from these values.
+    /// So the preconditions of those edits must expect the refused values.
     /// </summary>
     public void TrackRefused(Edit edit)
     {
@@ -138,7 +139,8 @@ internal sealed class MemberEdits
             if (item.IsNew) stored = stored.WithoutOthers(now.Names);
             int before = written.Count;
             bool isNew = now.Write(stored, written, inlineCapacity: 0);
-            // Only the field that marks the item as present would be written. The item already exists, so drop that write.
+            // A single written field means that no property has changed: that field only marks the item as present.
+            // The item already exists, so drop the write.
             if (!isNew && written.Count == before + 1) written.RemoveAt(before);
             else if (exists) checkedFields.UnionWith(written.Skip(before).Select(field => field.Name));
             else if (!IsGeneratedKey(item.Key)) checkedFields.Add(itemField);
@@ -210,7 +212,7 @@ internal sealed class MemberEdits
 
     private static string KeyOf(Literal element) => CanonicalJson.Hash(element).ToString();
 
-    // Returns whether the key looks like the random key that a trigger assigns to a row inserted without one.
-    // No other writer can have chosen the same key, so the insert needs no check that the key is unused.
+    // A trigger gives a random key to a row that is inserted without a key. Returns whether this key looks like one of those.
+    // No other writer can have chosen a random key, so its insert need not check that the key is unused.
     private static bool IsGeneratedKey(string key) => key.Length == 16 && key.All(char.IsAsciiHexDigitLower);
 }

@@ -17,7 +17,7 @@ namespace Hhs.Sql.Kept;
 /// <param name="shown">The contents of the space at the version that the row shows.</param>
 internal sealed class MemberValueEdits(SpaceMember member, SpaceSnapshot shown)
 {
-    // The object's expected value. It starts as the row showed it, and is updated as each edit is translated.
+    // The object's expected value. At first this is the value in the row. Each translated edit updates it.
     private Literal? _value = shown.ValueOf(member);
     private bool _hasConflict = shown.PlainOf(member) is RegisterView { Candidates: var candidates } && Conflict.IsAmong(candidates);
 
@@ -47,7 +47,8 @@ internal sealed class MemberValueEdits(SpaceMember member, SpaceSnapshot shown)
                 _value = (Total + increment).ToString(System.Globalization.CultureInfo.InvariantCulture);
                 transaction.Increment(counter, increment);
                 // Concurrent changes to a counter do not conflict.
-                // But if the user saw this decrement end at zero or above, require that the real total does not go below zero either.
+                // But if Ann and Bob each lower a stock from 1 to 0, the total would become -1.
+                // So if a decrement ends at zero or above in the table, require the same of the real total.
                 return increment < 0 && Total.Sign >= 0 ? [counter.AtLeast(-(BigInteger)increment)] : [];
             case TextMember text:
                 string old = ValueEdits.TextOf(before!), now = ValueEdits.TextOf(written);

@@ -65,7 +65,7 @@ internal sealed class ObjectTableUpdate(TablesDatabase database, TableDefinition
     private async Task<bool> IsPartialCopyAsync(CancellationToken cancel) => (await Source.StatusAsync(cancel).ConfigureAwait(false)).Part is not null;
 
     // Returns the object's rows, or null if the object is shown as a single value in hhs_values.
-    // Earlier releases showed a sequence as a single value too. A sequence that such a release has added is still shown that way.
+    // Earlier releases showed a sequence as a single value too. If the table comes from such a release, it keeps that form.
     private async Task<IObjectRows?> RowsAsync(CancellationToken cancel) =>
         Tables[0].Definition.Columns is [{ Property: "name" }, ..] ? null : _rows ??= await ObjectRows.OfAsync(Source, cancel).ConfigureAwait(false);
 }

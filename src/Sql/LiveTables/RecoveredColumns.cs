@@ -3,8 +3,8 @@ using Hhs.Model.Dag;
 namespace Hhs.Sql.Kept;
 
 /// <summary>
-/// Reconstructs the descriptions of a table's columns from the items of its object.
-/// This is needed if the table's definition is lost, or comes from an earlier release that did not record which part of an item each column shows.
+/// Reconstructs the descriptions of a table's columns from the items of its object. This is needed if the table's definition is lost.
+/// It is also needed for definitions from earlier releases, which did not record what each column shows.
 /// </summary>
 internal static class RecoveredColumns
 {
@@ -35,8 +35,8 @@ internal static class RecoveredColumns
             .OfType<TableColumn>()];
     }
 
-    // Determines the role of a column that an earlier release stored without one.
-    // If a property had the name of a built-in column, those releases stored the property's name with a trailing blank, such as "key ".
+    // Determines whether a column shows the key, a property or another part of an item. Earlier releases did not store this role.
+    // If a property was named like a built-in column, they added a trailing blank to its name, as in "key ".
     private static TableColumn WithRole(TableColumn column, IReadOnlyList<TableColumn> builtIn, HashSet<string> properties, TablesDatabase database)
     {
         if (builtIn.FirstOrDefault(each => each.Property == column.Property) is { } same) return column with { Role = same.Role };
@@ -45,8 +45,8 @@ internal static class RecoveredColumns
         {
             (TableColumns.Value, false) when column.Type is null => column with { Role = ColumnRole.Item },
             (TableColumns.More, false) when column.Type is null => column with { Role = ColumnRole.Rest },
-            // A real property is named "more", like the JSON column for extra properties.
-            // Earlier releases created its column as JSON too, whatever its values were.
+            // The items have their own property "more", which is also the name of the JSON column for extra properties.
+            // Earlier releases gave this property a JSON column, whatever its values were.
             (TableColumns.More, true) when database.HasTypes => column with { Holds = ColumnValues.Json, Type = new(CellKind.Any) },
             _ => column,
         };

@@ -19,7 +19,7 @@ internal sealed class SequenceEdits(TableUpdate table) : EditPlanner(table)
         var found = await current.AskAsync<IReadOnlyList<(string Name, int Index, Literal Item)>>(find, null, cancel).ConfigureAwait(false);
         var old = found.ToDictionary(each => each.Name, each => (each.Index, each.Item), StringComparer.Ordinal);
         var splices = new List<Splice>();
-        bool isShifted = false;   // Whether an earlier edit has set a position. Items that were adjacent may then have another item between them.
+        bool isShifted = false;   // Whether an earlier edit has put an item at a given index. That item may now separate two adjacent items.
         long bytes = 0;
         foreach (var item in items)
         {
@@ -53,8 +53,8 @@ internal sealed class SequenceEdits(TableUpdate table) : EditPlanner(table)
 
     private string ItemIdOf(EditedItem item) => FinalKeys.GetValueOrDefault(item.Key, item.Key);
 
-    // Groups the leading edits by row. Stops when an edit returns to an earlier row, as the third edit in A, B, A does.
-    // Updating an item gives it a new id, and that id is not known until the first update is written.
+    // Groups the leading edits by row. Stops when an edit returns to an earlier row, as in the order row 1, row 2, row 1.
+    // That edit needs the item's new id, which is known only after the first update is written.
     private static IEnumerable<EditedItem> ItemsOf(IReadOnlyList<Edit> edits)
     {
         var keys = new HashSet<string>(StringComparer.Ordinal);
@@ -63,7 +63,7 @@ internal sealed class SequenceEdits(TableUpdate table) : EditPlanner(table)
 
     private enum SpliceKind { Insert, Replace, Delete, Alone }
 
-    // A batch of edits that replaces one range of the sequence: the adjacent items to insert in one operation, and the items to remove.
+    // A batch of edits that replaces one range of the sequence. It inserts adjacent items in one operation, and removes the old items.
     private sealed class Splice(SpliceKind kind, int first, string? old, int? index)
     {
         public List<Edit> Edits { get; } = [];

@@ -31,7 +31,7 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
     public async Task WriteAsync(IEnumerable<Edit> edits, ILookup<string, ContentHash> writtenNonces, CancellationToken cancel)
     {
         // The edits of concurrent SQL transactions can be interleaved, so order the transactions by their last edit.
-        // If B has used rows that A committed, B's last edit comes after A's, so A is written first.
+        // If Bob's transaction uses rows that Ann's has committed, his last edit comes after hers. So her transaction is written first.
         foreach (var all in edits.OrderBy(edit => edit.Number).GroupBy(edit => edit.TransactionId ?? edit.Id).OrderBy(all => all.Last().Number))
         {
             var (name, group) = (EditBatch.NoncePrefix + all.First().Id, all.Where(edit => !edit.IsEmpty).ToList());
@@ -59,8 +59,8 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
         await AwaitResultsAsync(cancel).ConfigureAwait(false);
     }
 
-    // Returns one precondition for each row that the edits refer to, like a foreign key check: the row must exist.
-    // Rows that the same transaction inserts need no precondition.
+    // Returns preconditions that work like a foreign key check: each referenced row must exist.
+    // A row needs no precondition if the same transaction inserts it.
     private IEnumerable<Requirement> References(List<Edit> edits) => (from row in edits.GroupBy(edit => (edit.Table, edit.Key))
         where row.Last().Statement != "delete"
         from reference in tables[row.Key.Table].Table.References

@@ -31,7 +31,8 @@ internal sealed class SpaceTableUpdate(TablesDatabase database, IReadOnlyList<Ta
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Always returns null. The edits are written on top of the latest version, so the resulting version can also contain changes of other writers.
+    /// Always returns null, because there is no version with only these edits.
+    /// The edits are written on top of the latest version, which can include changes of other writers.
     /// </remarks>
     protected override async Task<Position?> WriteEditsAsync(Position shown, CancellationToken cancel)
     {
@@ -91,8 +92,8 @@ internal sealed class SpaceTableUpdate(TablesDatabase database, IReadOnlyList<Ta
     {
         if (_wereEmpty.TryGetValue(table, out var first))
         {
-            // Columns are derived from rows, and this object has had no rows so far. So derive the columns again.
-            // While the object is still empty, give the table a column named value, so that users can insert the first row.
+            // Columns are derived from rows, and this object had no rows before. It may have some now, so derive the columns again.
+            // If it is still empty, add a column named value, so that users can insert the first row.
             var columns = new TableColumns(Database.NameOf, table.Definition.Columns);
             if (first.IsEmpty && columns.All.Count == 0) columns.AddBuiltIn([.. rows.BuiltInColumns, TableColumns.Value], ColumnValues.Texts);
             table.Definition = table.Definition with { PendingWork = PendingWork.Columns, Columns = columns.All };

@@ -35,7 +35,8 @@ internal sealed record TableDefinition(string Name, ContentHash Object)
     public IReadOnlyDictionary<string, string> ReferenceTargets { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// The columns that contain keys of another table, each with that table's name. A declared reference is left out if its column does not exist yet.
+    /// The table's references, which are like foreign keys. Each has a column and the name of the target table.
+    /// A declared reference is left out if its column does not exist yet.
     /// </summary>
     public IEnumerable<(TableColumn Column, string Target)> References => from reference in ReferenceTargets
         let column = ColumnOf(reference.Key)
@@ -51,13 +52,15 @@ internal sealed record TableDefinition(string Name, ContentHash Object)
     /// <summary>The name of the SQL table that contains the rows. Each text, counter and register is one row of the shared table <c>hhs_values</c>.</summary>
     public string Table => Kind == RowKind.Value ? ObjectRows.ValuesTable : Name;
 
-    /// <summary>Whether the table has no property columns. A row that is inserted then becomes a plain value, such as a string or a number.</summary>
+    /// <summary>Whether the table has no property columns. In such a table, a new row is stored as a simple value, such as a string or a number.</summary>
     public bool ArePlain => Columns.All(column => column.Role != ColumnRole.Property);
 
     /// <summary>Whether the table was created with <see cref="TableChoice.Typed"/>.</summary>
     public bool IsTyped => Columns.Any(column => column.Typed is not null);
 
-    /// <summary>The columns that a table gets from its .NET type: one for each property, and the JSON column for data that fits no other column.</summary>
+    /// <summary>
+    /// The columns that a typed table gets from its .NET type. There is one for each property, plus the JSON column <c>more</c> for all other data.
+    /// </summary>
     public IEnumerable<TableColumn> DeclaredColumns => Columns.Where(column => column.Typed is not null || column.Role == ColumnRole.Rest);
 
     /// <summary>Returns the column with this SQL name or property name, ignoring case; null if there is none.</summary>

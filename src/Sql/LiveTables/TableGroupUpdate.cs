@@ -15,7 +15,8 @@ namespace Hhs.Sql.Kept;
 /// <param name="source">The object.</param>
 internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<TableDefinition> definitions, ObjectHandle source)
 {
-    // The version that the tables showed, plus only their own edits. Null if the edits were written on top of other writers' changes.
+    // The version that results from applying the SQL edits to the shown version, without any changes of other writers.
+    // Null if the edits were written on top of such changes.
     private Position? _versionWithOwnEdits;
 
     /// <summary>The update of each table.</summary>
@@ -41,8 +42,8 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
         if (await IsStoreOlderAsync(cancel).ConfigureAwait(false)) throw new HhsException(TableMessages.StoreIsOlder);
         foreach (var same in Tables.Where(table => table.Definition.PendingWork != PendingWork.Nothing).GroupBy(table => table.Definition.Version).ToList())
         {
-            // A table that is not filled yet has no version, so use the latest.
-            // The version of the other tables in its group will not do, because the new table's object may not have existed at that version.
+            // A new table has no version yet, so use the latest.
+            // The other tables in its group may show a version from before the new table's object was created.
             var at = same.Key ?? await LatestVersionAsync(cancel).ConfigureAwait(false);
             foreach (var (table, rows) in await RowsAsync(same.Contains, at, cancel).ConfigureAwait(false))
             {
@@ -55,7 +56,8 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
 
     /// <summary>Deletes the edits that were accepted or refused, and updates the tables to the object's latest version.</summary>
     /// <remarks>
-    /// If more edits are pending, the changes of other writers are held back where possible, because the pending edits were made without seeing them.
+    /// More edits may still be pending, and these were made without seeing the new changes of other writers.
+    /// So where possible, the tables show those changes only after all edits are processed.
     /// </remarks>
     /// <param name="owner">The key id of this node, which is recorded as the owner of the tables.</param>
     /// <param name="cancel">Cancels the wait.</param>
@@ -72,8 +74,8 @@ internal abstract class TableGroupUpdate(TablesDatabase database, IReadOnlyList<
         string? error = await database.TryAsync(() => AdvanceToAsync(to, doesPendingWork: true, cancel)).ConfigureAwait(false);
         if (error is not null)
         {
-            // The database has rejected a row, for example through a user's constraint.
-            // Retry without the changes of other writers, so that local edits keep working.
+            // The database has rejected a row, for example through a user's constraint. The row may come from another writer.
+            // So retry with only the local edits, to keep local editing working.
             if (_versionWithOwnEdits is null || ShownVersion is null || !Tables.Any(table => table.EditedKeys.Any())) throw EditPlanner.Refusal(error);
             foreach (var (table, definition) in Tables.Zip(before)) table.Definition = definition;
             await AdvanceToAsync(_versionWithOwnEdits, doesPendingWork: false, cancel).ConfigureAwait(false);

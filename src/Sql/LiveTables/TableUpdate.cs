@@ -6,11 +6,9 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>
-/// The state of one table while it is synced with its object in one database transaction. Collects the outcomes of the table's edits, and writes its rows.
-/// </summary>
+/// <summary>The state of one table during one sync transaction. Collects the outcomes of the table's edits, and writes its rows.</summary>
 /// <param name="database">The database that contains the table.</param>
-/// <param name="definition">The table's definition at the start of the round.</param>
+/// <param name="definition">The table's definition at the start of the transaction.</param>
 internal sealed class TableUpdate(TablesDatabase database, TableDefinition definition)
 {
     private readonly List<EditOutcome> _outcomes = [];
@@ -19,7 +17,7 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
     /// <summary>The table's current definition, which is saved at the end of the update.</summary>
     public TableDefinition Definition { get; set; } = definition;
 
-    /// <summary>Maps the key under which a row was edited in SQL to the permanent key that the object has assigned to the item.</summary>
+    /// <summary>Maps an edited row's key in SQL to its permanent key, which the object assigns.</summary>
     public Dictionary<string, string> FinalKeys { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The keys of the rows whose edits were applied or refused. If the object has assigned a row a new key, both keys are included.</summary>
@@ -28,7 +26,7 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
     /// <summary>Whether the table has pending edits.</summary>
     public bool HasPendingEdits => EditStore.Any(database.Connection, Definition.Name);
 
-    /// <summary>Whether the table has had no rows yet from which its columns could be derived.</summary>
+    /// <summary>Whether the table's columns are still undetermined, because the table has had no rows to derive them from.</summary>
     public bool IsEmpty => Definition.Kind != RowKind.Value && Definition.ArePlain && Definition.Columns.All(column => column.Role != ColumnRole.Rest)
         && (Definition.Columns.All(column => column.Role != ColumnRole.Item)
             || database.Connection.QueryStrings($"select 'yes' from {Table} limit 1").Count == 0);
@@ -91,8 +89,9 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
     }
 
     /// <summary>
-    /// An upper bound on the number of rows that the edits may have deleted without a trigger recording it.
-    /// SQLite's <c>insert or replace</c> deletes a row that conflicts in a unique index, and runs no delete trigger for it.
+    /// The maximum number of rows that the edits may have deleted silently.
+    /// SQLite's <c>insert or replace</c> deletes a row that conflicts in a unique index.
+    /// No delete trigger runs for that row, so no edit records the deletion.
     /// </summary>
     public long ReplacedMax =>
         _outcomes.Count == 0 || Definition.PendingWork != PendingWork.Nothing || database.CountUniqueIndexes(Definition.Table) is not (> 0 and var indexes) ? 0
@@ -120,9 +119,8 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
     }
 
     /// <summary>
-    /// Changes the keys of rows with an SQL update, instead of deleting and reinserting the rows.
-    /// This preserves the values in columns that the user has added.
-    /// Another program's statement that is waiting for the lock also still finds its row.
+    /// Changes the keys of rows with an SQL update. Deleting and reinserting a row would lose its values in the user's own columns.
+    /// It would also make another program miss the row, if that program's statement is waiting for the lock.
     /// </summary>
     public void Rename(IReadOnlyDictionary<string, string> keys)
     {
@@ -193,8 +191,8 @@ internal sealed class TableUpdate(TablesDatabase database, TableDefinition defin
         var pendingKeys = PendingKeys(changedRows);
         foreach (string key in deleted.Except(pendingKeys)) writer.Write(new(key, null));
         await foreach (var row in existingRows.ConfigureAwait(false)) if (!pendingKeys.Contains(row.Key)) writer.Write(row);
-        // An empty object yields only built-in columns such as key. Add a column named value then.
-        // Without it, no program could insert the first row, and a query that selects the values of an empty set would fail.
+        // An empty object yields only built-in columns such as key.
+        // No program could then insert the first row, and a query for the values of an empty set would fail. So add a column named value.
         bool needsValue = (Definition.IsWritable || rows.Kind == RowKind.Set) && writer.Columns.Count == rows.BuiltInColumns.Count;
         if (mode == WriteMode.Open && needsValue) writer.OpenColumns([TableColumns.Value]);
         writer.Finish();

@@ -13,7 +13,7 @@ internal abstract class TablesDatabase : IDisposable
     /// <summary>The library's own connection to the database.</summary>
     public abstract DbConnection Connection { get; }
 
-    /// <summary>The outcomes (accepted or refused) of the edits that the current sync transaction has processed.</summary>
+    /// <summary>Whether each edit was accepted or refused, for the edits processed in the current sync transaction.</summary>
     public List<EditOutcome> Outcomes { get; } = [];
 
     /// <summary>The maximum number of a table's edits that are read at once.</summary>
@@ -81,7 +81,7 @@ internal abstract class TablesDatabase : IDisposable
 
     /// <summary>
     /// Returns the number of the table's unique indexes in SQLite, apart from the primary key; 0 for other databases.
-    /// With each such index, <c>insert or replace</c> can delete a conflicting row without firing a trigger.
+    /// One <c>insert or replace</c> can delete one conflicting row per unique index, without firing a trigger.
     /// </summary>
     public virtual int CountUniqueIndexes(string table) => 0;
 
@@ -92,8 +92,8 @@ internal abstract class TablesDatabase : IDisposable
     public abstract void SuspendTriggers(string table);
 
     /// <summary>
-    /// Flushes the edits that other programs have committed to disk, before they are applied to objects.
-    /// Otherwise a power cut could remove an edit from the database although the object already contains it.
+    /// Makes the committed edits of other programs durable, before the edits are applied to objects.
+    /// Otherwise a power cut could remove an edit from the database, although the object already contains it.
     /// </summary>
     public virtual void Flush()
     {
@@ -173,8 +173,8 @@ internal abstract class TablesDatabase : IDisposable
     }
 
     /// <summary>
-    /// Creates a trigger that rejects a statement which only an older release of this library runs, with a message to upgrade.
-    /// Does nothing if the trigger exists.
+    /// Creates a trigger that blocks one statement of an older release of this library.
+    /// The trigger's error message asks the user to upgrade. Does nothing if the trigger exists.
     /// </summary>
     protected abstract void CreateRejectTrigger(string name, string at, string when);
 
@@ -196,7 +196,7 @@ internal abstract class TablesDatabase : IDisposable
     public void Drop(string table)
     {
         string? dangling = DanglingReferences.QueryFor(TableDefinition.ReadAll(Connection));
-        // A trigger that guards against older releases rejects deleting a definition with typed columns. So clear the columns first.
+        // Clear the columns first, because a definition with typed columns cannot be deleted. A trigger forbids that, as a guard against older releases.
         Connection.Execute("update hhs_tables set columns = '[]' where name = @p0", table);
         Connection.Execute("delete from hhs_tables where name = @p0", table);
         UpdateDanglingView(dangling);
@@ -238,7 +238,7 @@ internal abstract class TablesDatabase : IDisposable
 
     /// <summary>
     /// The statement that makes the next sync compare every row with its object.
-    /// It runs if one of the library's bookkeeping tables was missing, because the record of some edits may have been lost with that table.
+    /// It is used when one of the library's bookkeeping tables was missing. Some recorded edits may have been lost with that table.
     /// </summary>
     protected const string CompareAll = "update hhs_tables set owed = 'Rows' where owed = 'Nothing'";
 

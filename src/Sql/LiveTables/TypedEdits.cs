@@ -20,7 +20,7 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
     /// </summary>
     public bool NeedsProperties(EditedItem item) => !item.IsNew && _dependentColumns.Any(column => item.Writes(column.Property));
 
-    /// <summary>Returns the change to an item, with each time converted to the time zone that it had before.</summary>
+    /// <summary>Converts the time values in a change back to their previous time zones, and returns the adjusted change.</summary>
     public StoredItem KeepTimeZones(StoredItem written, StoredItem shown)
     {
         foreach (var column in _dependentColumns.Where(column => column.Typed?.IsCounter != true))
@@ -28,7 +28,8 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
             if (column.Type?.Parts is not null && written.Properties[column.Property] is { } json && Find(column, shown).Value is { } old)
                 written = written.With(written.Properties.With(column.Property, KeepTimeZones(column.Type, json, old)));
             if (written.Properties[column.Property] is not Literal.String time || Find(column, shown) is not (_, Literal.String before)) continue;
-            // A strictly typed column shows all times in UTC, so always restore the previous zone.
+            // Decide whether the edited time gets its previous zone back.
+            // A strictly typed column shows all times in UTC and hides the zone, so always restore the zone there.
             // Other columns show the zone, so restore it only if the written time has none.
             if (column.IsStrict || TimeCells.KindOf(time.Value) == ColumnValues.Times)
                 written = written.With(written.Properties.With(column.Property, TimeCells.InZoneOf(before.Value, time.Value)));
@@ -36,11 +37,12 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
         return written;
     }
 
-    /// <summary>Returns the change to an item, with each new counter value replaced by an increment: the new value minus the old one.</summary>
+    /// <summary>
+    /// Replaces the counter values in a change with increments, and returns the adjusted change. For example, an edit from 10 to 7 becomes -3.
+    /// </summary>
     /// <remarks>
-    /// An item can store the counter under a former property name, and the increment then uses that name.
-    /// If the item lacks the counter, the old value is the property's default. The app's own increments work the same way.
-    /// If the old or the new value is null, the value is set instead.
+    /// As in the app's own increments, a missing counter starts at the property's default, and a counter stored under a former property
+    /// name keeps that name. An edit from or to null has no difference, so it sets the value.
     /// </remarks>
     public StoredItem WithIncrements(StoredItem written, StoredItem shown)
     {
@@ -54,8 +56,8 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
         return written;
     }
 
-    // Restores the time zones of the times inside a JSON cell. EF Core writes the whole cell back, even if only one element has changed.
-    // An unchanged time gets its previous text back. A new time gets the zone of the first previous time in the same property.
+    // Restores the time zones inside a JSON cell. EF Core writes the whole cell back, even if only one element has changed.
+    // So this method gives each unchanged time its previous text. A new time gets the zone that the same property's first time had before.
     private static Literal KeepTimeZones(CellType type, Literal written, Literal before)
     {
         var previousTimes = new Dictionary<(CellPart, long? Microseconds), string>();

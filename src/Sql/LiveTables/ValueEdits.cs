@@ -49,8 +49,8 @@ internal sealed class ValueEdits(TableUpdate table, string type) : EditPlanner(t
         {
             case CounterType.Id:
                 foreach (var edit in edits) ParseInteger(edit.Cells[0].Value);
-                // The increment is the written value minus the value that the row showed before.
-                // If no earlier edit wrote that value, use the counter's total.
+                // The increment is the written value minus the row's previous value.
+                // If no earlier edit has written the row, the previous value is the counter's total.
                 if (!_before.TryGetValue(edits[0].Number, out var previous))
                     previous = await new CounterHandle(current).ValueAsync(null, cancel).ConfigureAwait(false);
                 return Difference(previous, written) is var increment and not 0 ? [new CounterMessages.Increment(increment)] : [];

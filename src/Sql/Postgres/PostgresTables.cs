@@ -145,10 +145,11 @@ internal sealed class PostgresTables : TablesDatabase
 
     /// <inheritdoc/>
     /// <remarks>
-    /// This transaction locks <c>hhs_edits</c> exclusively.
-    /// A trigger makes every other writer take a shared lock on that table before it locks a row, so the other writers wait.
-    /// The lock timeout is shorter than PostgreSQL's deadlock timeout. So in a deadlock this transaction fails, and not another program's.
-    /// The keep-alive settings let the server release the lock within a minute if this machine loses power.
+    /// <para>This transaction locks <c>hhs_edits</c> exclusively.
+    /// All other writers then wait, because a trigger makes them take a shared lock on that table before they lock a row.</para>
+    /// <para>In a deadlock, this transaction should fail, and not another program's.
+    /// So its lock timeout is shorter than PostgreSQL's deadlock timeout.</para>
+    /// <para>If this machine loses power, the keep-alive settings let the server release the lock within a minute.</para>
     /// </remarks>
     public override async Task WriteAsync(Func<Task> work)
     {

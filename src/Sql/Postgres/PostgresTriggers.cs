@@ -79,10 +79,9 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableDefinitio
 
     /// <summary>Returns the statements that create the trigger functions, which all live tables share.</summary>
     /// <remarks>
-    /// The functions that use the bookkeeping tables run with their owner's privileges.
-    /// So a role needs only the privilege to write to the live table itself.
-    /// Two measures prevent abuse of the owner's privileges: temporary tables come last in the functions' search path, and other roles may
-    /// not use the functions in their own triggers.
+    /// A role should need privileges only on the live table. So the functions use the bookkeeping tables with their owner's privileges.
+    /// To prevent abuse, other roles may not use the functions in their own triggers.
+    /// Temporary tables also come last in the search path, so they cannot stand in for the bookkeeping tables.
     /// </remarks>
     /// <param name="schema">The quoted schema of the bookkeeping tables.</param>
     public static string Functions(string schema) => $$"""

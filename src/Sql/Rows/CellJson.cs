@@ -21,7 +21,9 @@ internal static class CellJson
     /// </summary>
     /// <param name="column">The column.</param>
     /// <param name="value">The value.</param>
-    /// <param name="textOf">Converts a cell from <see cref="TypedCells"/> to the database's format, or returns null to keep the cell.</param>
+    /// <param name="textOf">
+    /// Converts one nested value from the format of <see cref="TypedCells"/> to the database's format. It returns null if no conversion is needed.
+    /// </param>
     public static string Write(TableColumn column, Literal value, Func<CellKind, string, string?> textOf)
     {
         return column is { IsStrict: true, Type.Parts: not null } ? CellPart.Format(column.Type, value, Format)! : Write(column, value);
@@ -75,7 +77,7 @@ internal static class CellJson
     }
 
     /// <summary>
-    /// The wildcard in <see cref="TableColumn.NestedTexts"/>. It means that every nested property holds real strings, so no string is shown as a number.
+    /// The wildcard in <see cref="TableColumn.NestedTexts"/>. It marks every nested property as text, so a string such as '1.10' is never shown as a number.
     /// </summary>
     public const string AnyName = "*";
 }

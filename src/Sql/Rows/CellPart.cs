@@ -5,14 +5,14 @@ using Hhs.Model.Json;
 namespace Hhs.Sql;
 
 /// <summary>
-/// Describes one property or element inside a JSON cell.
-/// Its type is needed to convert the value, because EF Core expects a different format in each database, while objects store the format of
-/// System.Text.Json.
+/// Describes the type of one property or element inside a JSON cell.
+/// Objects store values in the format of System.Text.Json, but EF Core expects a different format in each database.
+/// The type is needed to convert between them.
 /// </summary>
 /// <param name="Name">The property's name; null for the elements of a list or dictionary.</param>
-/// <param name="Type">The type; null if it is the same as an enclosing type, as in a tree.</param>
+/// <param name="Type">The type; null if it repeats an enclosing type, as in a tree.</param>
 /// <param name="IsNullable">Whether the app accepts null here.</param>
-/// <param name="Repeats">If <c>Type</c> is null, the nesting depth of the enclosing type that is meant. The column's type has depth 0.</param>
+/// <param name="Repeats">If <c>Type</c> is null, the depth of the repeated type: 0 for the column's type, 1 for the type inside that, and so on.</param>
 internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, int Repeats)
 {
     /// <summary>
@@ -63,8 +63,8 @@ internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, i
         CellPart? Find(string? name) => parts.FirstOrDefault(match => match.Name == name)
             ?? parts.FirstOrDefault(match => match.Name?.Equals(name, StringComparison.OrdinalIgnoreCase) != false);
 
-        // Formats one property as JSON, under the name as the .NET type spells it. The stored name can differ in case.
-        // The app's deserializer ignores that, but EF Core would not find the property.
+        // Formats one property as JSON, with its name spelled as in the .NET type. An item may store "city" for the property City.
+        // The app's deserializer accepts that, but EF Core would not find the property.
         string? Property(Literal.Map map, KeyValuePair<string, Literal> property)
         {
             var match = Find(property.Key);

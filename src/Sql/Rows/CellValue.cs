@@ -67,8 +67,8 @@ internal readonly record struct CellValue(Literal? Value, string? Error)
     /// <summary>Creates a refusal whose message starts with the column's name.</summary>
     public static CellValue Refused(TableColumn column, string error) => new(null, $"{column.Name} {error}");
 
-    // Converts a cell of a column that accepts only its declared type.
-    // SQL NULL is stored as an explicit null instead of removing the property, because the table shows a missing property as its default value.
+    // Converts a cell of a column that accepts only its declared type. SQL NULL is stored as an explicit null.
+    // If the property were removed instead, the cell would show the property's default value and not NULL.
     private static CellValue OfStrict(TableColumn column, Literal cell)
     {
         var kind = column.Type!.Kind;

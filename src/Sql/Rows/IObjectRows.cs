@@ -69,7 +69,8 @@ internal sealed record CellConflict(string Key, string Property, string? Shown, 
         where field.Key is not null
         let shown = conflict.Candidates[ConflictWinner.Index]
         from other in conflict.Candidates
-        // Normally only differing values conflict. If Hint is set, equal values conflict too, as when two writers each change a stock from 10 to 9.
+        // Normally only differing values conflict. But two writers can each change a stock from 10 to 9.
+        // Such a conflict has a Hint, and its equal values are listed too.
         where conflict.Hint is null ? !Equals(other.Value, shown.Value) : other.Entry != shown.Entry
         select new CellConflict(field.Key!, field.Property, TextOf(shown.Value), TextOf(other.Value), other.Author)];
 

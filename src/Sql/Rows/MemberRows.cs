@@ -106,7 +106,8 @@ internal sealed class MemberRows : IObjectRows
     }
 
     /// <summary>
-    /// Returns whether the table's name starts with the name of the space (a group of objects) and an underscore, as all tables of that space do.
+    /// Returns whether a table could belong to a space (a group of objects), judging by its name.
+    /// For the space <c>theatre</c>, the name must start with <c>theatre_</c>.
     /// </summary>
     public static bool HasSpacePrefix(string table, string space) => table.StartsWith(TableOf(space, ""), StringComparison.OrdinalIgnoreCase);
 

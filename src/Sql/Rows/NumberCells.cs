@@ -17,8 +17,8 @@ internal static partial class NumberCells
         text is { Length: > 2 and <= LengthMax } and [(>= '0' and <= '9') or '-', ..] && Plain().IsMatch(text) && !IsDouble(text, out _);
 
     /// <summary>
-    /// Returns whether the text is a number with a decimal point whose digits a double would change, such as '1.10'.
-    /// Long integers do not count, because such strings are mostly barcodes and account numbers, which should stay text.
+    /// Returns whether the text is a fractional number such as '1.10', whose digits a double would change. Long integers do not count.
+    /// They are mostly barcodes and account numbers, which should stay text.
     /// </summary>
     public static bool IsDecimal(string text) => IsStoredNumber(text) && text.Contains('.', StringComparison.Ordinal);
 

@@ -33,16 +33,15 @@ internal sealed record TableColumn(string Property, string Name, ColumnValues Ho
     public bool IsStrict => Typed is not null && Type is not null;
 
     /// <summary>
-    /// Whether this is the <c>value</c> column of a collection of plain values, in which an edit must match the type of the existing
-    /// values. It is false for the table of a record, because each field can have its own type.
+    /// Whether this is the <c>value</c> column of a collection of simple values, such as strings or numbers.
+    /// An edit must then match the type of the existing values. It is false for a record's table, because each field can have its own type.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUniform { get; init; }
 
     /// <summary>
-    /// The names of the properties inside the column's JSON that hold real strings.
-    /// In any other property, a stored string such as '1.10' is a decimal, and is shown as a JSON number.
-    /// If this is null, no string is shown as a number.
+    /// The names of the text properties inside the column's JSON. Objects store a decimal as a string, so '1.10' can be text or a number.
+    /// It stays a string in these properties, and is shown as a JSON number in all others. If this is null, all strings stay strings.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? NestedTexts { get; init; }
@@ -176,7 +175,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
 
     /// <summary>Assigns a row's cells to columns, and returns the values by column index.</summary>
     /// <param name="cells">The cells.</param>
-    /// <param name="fits">Returns whether the column at an index can store a value. Otherwise the value is put in the overflow column.</param>
+    /// <param name="fits">Returns whether the column at an index can store a value. If not, the value goes into the JSON column <c>more</c>.</param>
     public IReadOnlyDictionary<int, Literal> Place(IEnumerable<Cell> cells, Func<int, Literal, bool>? fits = null)
     {
         var overflow = new List<KeyValuePair<string, Literal>>();
@@ -198,8 +197,8 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         return placed;
     }
 
-    /// <summary>Finalizes the set of columns, so that rows can add no more. Records in each column which kinds of values were observed.</summary>
-    /// <param name="canChange">Returns whether the column at an index may be replaced with the column that its values suggest.</param>
+    /// <summary>Finalizes the set of columns, so that rows can add no more. Each column's type is then inferred from its observed values.</summary>
+    /// <param name="canChange">Receives a column's index and its inferred form. It returns false to keep the column unchanged.</param>
     public void Close(Func<int, TableColumn, bool>? canChange = null)
     {
         IsClosed = true;
@@ -210,7 +209,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         }
     }
 
-    /// <summary>The columns in which a number was seen that objects store as a string to keep its digits, such as 1.10.</summary>
+    /// <summary>The columns that contain a number stored as a string. Objects store a number such as 1.10 that way to keep its digits.</summary>
     public IEnumerable<TableColumn> WithStoredNumbers => _all.Where((_, i) => _statistics[i].HasStoredNumbers);
 
     public static string Json(Literal value) => System.Text.Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(value)));

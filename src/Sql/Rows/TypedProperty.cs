@@ -7,8 +7,8 @@ using Hhs.Model.Json;
 namespace Hhs.Sql;
 
 /// <summary>
-/// Details of one property of the .NET type behind a typed table, such as its default value.
-/// They are stored in the database, so that a node that runs without the app's code still shows items as the app would read them.
+/// Details of one property in a typed table, such as its default value. They come from the app's .NET type, and are stored in the database.
+/// So even without the app's code, a node shows items as the app would read them.
 /// </summary>
 internal sealed class TypedProperty
 {
@@ -49,12 +49,12 @@ internal sealed class TypedProperty
     }
 
     /// <summary>
-    /// Returns the index in <paramref name="names"/> of the property that a column shows; -1 if the item lacks it.
+    /// Finds a column's property in an item. Returns its index in <paramref name="names"/>, or -1 if the item lacks it.
     /// A name also matches if it differs in case, or is a former name of the property.
     /// </summary>
     /// <param name="column">The column.</param>
     /// <param name="names">The names of the item's properties.</param>
-    /// <param name="all">All columns of the table. The exact name of another column never counts as a case-insensitive match.</param>
+    /// <param name="all">All columns of the table. If a name matches one of them exactly, its case is not ignored.</param>
     public static int Find(TableColumn column, string?[] names, IReadOnlyList<TableColumn> all)
     {
         int found = Array.IndexOf(names, column.Property);

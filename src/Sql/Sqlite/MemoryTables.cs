@@ -126,8 +126,8 @@ internal sealed class MemoryTables : IAsyncDisposable
         if (failure.SqliteErrorCode == ReadOnly) return "a query only reads (SQLite: readonly database)";
         if (message.EndsWith("syntax error", StringComparison.Ordinal))
         {
-            // An object name such as 'order' or 'my-list' is not a valid SQL identifier, and may have caused the error.
-            // So add the table name to use for each such name in the query.
+            // The query may have used an object name such as 'order' or 'my-list', which is not a valid SQL identifier.
+            // So tell the user the table name of each such object.
             var renamed = Tables.Where(each => each.Name != each.Table && _sql.Contains(each.Name, StringComparison.OrdinalIgnoreCase));
             return string.Join("; ", renamed.Select(each => $"'{each.Name}' is {each.Table} in SQL").Prepend(message));
         }
@@ -147,8 +147,8 @@ internal sealed class MemoryTables : IAsyncDisposable
             await FillValuesAsync(cancel).ConfigureAwait(false);
             return;
         }
-        // Find the object for the table name. An object whose name is a reserved word has the table name with '_' appended, such as order_,
-        // so also try without that suffix. The query can also use the object's exact name in quotes.
+        // Find the object for the table name. A reserved word gets the suffix '_', so the table order_ can mean the object "order".
+        // So also try the name without that suffix. The query can also use the object's exact name in quotes.
         string plain = SqlText.NameOf(table);
         var found = _objects[plain].Concat(plain is [.., '_'] ? _objects[plain[..^1]] : []).Select(named => named.Id).Distinct().ToList();
         if (found.Count == 0 && await MemberAsync(table, cancel).ConfigureAwait(false) is { } member)
@@ -193,7 +193,7 @@ internal sealed class MemoryTables : IAsyncDisposable
             writer.Write(row);
             isEmpty = false;
         }
-        if (isEmpty) writer.OpenColumns(["value"]);   // Add a value column, so that a query does not fail just because the object is empty.
+        if (isEmpty) writer.OpenColumns(["value"]);   // An empty object has no rows to derive columns from. Add "value", so that selecting it works.
         writer.Finish();
         writer.DeclareTypes();
         await transaction.CommitAsync(cancel).ConfigureAwait(false);
@@ -212,8 +212,8 @@ internal sealed class MemoryTables : IAsyncDisposable
     private async Task FillValuesAsync(CancellationToken cancel)
     {
         _database.Execute($"create table {ObjectRows.ValuesTable} (name text primary key, value)");
-        // Writes one row of hhs_values. The type is inferred for each row separately, because each row is a different object.
-        // With isAsStored, nothing is inferred, so that a text that contains 1.10 does not become a number.
+        // Writes one row of hhs_values. Each row is a different object, so its type is inferred separately.
+        // isAsStored turns the inference off, so that a text object containing 1.10 stays a string.
         void Write(string name, Literal? value, bool isAsStored)
         {
             var column = value is null || isAsStored ? new("", "") : ColumnStatistics.ColumnOf(value);
@@ -221,8 +221,8 @@ internal sealed class MemoryTables : IAsyncDisposable
             _database.Execute($"insert or replace into {ObjectRows.ValuesTable} values (@p0, @p1)", name, isNull ? null : SqliteCells.Write(column, value!));
         }
 
-        // An object can be named by a name given on this node, or by the seed string from which it was created.
-        // A later row replaces an earlier row with the same name. So write the given names last, to let them take precedence.
+        // A name is either a local name, or the seed string from which a space was created. If the two collide, the local name must win.
+        // So write the local names last, because a later row replaces an earlier row with the same name.
         var given = new LocalNames(_node.Journal).All.ToHashSet();
         foreach (var (name, id) in _objects.SelectMany(named => named).OrderBy(given.Contains))
         {

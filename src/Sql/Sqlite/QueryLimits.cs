@@ -7,8 +7,9 @@ namespace Hhs.Sql.Sqlite;
 
 /// <summary>Enforces the cancellation and the memory limit of one query, from its first row to its last.</summary>
 /// <remarks>
-/// SQLite's own heap limit is not used. It applies to the whole process, so it would also fail the writes of the node's store, which can
-/// use SQLite too. Memory use is also measured for the whole process, so concurrent queries count against each other's limit.
+/// Memory use is measured for the whole process, so concurrent queries count against each other's limit.
+/// SQLite has its own heap limit, but this class does not use it.
+/// That limit would fail every SQLite call in the process, including the writes of the node's store.
 /// </remarks>
 /// <param name="database">The connection that runs the query.</param>
 /// <param name="bytesMax">The memory for sorting, grouping and recursion, in addition to twice the size of the tables.</param>

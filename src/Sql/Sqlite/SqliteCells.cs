@@ -11,8 +11,8 @@ internal static class SqliteCells
     public static object Write(TableColumn column, Literal value) => value switch
     {
         Literal.Boolean truth => truth.Value ? 1L : 0L,
-        // Objects store a large integer as a double if the double prints as the same digits.
-        // Beyond 2^53, casting that double can give another integer, so parse its printed digits instead.
+        // Beyond 2^53, a double can print as one integer but cast to another.
+        // Objects store a large integer as a double only if it prints correctly. So parse the printed digits instead of casting.
         Literal.Number { Value: >= WholeMax or <= -WholeMax } when column.Type?.Kind is not (CellKind.Single or CellKind.Double)
             && long.TryParse(value.ToString(), CultureInfo.InvariantCulture, out long digits) => digits,
         Literal.Number { Value: var number } => number == Math.Floor(number) && Math.Abs(number) < WholeMax ? (object)(long)number : number,
@@ -24,8 +24,8 @@ internal static class SqliteCells
     };
 
     /// <summary>
-    /// Converts a cell again, now that its column's type is known.
-    /// The cell was written as a string while the type was still being inferred. For example, '1.10' becomes a number.
+    /// While a column's type is still unknown, a value such as '1.10' is written as a string.
+    /// This method converts such a cell once the type is known, for example to a number.
     /// </summary>
     public static object Rewrite(TableColumn column, string text) =>
         Write(column, column.Holds == ColumnValues.Json && CellJson.Read(text) is { } nested ? nested : text);
@@ -72,8 +72,8 @@ internal static class SqliteCells
             ? Convert.ToBase64String(Convert.FromHexString(hex)) : part;
 
     // Returns whether strings such as '1.10' are shown as numbers in this column.
-    // They are if the column has only such strings, or also has real numbers, because they are then probably prices.
-    // Among other text and no numbers, '1.10' is probably a version, and stays a string.
+    // If the column has ordinary numbers, or only such strings, '1.10' is probably a price, and becomes a number.
+    // If the column has other text and no numbers, '1.10' is probably a version, and stays a string.
     private static bool ShowsNumbers(TableColumn column) =>
         column.Role != ColumnRole.Key && (column.Holds == ColumnValues.Decimals || column.Holds.HasFlag(ColumnValues.Numbers));
 

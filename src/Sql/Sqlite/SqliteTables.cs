@@ -69,8 +69,8 @@ internal sealed class SqliteTables : TablesDatabase
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Fails if the file was deleted, instead of creating it.
-    /// The main connection detects a deletion by the missing file, and a new empty file would hide that.
+    /// Fails if the file was deleted. The main connection notices a deletion only because the file is missing.
+    /// So this connection must not create a new, empty file.
     /// </remarks>
     public override SqliteConnection OpenConnection()
     {
@@ -93,8 +93,8 @@ internal sealed class SqliteTables : TablesDatabase
 
     /// <inheritdoc/>
     /// <remarks>
-    /// SQLite needs one more trigger, because the base class's triggers do not stop the old release from repairing rows.
-    /// Before a repair, it disables the table's triggers by inserting 1 into <c>hhs_own</c>, so that insert is rejected.
+    /// In SQLite, the old release could still repair rows despite the base class's triggers.
+    /// It starts a repair by inserting 1 into <c>hhs_own</c>, which disables the table's triggers. So one more trigger rejects that insert.
     /// </remarks>
     protected override void RejectOldRelease()
     {
@@ -279,10 +279,10 @@ internal sealed class SqliteTables : TablesDatabase
         end;
         """;
 
-    // Creates the bookkeeping tables. hhs_cells stores each edited cell as a plain SQLite value and not as JSON, because SQLite's JSON
-    // functions truncate numbers. Never add a column to hhs_cells, because the triggers of earlier releases insert into it without a column
-    // list. hhs_own holds the name of the table that the library itself is writing, so that the triggers ignore these writes.
-    // It is emptied before each commit.
+    // Creates the bookkeeping tables. hhs_cells stores each edited cell as an ordinary SQLite value, because SQLite's JSON functions
+    // truncate numbers. Never add a column to hhs_cells: the triggers of earlier releases insert into it without a column list.
+    // While the library writes a table, hhs_own holds that table's name, so that the triggers ignore these writes.
+    // hhs_own is emptied before each commit.
     private const string Tables = """
         create table if not exists hhs_tables
             (name text primary key, object text not null, version text, at text, columns text not null, trouble text, is_written integer not null);

@@ -6,8 +6,8 @@ namespace Hhs.Sql.Sqlite;
 
 /// <summary>The SQLite triggers of one live table, which record or reject the writes of other programs.</summary>
 /// <remarks>
-/// The triggers read the row from the table instead of using <c>new</c>.
-/// SQLite runs the newest trigger first, so a user's trigger may already have changed the row again.
+/// SQLite runs the newest trigger first, so a user's trigger can change a row before these triggers see it.
+/// The values in <c>new</c> are then outdated. So these triggers read the row from the table.
 /// </remarks>
 /// <param name="database">The connection to the database.</param>
 /// <param name="definition">The table's definition.</param>

@@ -3,8 +3,8 @@ using Microsoft.Data.Sqlite;
 namespace Hhs.Sql.Sqlite;
 
 /// <summary>
-/// The SQLite column types for typed tables. Microsoft.Data.Sqlite sends a decimal parameter as a string.
-/// SQLite converts that string to a number for a comparison only if the column has a numeric type.
+/// The SQLite column types for typed tables. The columns need types because Microsoft.Data.Sqlite sends a decimal parameter as a string.
+/// SQLite compares that string as a number only if the column has a numeric type.
 /// </summary>
 internal static class SqliteTypes
 {

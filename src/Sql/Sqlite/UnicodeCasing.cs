@@ -30,8 +30,8 @@ internal static partial class UnicodeCasing
     private static bool? IsLike(string? pattern, string? text, char? escape)
     {
         if (pattern is null || text is null) return null;
-        // Mark each UTF-16 unit of the case-folded text that continues a character, so that _ can match the whole character.
-        // One character can take several units: ß becomes SS, and a character beyond U+FFFF is a surrogate pair.
+        // One character can take several UTF-16 units after case folding: ß becomes SS, and a character beyond U+FFFF is a surrogate pair.
+        // The wildcard _ must match the whole character, so mark all its units except the first.
         bool[] isInner = Ascii.IsValid(text) ? [] : [.. Composed(text).EnumerateRunes().SelectMany(one => Folded($"{one}").Select((_, i) => i > 0))];
         (pattern, text, escape) = (Folded(pattern), Folded(text), escape is { } sign ? Folded($"{sign}")[0] : null);
         // `at` is the index in the pattern, and `read` the index in the text.

@@ -15,7 +15,7 @@ internal static class EditMessages
 
     /// <summary>
     /// Converts an editor's splices (replacements of text ranges) to operations, and returns them as <see cref="Planned"/>.
-    /// Nothing is written, so one invalid splice fails the whole edit.
+    /// If one splice is invalid, the whole edit fails before anything is written.
     /// </summary>
     /// <param name="Typed">The splices, in ascending order of their indexes.</param>
     /// <param name="Mark">
@@ -27,8 +27,8 @@ internal static class EditMessages
         {
             var view = target.View(at);
             var splices = MergeAdjacent(view);
-            // A long insert is split into chunks, and all chunks but the first are positioned by index.
-            // To keep these indexes valid, the inserts run from the end of the text to its start, and the deletes run last.
+            // Run the inserts from the end of the text to its start, and run the deletes last. This order keeps the indexes valid.
+            // Indexes matter for a long insert: it is split into chunks, and each chunk after the first is positioned by index.
             var inserts = Enumerable.Reverse(splices).Where(splice => splice.Inserted.Length > 0).SelectMany(splice => Inserts(view, splice));
             var deletes = splices.Where(splice => splice.Removed > 0).SelectMany(splice => TextPayloads.Delete(view, splice.Index, splice.Removed));
             IObjectCommand[] all = [.. inserts, .. SequencePayloads.MergeDeletes(deletes).Select(delete => new PatchMessages.Planned(delete))];
@@ -59,8 +59,9 @@ internal static class EditMessages
 
         private static IEnumerable<IObjectCommand> Inserts(TextView view, TextSplice splice)
         {
-            // When text is replaced, insert the new text after the first character that will be deleted.
-            // Text that someone concurrently inserts just before or just after the old text then also ends up before or after the new text.
+            // Insert a replacement inside the old text, just after its first character.
+            // Say Ann replaces "cat" with "dog", while Bob types "my " in front of "cat". Bob's text then stays in front of "dog".
+            // Likewise, text typed after "cat" stays after "dog".
             int first = splice.Removed > 0 && char.IsHighSurrogate(view[splice.Index]) ? 2 : 1;
             int start = splice.Removed > first ? splice.Index + first : splice.Index, index = start;
             foreach (string part in TextPayloads.SplitIntoInserts(splice.Inserted))

@@ -52,7 +52,7 @@ public static class RecordMessages
 /// <param name="Name">The field's name.</param>
 /// <param name="Candidates">
 /// The writes that no other write supersedes, in ascending order of their hashes. The last one is the winner.
-/// For a number that users increment, each candidate is a value that was set, plus the increments since.
+/// A candidate includes later increments: if 10 was set and then incremented by 2, its value is 12.
 /// </param>
 public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> Candidates)
 {

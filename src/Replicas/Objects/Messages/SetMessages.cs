@@ -19,9 +19,8 @@ public static class SetMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (AsSet(target, out why) is not { } set) return null;
-            // A barrier add wins over concurrent operations.
-            // If the set does not support barrier adds, the payload must omit the barrier field.
-            // If the caller asks for a barrier anyway, the field is included, and the set refuses the operation.
+            // Some sets do not support barrier adds, and refuse any payload with the barrier field. So omit the field for such a set.
+            // If the caller asks for a barrier anyway, keep the field, so that the set refuses the add.
             bool hasBarrierField = Barrier || set.Create.SupportBarrierAdd;
             return CommandHelpers.Sign(target, SetPayloads.Add(Element, hasBarrierField ? Barrier : null), at, author);
         }
@@ -39,8 +38,8 @@ public static class SetMessages
 
     /// <summary>Returns the command that removes an element.</summary>
     /// <remarks>
-    /// Cluster nodes that run an older release know only the command that removes by hash, so that command is preferred.
-    /// A few elements have different hashes in different protocol versions. For those, the command carries the element itself.
+    /// The command normally identifies the element by its hash, because cluster nodes of older releases know no other way.
+    /// But the hash of a few elements depends on the protocol version. The command then carries the element itself.
     /// </remarks>
     internal static IObjectCommand RemoveAny(Literal element, bool barrier = false)
     {
@@ -49,7 +48,7 @@ public static class SetMessages
     }
 
     /// <summary>
-    /// Removes an element by value. It is used for the few elements whose hash depends on the set's protocol version.
+    /// Removes an element by value. Use it when the element's hash depends on the set's protocol version, which is rare.
     /// With <c>Barrier</c>, the operation wins over concurrent operations on the element.
     /// </summary>
     internal sealed record RemoveElement(Literal Element, bool Barrier = false) : IObjectCommand
