@@ -72,8 +72,8 @@ namespace Hhs.Protocols.Pool;
         if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(BlockedReason);
         if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(SelfReason);
         var others = Of(made.KeyId);
-        // If the new connection duplicates several others, compare it with an outbound one first.
-        // Otherwise a new outbound connection could replace an inbound one and leave two outbound connections, which neither side would close.
+        // The new connection can duplicate both an inbound and an outbound connection. Compare it with the outbound one.
+        // Replacing the inbound one could leave two outbound connections, and neither side would close them.
         if (others.Where(other => IsDuplicate(other, made)).OrderBy(other => other.Dialled is null).FirstOrDefault() is { } same)
         {
             if (!PrefersNew(same, made)) return new PoolVerdict.Duplicate(same.Peer);
@@ -106,9 +106,9 @@ namespace Hhs.Protocols.Pool;
         else _byKey.Add(connection.KeyId, [connection]);
     }
 
-    // Returns true if two connections lead to the same node, and it is up to this node to close one.
-    // If both are inbound, the remote node dialled them and closes one itself.
-    // A TypeScript peer sends no instance id, so its connections count as duplicates only if this node dialled both at the same address.
+    // Returns true if this node must close one of two connections, because both lead to the same node.
+    // Two inbound connections are left to the remote node, which dialled them. A TypeScript peer sends no instance id.
+    // Its connections are duplicates only if this node dialled the same address twice.
     private static bool IsDuplicate(PooledConnection one, PooledConnection other)
     {
         bool hasOriginal = one.Instance is null || other.Instance is null;

@@ -93,9 +93,9 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     }
 
     /// <summary>
-    /// Called when this node has opened new objects.
-    /// Redials the TypeScript peers that declined the earlier objects, because they may have a new one.
-    /// If <paramref name="areFirst"/> says that the node had no objects before, all persistent peers are redialled.
+    /// Redials peers after this node has opened new objects.
+    /// A TypeScript peer that declined the earlier objects is redialled, because it may have one of the new objects.
+    /// If these are the node's first objects (<paramref name="areFirst"/>), all persistent peers are redialled.
     /// </summary>
     public void TopicsOpened(bool areFirst, TimeSpan now) => ScheduleDials(_persistent.Where(target => areFirst || target.IsDeclined), now);
 
@@ -183,8 +183,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         (_wokenAt, _timerAt) = (now, null);   // Forget the timer, so that it is set again below. It may have been suspended while the device slept.
         foreach (var session in _sessions.Keys) Emit(new DialEffect.Probe(session));
-        // Let discovery retry the peers that were lost in earlier network changes too.
-        // A machine is often offline between two networks, for seconds or days, so the earlier retry may have had no network.
+        // A machine is often offline between two networks, for seconds or days.
+        // So the retry after an earlier network change may have had no network. Let discovery retry the peers that were lost back then.
         foreach (var key in _lostInNetworkChange) Emit(new DialEffect.Reachable(key));
         foreach (var target in _persistent.Where(target => !target.IsSelf))
         {
@@ -257,7 +257,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
             bool isSkipped = settings.SkipsFailedAddresses && target.Failures > 0 && target.Topics.Count == 0;
             if (now < target.NotBefore)
             {
-                // Report again that the address leads to this node itself. The first report is not shown to the user if the node had no objects to sync then.
+                // The address leads to this node itself. Repeat that report, because the user does not see it while the node has no objects to sync.
                 if (target.IsSelf) Report(target, ConnectionPool.SelfReason, ConnectionPool.SelfReason.Detail, isRefusedLocally: true);
                 target.DueAt = target.NotBefore;
             }
@@ -338,8 +338,9 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         else ScheduleRedial(target, FailuresAfter(end, target.Failures), now);
     }
 
-    // Records that a TypeScript peer declined a topic (an object's id), and returns true if the next topic should be tried.
-    // Such a peer is dialled for one topic after another, without back-off. Only when it has declined all topics does that count as a failure.
+    // Records that a TypeScript peer declined a topic (an object's id).
+    // Returns true if the peer should be redialled for the next topic, without back-off.
+    // A failure is counted only after the peer has declined every topic.
     private static bool HasNextTopic(DialTarget target, string? declined)
     {
         if (declined is not null && target.DeclinedTopics.Count < DeclinedMax && target.DeclinedTopics.Add(declined)) return true;
@@ -351,8 +352,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     {
         if (end.IsExpelled) return FailuresMax;
         if (end.OpenFor >= StableSessionDuration) return 0;
-        // If the session synced anything, cap the failure count and so the back-off, because short sessions on a bad network still deliver
-        // data. Some back-off remains, so that a peer that disconnects at once is not dialled twice a second forever.
+        // On a bad network, sessions are short but still deliver data. So a session that synced anything causes only a short back-off.
+        // Without any back-off, a peer that disconnects at once would be dialled twice a second forever.
         return end.WasOfUse ? Math.Min(before + 1, BriefFailuresMax) : before + 1;
     }
 

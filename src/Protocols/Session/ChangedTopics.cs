@@ -2,13 +2,10 @@ using Hhs.Actors.Mesh;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>
-/// Schedules repeated sync requests for topics (object ids) that were recently opened or changed on this node, and that the peer does not
-/// sync yet. Each topic has its own back-off.
-/// </summary>
+/// <summary>Schedules early retries of sync requests for topics (object ids) that were recently opened or changed on this node.</summary>
 /// <remarks>
-/// A peer may get a new object shortly after declining it, so such a topic is requested again sooner than the others.
-/// A topic is removed when its delay reaches the maximum, because the session requests all topics at that interval anyway.
+/// A peer may decline a new object and get it shortly afterwards. So each such topic is requested again soon, with its own back-off.
+/// At the maximum delay the topic is removed from this schedule, because the session repeats all requests at that interval anyway.
 /// </remarks>
 internal sealed class ChangedTopics(MeshSettings settings)
 {

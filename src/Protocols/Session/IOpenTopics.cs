@@ -23,6 +23,8 @@ internal interface IOpenTopics
     /// <summary>Returns whether the peer may ask the relay running on this node to fetch and host an object that does not exist here.</summary>
     bool MayFetch(string topic);
 
-    /// <summary>Returns whether the peer may use this node's relay, and the relay has stopped syncing the topic because the object is too large.</summary>
+    /// <summary>
+    /// Returns whether this node's relay has stopped syncing the topic because the object is too large. Always false if the peer may not use the relay.
+    /// </summary>
     bool IsStopped(string topic) => false;
 }

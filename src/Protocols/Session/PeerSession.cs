@@ -83,11 +83,8 @@ internal sealed class PeerSession : SecureLink
 
     private bool CanPing => Phase == SessionPhase.Open && Remote!.Kind == PeerKind.Native;
 
-    /// <summary>Returns a description of the peer as a source of attachments, or null if it is not a suitable source.</summary>
-    /// <remarks>
-    /// A suitable peer supports attachments, and syncs the object whose id is <paramref name="topic"/>.
-    /// If <paramref name="topic"/> is null, this node must instead be set to sync all objects with the peer.
-    /// </remarks>
+    /// <summary>Describes the peer as a source of attachments. Returns null if the peer does not support attachments or does not sync the object.</summary>
+    /// <remarks><paramref name="topic"/> is the object's id. Null means all objects: this node must then be set to sync everything with the peer.</remarks>
     public NearPeer? AsSource(string? topic, bool isThroughDoor)
     {
         bool isSource = SupportsAttachments && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
@@ -255,7 +252,7 @@ internal sealed class PeerSession : SecureLink
             // When a phone is suspended, one request per object times out, and all those timeouts should count as one.
             _postponedPenalty = before with { Points = Math.Max(before.Points, points) };
         }
-        // Stop waiting for the ping's answer, and apply the penalty. An honest peer would have closed a connection that had stalled for this long.
+        // The ping is still unanswered, so stop waiting and apply the penalty. An honest peer closes a stalled connection sooner than this.
         else ApplyPostponedPenalty(now);
     }
 
@@ -401,8 +398,8 @@ internal sealed class PeerSession : SecureLink
         }
     }
 
-    // Delivers a presence frame only if the peer already syncs its object. Unlike a sync message, the frame never starts syncing.
-    // Other frames are all dropped alike, so the peer cannot tell a forbidden object from one that does not exist.
+    // Delivers a presence frame if the peer already syncs the frame's object. Otherwise the frame is dropped, and does not start a sync.
+    // A forbidden object and a missing object are treated alike, so the peer cannot tell them apart.
     private bool OnPresence(ReadOnlyMemory<byte> encoded, int frameBytes)
     {
         if (!Abilities.TakesPresence) Emit(new SessionEffect.Dropped("unknown control frame"));

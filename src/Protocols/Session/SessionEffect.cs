@@ -29,7 +29,7 @@ internal abstract record SessionEffect
 
     /// <summary>Reports that the peer has declined a requested topic.</summary>
     /// <param name="Topic">The topic.</param>
-    /// <param name="IsAll">True the first time that the peer has declined all requested topics, and has joined none.</param>
+    /// <param name="IsAll">True if no request remains open and no topic is being synced. It is true at most once per session.</param>
     public sealed record Declined(string Topic, bool IsAll) : SessionEffect;
 
     /// <summary>Reports, for metrics, that a frame from the peer was dropped.</summary>
@@ -72,8 +72,10 @@ internal abstract record SessionEffect
 
     /// <summary>Sends a frame.</summary>
     /// <param name="Frame">The bytes to send, which need no further encoding.</param>
-    /// <param name="MessageBytes">The length of the topic message to report as sent, or 0 if there is none.</param>
-    /// <param name="From">The token that the caller passed in with the message.</param>
+    /// <param name="MessageBytes">
+    /// The length of the sync message in the frame, or 0 if there is none. It is reported to the message's sender for flow control.
+    /// </param>
+    /// <param name="From">Identifies the message's sender. The session passes this value through unchanged.</param>
     public sealed record Send(ReadOnlyMemory<byte> Frame, int MessageBytes = 0, object? From = null) : SessionEffect;
 
     /// <summary>

@@ -119,8 +119,8 @@ internal sealed class SessionTopics
     public void OnAccept(string topic)
     {
         bool isTransfer = _visits.OnAccepted(topic);
-        // Do not start to sync an attachment if this node has already ended the transfer.
-        // This node has then sent a reject frame, which cancels the peer's late acceptance.
+        // The peer may accept an attachment after this node has already ended the transfer. Ignore such a late acceptance.
+        // This node has sent a reject frame, so the peer will stop too.
         if (!IsQuiet(topic) || _requests.Contains(topic) || isTransfer) TryJoin(topic);
         _requests.OnAnswered(topic);
     }
@@ -218,7 +218,7 @@ internal sealed class SessionTopics
     /// </summary>
     public void StopSyncing(string topic)
     {
-        // A TypeScript peer is skipped too, because its protocol has no way to stop syncing a topic.
+        // Keep syncing with a TypeScript peer, because its protocol has no way to stop syncing a topic.
         if (!_joined.Contains(topic) || WantsAll || _session.Remote!.Kind != PeerKind.Native) return;
         _wanted.Remove(topic);
         LeaveAndNotify(topic);
@@ -314,7 +314,7 @@ internal sealed class SessionTopics
 
     private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);
 
-    // How often a peer may stop syncing one topic between two periodic checks without a penalty.
-    // An honest peer stays far below this, because even its briefest syncs last half a minute.
+    // A peer is penalized if it leaves one topic more often than this between two periodic checks.
+    // An honest peer stays far below this, because it syncs a topic for at least half a minute.
     private const int LeavesMax = 8;
 }

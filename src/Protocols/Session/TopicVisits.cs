@@ -105,8 +105,8 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         if (!_visited.TryGetValue(topic, out var visited)) return;
         visited.IsRequested = false;
         if (visited.State.Answer == VisitAnswer.NoRoom) return;
-        // If the peer stopped a running sync, request the attachment again a few times.
-        // The peer may have finished its own download and stopped before it confirmed that it has the whole attachment.
+        // The peer may finish its own download and stop syncing before it confirms that it has the whole attachment.
+        // So if the peer stopped a running sync, request the attachment again, up to a few times.
         bool shouldRetry = wasJoined && visited.State.Told is not null && visited.Retries++ < RetriesMax;
         visited.State = visited.State with { Answer = shouldRetry ? VisitAnswer.None : VisitAnswer.Rejected };
         RequestIfVisited(topic);
@@ -114,8 +114,8 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
 
     /// <summary>Records that the peer has no capacity for an attachment. Returns false if the topic is not that of an attachment.</summary>
     /// <remarks>
-    /// The code that requested the attachment reports the refusal.
-    /// The session does not, because the attachment would then look like an ordinary object that fails to sync.
+    /// Reporting the refusal is left to the code that requested the attachment.
+    /// In a report from the session, the attachment would look like an ordinary object that fails to sync.
     /// </remarks>
     public bool TryRecordNoCapacity(string topic)
     {

@@ -3,15 +3,11 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>
-/// Cache of deferred entries: entries that cannot be validated until another object, such as one that holds permissions, has received more entries.
-/// </summary>
+/// <summary>Cache of deferred entries. An entry is deferred if its validation needs missing entries of another object, such as its permissions.</summary>
 /// <remarks>
-/// Evicting an entry only delays it, because the peers that have the entry keep announcing it.
-/// The cache has its own size limit, separate from that of other pending entries.
-/// When the cache is full, it evicts the entries of the peer that uses the most space.
-/// The cache also remembers the hashes of evicted entries, and of the successors of deferred entries, so that those entries are not
-/// requested again too early.
+/// <para>The cache has its own size limit. When it is full, it evicts the entries of the peer that uses the most space.
+/// Eviction only delays an entry, because peers keep announcing it.</para>
+/// <para>For evicted entries and for successors of deferred entries, only the hash is kept. This prevents requesting them again too early.</para>
 /// </remarks>
 internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudget nodeBudget)
 {
@@ -21,7 +17,7 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
     // Each maps to the entry that it waits for, or to itself if it was evicted from the cache.
     private readonly Dictionary<ContentHash, ContentHash> _blockedHashes = [];
     private readonly Queue<ContentHash> _order = [];
-    private bool _mayBeUnblocked;   // True if some entries in _blockedHashes may have become possible to validate.
+    private bool _mayBeUnblocked;   // True if some entries in _blockedHashes may no longer have to wait.
 
     /// <summary>The number of cached entries, plus the number of waiting entries that are remembered only by hash.</summary>
     public int Count => _entries.Count + _blockedHashes.Count;
@@ -31,8 +27,8 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
     public bool Contains(ContentHash hash) => _entries.ContainsKey(hash) || _blockedHashes.ContainsKey(hash);
 
     /// <summary>
-    /// Returns the deferred entry (one that waits for another object) that keeps the given entry from being validated.
-    /// That may be the given entry itself. Returns null if there is none.
+    /// Returns the deferred entry that blocks the validation of the given entry, or null if there is none.
+    /// An entry that is itself deferred (waiting for another object) is its own blocker.
     /// </summary>
     public ContentHash? BlockerOf(ContentHash hash)
     {
@@ -59,8 +55,8 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
     }
 
     /// <summary>
-    /// Remembers that the entry <paramref name="hash"/> cannot be validated before the entry <paramref name="blocker"/>, so that it is not
-    /// requested again too early.
+    /// Records that entry <paramref name="hash"/> must wait for entry <paramref name="blocker"/>.
+    /// This keeps the waiting entry from being requested again too early.
     /// </summary>
     public void RememberBlocked(ContentHash hash, ContentHash blocker)
     {
@@ -86,7 +82,7 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingEntriesBudge
     public void OnOtherObjectGrew() => _mayBeUnblocked = true;
 
     /// <summary>
-    /// Forgets each remembered hash that waits for an entry which is no longer in the cache, so that the hash is requested again.
+    /// Forgets the hashes of waiting entries whose blocking entry has left the cache. Those entries can then be requested again.
     /// Returns true if any hash was forgotten.
     /// </summary>
     public bool ForgetUnblocked()

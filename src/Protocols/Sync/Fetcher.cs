@@ -90,8 +90,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         }
         fetch.LastMessageAt = context.Now;
         fetch.AnnouncedCount = meta.PayloadCount;
-        // Pause header requests to a TypeScript peer. That peer's timer for this request fires once more, 100 ms after this message, and
-        // would cancel any header request that is running then.
+        // A TypeScript peer runs a leftover timer for this request 100 ms after this message.
+        // That timer cancels any running header request. So send the peer no header request for a moment.
         if (fetch.IsAutomatic && peer.Kind == PeerKind.Original) peer.NoWalkBefore = context.Now + _settings.OriginalWalkGap;
         if (meta.PayloadCount == 0) Finish(fetch);
     }
@@ -206,8 +206,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         else if (message.Number == 0) FinishEntries(walk);
         else if (objectWasIdle && IsTooSlow(walk, message.Number))
         {
-            // This peer is too slow. If the entries are large, switch to requesting headers, so that the payloads can come from all peers.
-            // If they are small, the headers alone would take about as long, so another peer is asked for the complete entries.
+            // This peer is too slow. For large entries, switch to requesting headers, so that all peers can supply payloads.
+            // For small entries, headers save no time, so another peer is asked for the complete entries.
             _headers.SharesPayloads = walk.Bytes / walk.ReceivedCount >= SharedBytesMin;
             peer.Speed.OnTimedOut(walk.ReceivedCount, walk.SentAt, context.Now);
             CancelWalk(walk);
@@ -220,7 +220,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     public void ResumeIfPossible()
     {
         if (_payloads.IsPaused && pending.PayloadBytes > _settings.PendingPayloadBytesMax / 2) return;
-        _headers.IsDue |= _payloads.IsPaused;   // The pause also held back header requests that ask for complete entries, so make those due again.
+        _headers.IsDue |= _payloads.IsPaused;   // A paused download also holds back requests for complete entries, so make those due again.
         _payloads.IsPaused = false;
         _payloads.IsDue = true;
     }
@@ -386,7 +386,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     }
 
     // Returns true if it is worth switching to another peer.
-    // That is so if the response has taken a second and will take at least one more, and a possibly faster peer has entries that this node lacks.
+    // The response must have taken a second already, and must need at least another second.
+    // Also, a peer that may be faster must have some of the missing entries.
     private bool IsTooSlow(Fetch.Headers walk, int remaining)
     {
         var elapsed = context.Now - walk.SentAt;
@@ -401,9 +402,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         bool HasMissingEntries(SyncPeer other) => other.Announced?.Any(pending.IsUnknown) == true;
     }
 
-    // Frees memory by dropping the pending entries of the peer that has supplied the most, without a penalty.
-    // Otherwise one peer could fill the buffer with headers that never connect to the local history, and block other peers.
-    // Nothing is dropped if only one peer has pending entries.
+    // Frees memory by dropping the pending entries of the largest supplier, without penalizing that peer.
+    // Otherwise one peer could block all others, by filling the buffer with headers that never connect to the local history.
+    // If all pending entries come from one peer, nothing is dropped.
     private void EvictLargestShare()
     {
         var shares = pending.Shares.Where(share => share.Weight > 0).ToArray();
@@ -475,9 +476,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private bool MustDelayWalk(SyncPeer peer) =>
         IsStreaming(peer) || (_payloads.IsPaused && _headers.UsesPackedEntries(peer));
 
-    // Returns true while a TypeScript peer still owes the payloads that follow its headers.
-    // Such a peer starts sending them 100 ms after the headers, and drops all but the first batches of a header request made in that gap.
-    // So the next header request waits until the payloads have arrived.
+    // Returns true while a TypeScript peer still owes the payloads for the headers that it sent.
+    // The next header request must wait for them. Such a peer pauses for 100 ms before it sends the payloads.
+    // If a new request arrives in that pause, the peer sends only the first batches of the response.
     private bool IsStreaming(SyncPeer peer) =>
         peer.Kind == PeerKind.Original && _payloads.Fetches.Any(f => f.IsAutomatic && f.Peer == peer);
 
@@ -606,8 +607,9 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private static readonly Reject TooSlow = new(RejectCode.TimedOut, "the peer delivered almost none of the requested entries, which other peers have");
 
     private const int StartHashesChecked = 64;
-    // How many unknown request ids a newly joined peer may respond to without a penalty, because the requests may predate a restart of the object.
-    // It is a few more than one object sends to one peer at a time.
+    // After the object restarts, a peer may still answer requests from before the restart.
+    // So a newly joined peer may use this many unknown request ids without a penalty.
+    // The limit is slightly above the number of concurrent requests to one peer.
     private const int InheritedMax = 8;
     private const int StrikesMax = 3;
     // The minimum average entry size, in bytes, at which it pays to get headers from one peer and payloads from several.

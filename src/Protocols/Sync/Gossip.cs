@@ -89,7 +89,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     }
 
     // Returns whether the peer must be sent the local frontier.
-    // A peer that already has the new entries needs the frontier only as a receipt for entries that it sent.
+    // If the peer already has the new entries, the frontier is needed only to confirm that the peer's own entries have arrived.
     private bool NeedsAnnouncement(SyncPeer peer)
     {
         var target = FrontierFor(peer);
@@ -113,9 +113,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         }
         _isLazyRoundDue = false;
         var lacking = context.Peers.Values.Where(p => !p.IsEager && FrontierFor(p) is var target && tree.AppliesTo(p, target) && p.Lacks(target)).ToList();
-        // Peers that have announced nothing recently are all notified now, outside the batch.
-        // Otherwise many such peers could fill every batch.
-        // An honest peer that gets new entries is not silent, because it announces them by the next keep-alive.
+        // Notify all silent peers now, outside the batch, so that they cannot crowd out the other peers.
+        // A peer is silent if it has announced nothing recently. An honest peer with new entries announces them by the next keep-alive.
         foreach (var silent in lacking.Where(IsRecentlySilent)) AnnounceTo(silent);
         lacking.RemoveAll(IsRecentlySilent);
         // The batch grows with the number of peers that lack the entries.
@@ -203,18 +202,18 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private bool NeedsRepeat(SyncPeer peer)
     {
         var frontier = context.ReplicaFor(peer).Frontier;
-        // Earlier repeats have not made this peer catch up, so repeating is paused for it.
+        // Recovery is paused for this peer, because earlier announcements did not help it. Send no repeats during that pause.
         if (peer.Recovery.StalledSince > context.Now) return false;
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
-        // This is an Hhs.Actors peer, which loses no announcements. Send it the frontier if it has not been sent yet.
-        // Even a peer that supplied the entries does not otherwise know that this node has them.
+        // An Hhs.Actors peer loses no announcements, but it needs each frontier once.
+        // That includes a peer that supplied the entries, because the frontier confirms their arrival.
         if (!frontier.Equals(peer.LastSent)) return true;
         return !frontier.Equals(peer.Announced) && context.Now - peer.LastSentAt >= RepeatDelay(peer, _settings.KeepAliveEvery);
     }
 
     // Returns the delay before the same frontier is sent again.
-    // For a frontier with many heads, the delay backs off in proportion to their number, so repeating it costs no more than repeating a
-    // small one. Such frontiers occur at relays, which cannot validate entries and may have hundreds of heads that no peer accepts.
+    // A relay may hold hundreds of heads that no peer accepts, because it cannot validate entries.
+    // So the delay backs off up to a limit that is proportional to the number of heads. A large frontier then costs no more traffic than a small one.
     private static TimeSpan RepeatDelay(SyncPeer peer, TimeSpan delay)
     {
         if (peer.Kind == PeerKind.Original || peer.LastSent is not { Count: > NarrowTipsMax } wide) return delay;
@@ -241,10 +240,10 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         else if (peer.IsPushDue) Push(peer);
     }
 
-    // Returns whether a TypeScript peer seems to have missed the local frontier, and so should get it again sooner.
-    // Such a peer drops messages while it is not syncing the object, and afterwards announces its previous frontier or an older one.
-    // The result is true only if this node has all of the peer's heads.
-    // That cannot hold in both directions for different frontiers, so two nodes never answer each other endlessly.
+    // Returns whether a TypeScript peer seems to have missed the local frontier.
+    // Such a peer drops messages while it is not syncing the object.
+    // The sign is that it announces its previous frontier again, or an older one. This node must also have all of the peer's heads.
+    // Only the node that is ahead meets that condition, so two nodes never answer each other endlessly.
     private bool HasMissedAnnouncement(SyncPeer peer, Position announced)
     {
         if (peer.Kind != PeerKind.Original || peer.Announced is not { } before) return false;
@@ -252,8 +251,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return announced.Equals(before) || NewestIndexOf(announced) < NewestIndexOf(before);
     }
 
-    // Returns the highest index that any of the heads has in the local replica, or -1 if none is known.
-    // A replica's newest entry is always a head, so this number does not fall as long as that replica only grows.
+    // Returns the highest local index among a peer's heads, or -1 if none of them is known here.
+    // The result does not fall while the peer's replica only grows, because a replica's newest entry is always a head.
     private int NewestIndexOf(Position tips) =>
         tips.Aggregate(-1, (newest, tip) => context.Replica.TryIndex(tip, out int index) ? Math.Max(newest, index) : newest);
 
@@ -274,13 +273,10 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         context.SendBuffer(peer);
     }
 
-    /// <summary>
-    /// Makes an incompatible peer stop requesting entries, by announcing a frontier that the peer already has.
-    /// A peer is incompatible if it follows the rules of another release of the TypeScript implementation for this object.
-    /// </summary>
+    /// <summary>Makes an incompatible peer stop requesting entries, by announcing a frontier that the peer already has.</summary>
     /// <remarks>
-    /// An Hhs.Actors peer is also sent the first few entries that it lacks.
-    /// From those entries it can detect the incompatibility, which explains why its requests are no longer answered.
+    /// An incompatible peer follows the rules of another release of the TypeScript implementation for this object.
+    /// An Hhs.Actors peer also gets the first few entries that it lacks, so that it can detect the incompatibility itself.
     /// </remarks>
     public void WithdrawFromIncompatible(SyncPeer peer)
     {

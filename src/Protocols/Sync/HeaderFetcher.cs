@@ -91,8 +91,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     {
         _walks.Remove(walk);
         IsDue = true;
-        // Other peers may have announced these entries while their headers were still unknown, when that could not be recorded.
-        // Record now which peers have the entries.
+        // Other peers may have announced these entries before their headers arrived.
+        // Those peers could not be recorded as holders of the entries then, so record them now.
         if (walk.Added.Count > 0 || walk.IsPacked)
         {
             foreach (var peer in context.Peers.Values)
@@ -136,8 +136,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         foreach (var peer in peers)
         {
             if (_walks.Exists(w => w.Peer == peer) || isBusy(peer)) continue;
-            // Limit the number of concurrent requests. For a peer that has delivered entries before, requests to peers that have not do not
-            // count, so unresponsive peers cannot delay it.
+            // Limit the number of concurrent requests. If this peer has delivered entries before, count only the requests to other such
+            // peers. That way, unresponsive peers cannot delay it.
             if (_walks.Count(w => w.Peer.HasDelivered || !peer.HasDelivered) >= WalksMax) break;
             var start = StartFor(peer, out bool isContinuation);
             if (start.Length == 0) continue;
@@ -150,8 +150,9 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
             }
             if (UsesPackedEntries(peer))
             {
-                // This peer's response is large, so its request must run alone. Ask no further peers until the running requests have ended.
-                // Otherwise unresponsive peers could keep some request running forever, and this peer would never be asked.
+                // This peer has a large response, so it can be asked only when no other request is running.
+                // Start no new requests until then. Otherwise requests to unresponsive peers could overlap forever, and this peer would
+                // never be asked.
                 if (peer.NeedsExclusiveRequest && _walks.Count > 0) return hasSent;
                 RequestEntries(peer, start, capacity);
                 hasSent = true;
@@ -221,8 +222,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsLong = isLong });
     }
 
-    // Returns the number of headers to ask for in one long request. A peer that sends binary headers is asked for four times as many.
-    // Its speed was measured in entries, and such a header is at most a third of an entry's size here.
+    // Returns the number of headers to ask for in one long request. The peer's speed was measured in complete entries.
+    // A binary header is at most a third of the size of these entries, so a peer that sends binary headers is asked for four times as many.
     private static int LongWalkSize(SyncPeer peer) =>
         peer.TakesEntries ? (int)Math.Min(peer.Speed.HeadersPerWalk * 4L, int.MaxValue) : peer.Speed.HeadersPerWalk;
 
@@ -232,8 +233,9 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         _walks.Add(walk);
         peer.LastRequestAt = context.Now;
         tree.OnNewEntriesFrom(peer);
-        // The limits tell the peer where to stop walking back through its history. Include the peer's heads that this node already has.
-        // If this node has written since, the peer knows none of the local heads, and would otherwise walk back to the first entry.
+        // The limits tell the peer where to stop walking back through its history.
+        // After a local write, the peer may know none of the local heads, and would walk back to the first entry.
+        // So also send those of the peer's heads that this node has.
         var limits = peer.KnownHeads.Union(context.Replica.Frontier).Concat(peer.Kind == PeerKind.Native
             ? SampleLimits(peer)
             : []).Take(WireLimits.HashesMax).ToArray();
@@ -244,10 +246,9 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         });
     }
 
-    // Returns a sample of older local entries, at which the peer can stop walking back through its history.
-    // With many concurrent writers, the peer may know none of the local heads.
-    // Only an Hhs.Actors peer gets the sample, because it omits the whole history of each such entry.
-    // A TypeScript peer would reach that history by other paths.
+    // Returns a sample of older local entries, as extra points where the peer can stop walking back through its history.
+    // They help when there are many concurrent writers, because the peer may then know none of the local heads.
+    // Only an Hhs.Actors peer gets the sample. A TypeScript peer would walk around these entries by other paths.
     private IEnumerable<ContentHash> SampleLimits(SyncPeer peer)
     {
         if (context.Replica.Frontier.All(peer.KnownHeads.Contains)) yield break;
@@ -255,8 +256,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
             yield return context.Replica.HashAt(context.Replica.Count - 1 - back);
     }
 
-    // Returns the hashes from which the peer should walk back through its history: first the missing predecessors that the peer has, then
-    // its heads that are unknown here.
+    // Returns the hashes from which the peer should walk back through its history.
+    // Missing predecessors of pending entries come first, if the peer has them. The peer's unknown heads follow.
     private ContentHash[] StartFor(SyncPeer peer, out bool isContinuation)
     {
         var start = new List<ContentHash>();

@@ -7,7 +7,7 @@ internal static class HistoryTraversal
 {
     /// <summary>
     /// Traverses the history breadth first from <paramref name="start"/>, as the TypeScript implementation does.
-    /// It stops at the entries in <paramref name="limits"/>, but can still reach their predecessors by other paths.
+    /// It does not pass through the entries in <paramref name="limits"/>. Their predecessors are still returned if another path leads to them.
     /// </summary>
     public static int[] BreadthFirst(ISyncReplica replica, IReadOnlyList<ContentHash> start, IReadOnlyList<ContentHash> limits, int max)
     {
@@ -29,15 +29,14 @@ internal static class HistoryTraversal
     }
 
     /// <summary>
-    /// Returns the entries that a peer lacks, newest first: the history of <paramref name="start"/>, minus the history of
-    /// <paramref name="limits"/>, which the peer has.
+    /// Returns the entries that a peer lacks, newest first. They are the history of <paramref name="start"/> minus the history of <paramref name="limits"/>.
     /// </summary>
     /// <remarks>
-    /// Merely stopping at the limits is not enough: with many concurrent writers, other paths lead into the history that the peer already
-    /// has. So both histories are traversed together by descending index.
-    /// When an entry is reached, it is then already known whether the peer has it.
-    /// The cost is bounded, and depends on how much the two histories differ.
-    /// The <paramref name="stops"/> are entries that the peer is only assumed to have. They stop the traversal, but their history is not excluded.
+    /// <para>With many concurrent writers, some paths bypass the limits and lead into history that the peer already has.
+    /// So this method traverses both histories together, from the highest index down.
+    /// That order settles whether the peer has an entry before the entry is visited.
+    /// The cost is bounded, and depends on how much the two histories differ.</para>
+    /// <para>The peer is only assumed to have the <paramref name="stops"/>. They stop the traversal, but their history is not excluded.</para>
     /// </remarks>
     public static int[] Difference(ISyncReplica replica, IEnumerable<ContentHash> start, IEnumerable<ContentHash> limits,
         IEnumerable<ContentHash> stops, int max) =>
@@ -91,7 +90,7 @@ internal static class HistoryTraversal
             if (peerHas.TryAdd(index, true)) queue.Enqueue(index, -index);
             else if (!peerHas[index])
             {
-                peerHas[index] = true;   // The entry was queued as one that the peer lacks. It stays queued, but is now known to be at the peer.
+                peerHas[index] = true;   // The peer has this entry after all. The entry stays queued, but will not be returned.
                 wanted--;
             }
         }

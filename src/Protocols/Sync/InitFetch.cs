@@ -83,7 +83,8 @@ namespace Hhs.Protocols.Sync;
             : new SyncEffect.GaveUp(new(RejectCode.InvalidOperation, "the object's create payload names no type")));
     }
 
-    // Resets the back-off after a message has shown that a peer has the object. Requests do not lead here, because peers that lack the object send those too.
+    // Resets the back-off after a message has shown that a peer has the object.
+    // A request does not show that, because peers without the object send requests too.
     private void ResetBackOff(TimeSpan now, List<SyncEffect> effects)
     {
         // Do nothing if there is no back-off to reset, or if the deadline has passed and the timer is about to end the download.

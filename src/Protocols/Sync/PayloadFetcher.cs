@@ -33,7 +33,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         IsDue = true;
     }
 
-    /// <summary>Returns the entries of the request that still lack their payloads, and that no other running request covers.</summary>
+    /// <summary>Returns the request's entries whose payloads are still missing. An entry is left out if another running request asks for it too.</summary>
     public List<PendingEntry> MissingPayloads(Fetch.Payloads fetch)
     {
         var missing = new List<PendingEntry>();
@@ -124,8 +124,8 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
             if (!NeedsRequest(entry)) continue;
             if (hashes.Count == 0 && entry.MissingPredecessors > 0 && pending.HeldBytes > pending.HeldBytesMax / 2)
             {
-                // This entry lacks predecessors, and many payloads already wait for theirs.
-                // More such payloads would use up the memory that the predecessors need, so request the predecessors instead.
+                // Many buffered payloads already wait for their predecessors, and this entry's payload would have to wait too.
+                // Request its predecessors instead, so that waiting payloads do not use up the memory.
                 skipped.Push(entry);
                 hashes = TakeWithSuccessors(pending.OldestBlocker(entry), peerBit, countMax);
                 break;

@@ -11,8 +11,8 @@ namespace Hhs.Protocols.Sync;
 internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.PeerJoined> onActivated, Action<SyncPeer> onDeactivated)
 {
     private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _waiting = [];
-    // The messages still in the send buffers of peers that are no longer active.
-    // They count against the peer's send limit again if the peer becomes active on the same connection.
+    // The unsent messages of peers that are no longer active.
+    // If such a peer becomes active again on the same connection, these messages count against its send limit.
     private readonly OrderedDictionary<PeerId, UnsentMessages> _unsent = [];
     private readonly SavedWorkBudgets _savedBudgets = new(context.Settings.PeersMax);
 
@@ -83,7 +83,7 @@ internal sealed class PeerSlots(SyncContext context, Action<SyncPeer, SyncInput.
         // Protect the peer that gets the next request. Otherwise waiting peers could replace it each time just before it is asked.
         isInUse |= peer == context.NextToAsk;
         var until = peer.UsefulAt + (isInUse ? context.Settings.KeepAliveEvery : MinSlotTime);
-        // Also protect a peer that was just sent a request, because it may be about to respond.
+        // A peer that was just sent a request also keeps its slot, because it may be about to respond.
         return peer.LastRequestAt + MinSlotTime > until ? peer.LastRequestAt + MinSlotTime : until;
     }
 

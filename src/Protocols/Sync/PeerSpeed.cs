@@ -24,7 +24,7 @@ internal sealed class PeerSpeed
 
     /// <summary>
     /// The number of headers to ask for in one request for a long history.
-    /// The peer can deliver them in about two seconds, after which another peer can be chosen.
+    /// It is about two seconds' worth for this peer, so that the download can soon switch to another peer.
     /// </summary>
     public int HeadersPerWalk => (int)Math.Clamp(_perSecond * WalkSeconds, WalkMin, int.MaxValue);
 

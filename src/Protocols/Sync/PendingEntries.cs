@@ -17,7 +17,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     private readonly HashSet<ContentHash> _missingHeaders = [];
     private readonly BoundedSet<ContentHash> _refused = new(settings.RefusedEntriesMax);
     private readonly Dictionary<PeerId, PeerShare> _shares = [];
-    private readonly List<PeerShare> _orphans = [];   // The per-peer records of pending entries for peers that have left or failed, oldest first.
+    private readonly List<PeerShare> _orphans = [];   // The shares of the peers that have left or failed, oldest first.
     private readonly PendingOffers _offers = new(nodeBudget);
     private PendingHolders? _holders;
 
@@ -34,8 +34,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     public int HeldBytes => _offers.HeldBytes;
 
     /// <summary>
-    /// The limit for <see cref="HeldBytes"/>, which stops a peer that withholds predecessors from filling the memory.
-    /// It is much lower while all objects of the node together hold too many such bytes.
+    /// The limit for <see cref="HeldBytes"/>. Without it, a peer could fill the memory by withholding predecessors.
+    /// The limit drops sharply while the waiting payloads of all objects exceed the node's budget.
     /// </summary>
     public int HeldBytesMax => settings.PendingPayloadBytesMax / (nodeBudget.IsHeldOverLimit ? 128 : 4);
 
@@ -96,8 +96,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     public void MarkHeld(ContentHash hash, PeerId peer) => Holders.Mark(hash, peer);
 
     /// <summary>
-    /// Walks back from the entry through predecessors that are not ready for validation, and returns the oldest entry on that path.
-    /// That may be the given entry. Returns null if the found entry's payload is already requested or cannot be requested yet.
+    /// Finds the entry to download first so that the given entry can be validated.
+    /// It follows unfinished predecessors back to the oldest one, which may be the given entry itself.
+    /// Returns null if that entry's payload is already requested or cannot be requested yet.
     /// </summary>
     public PendingEntry? OldestBlocker(PendingEntry entry)
     {
@@ -165,8 +166,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         Weight += entry.Weight;
         source.HeaderCount++;
         source.Weight += entry.Weight;
-        // Some peers may already be known to have this entry, because they have a successor of it.
-        // Mark those peers again, so that they are also recorded for the predecessors that this header names.
+        // A peer that has this entry also has its predecessors. Those predecessors were unknown until this header arrived.
+        // So mark the entry's known holders again, which passes the marks on to the predecessors.
         ulong holders = entry.Holders | BitOf(source.Peer);
         entry.Holders = 0;
         Holders.Mark(entry, holders);
@@ -291,8 +292,8 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return entry;
     }
 
-    // Drops the entry and all its successors. If isRemembered is true, their hashes are remembered as waiting for the entry `blocker`, or
-    // as invalid if `blocker` is null.
+    // Drops the entry and all its successors. With `isRemembered`, their hashes are kept.
+    // They are then recorded as waiting for `blocker`, or as invalid if `blocker` is null.
     private void Drop(ContentHash hash, ContentHash? blocker, bool isRemembered = true)
     {
         if (isRemembered) Remember(hash, blocker);

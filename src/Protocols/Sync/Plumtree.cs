@@ -30,7 +30,7 @@ internal sealed class Plumtree(SyncContext context)
         _settings.GossipTree && peer.Kind == PeerKind.Native && target.Equals(context.Replica.Frontier) && !context.IsBlocked(peer);
 
     /// <summary>Returns whether the peer is notified of new entries immediately. If there are only a few peers, all of them are.</summary>
-    // The number of peers is checked on each call. Otherwise a delay that was chosen among many peers would still apply after most of them have left.
+    // Count the peers on each call. When most peers have left, the remaining ones must again be notified immediately.
     public bool IsEager(SyncPeer peer) => peer.IsEager || !HasManyPeers;
 
     /// <summary>
@@ -77,13 +77,12 @@ internal sealed class Plumtree(SyncContext context)
 
     /// <summary>
     /// Handles a frontier that the peer has announced.
-    /// If it shows that the peer got all local entries from other peers, the peer is switched to delayed announcements.
+    /// If other nodes have already brought the peer up to date, this node delays its future announcements to the peer.
     /// </summary>
     public void OnFrontier(SyncPeer peer, Position announced, bool hasUnknown)
     {
-        // Delay future announcements to the peer only if it has exactly the local frontier, and did not get that frontier from this node.
-        // That proves that other peers supply it. A peer that is behind still needs this node.
-        // A peer that echoes this node's announcement either downloaded the entries from this node, or is switched later by the timer.
+        // The peer has exactly the local frontier, although this node never sent it. That proves that other nodes supply the peer.
+        // A peer that is behind still needs this node. A peer that echoes this node's announcement proves nothing, so that case is left to the timer.
         if (!hasUnknown && peer.Lacks(announced) && announced.Equals(context.Replica.Frontier)) Prune(peer);
     }
 
@@ -133,8 +132,8 @@ internal sealed class Plumtree(SyncContext context)
     }
 
     // Returns whether this peer, or any peer with a partial copy, delivered new entries within the last second.
-    // Duplicates then do not show that a connection is redundant: a peer with a partial copy sends its own writes to everybody, but will
-    // not forward the changes of others.
+    // If so, duplicates do not prove that a connection is redundant.
+    // A peer with a partial copy causes duplicates by sending its own writes to everybody, yet it forwards no changes of others.
     private bool HasJustDelivered(SyncPeer peer) => IsRecent(peer.LastDeliveredAt) || IsRecent(_partialCopyDeliveredAt);
 
     private bool IsRecent(TimeSpan? at) => context.Now - at < RecentWindow;

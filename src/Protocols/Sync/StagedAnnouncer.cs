@@ -6,12 +6,12 @@ namespace Hhs.Protocols.Sync;
 
 /// <summary>Announces a long history to one peer in portions, called stages, so that the peer never requests more than it can buffer.</summary>
 /// <remarks>
-/// A peer that is far behind would request everything if it received the real frontier.
+/// <para>Given the real frontier, a peer that is far behind would request everything at once.
 /// A TypeScript peer stalls beyond about 1,000 entries.
-/// An Hhs.Actors peer would have to buffer all headers before the first payload, because headers are sent newest first.
-/// A stage consists of the entries that the peer has, plus a fixed number of further entries in the order in which this node stored them.
-/// So a stage includes all its predecessors. An object that is smaller than one stage has no overhead.
-/// A peer that supports the binary entry format gets the next stage when it has half of the current stage, so that it never waits.
+/// An Hhs.Actors peer would have to buffer all headers before the first payload, because headers are sent newest first.</para>
+/// <para>Each stage adds a fixed number of entries to those that the peer has.
+/// They are taken in storage order, so no predecessor is left out. An object that is smaller than one stage has no overhead.</para>
+/// <para>A peer that supports the binary entry format gets the next stage halfway through the current one, so that it never waits.</para>
 /// </remarks>
 internal sealed class StagedAnnouncer(int stageEntries)
 {
@@ -20,7 +20,7 @@ internal sealed class StagedAnnouncer(int stageEntries)
     private ulong[] _bits = [];
     private int _stageEnd;
     private Position? _tips;
-    // The peer's heads that no entry of the current stage (the portion of the history being announced) has as a predecessor.
+    // The peer's heads that have no successor in the portion of the history (stage) being announced.
     private readonly HashSet<int> _uncoveredTips = [];
     private int _stuckAt = -1;
     private bool _announcesAll;
@@ -40,8 +40,8 @@ internal sealed class StagedAnnouncer(int stageEntries)
     }
 
     /// <summary>
-    /// Treats the entries that the peer's release cannot read as if the peer already had them, so that announcements do not wait for them.
-    /// Returns true if no entries had been skipped before.
+    /// Marks the hidden entries as if the peer already had them, so that announcements do not wait for them.
+    /// An entry is hidden if the peer runs an older release that cannot read it. Returns true if no entries had been skipped before.
     /// </summary>
     public bool SkipHidden(List<int> hidden)
     {
@@ -50,7 +50,9 @@ internal sealed class StagedAnnouncer(int stageEntries)
         return isFirst;
     }
 
-    /// <summary>Returns the oldest entries that the peer lacks although it has all their predecessors, up to the given count.</summary>
+    /// <summary>
+    /// Returns the oldest entries that the peer lacks, up to the given count. An entry is included only if the peer has all its predecessors.
+    /// </summary>
     public List<ContentHash> OldestMissing(Position has, ISyncReplica replica, int countMax)
     {
         MarkHistory(has, replica);
@@ -85,10 +87,10 @@ internal sealed class StagedAnnouncer(int stageEntries)
         int leftMax = IsEarly ? stageEntries / 2 : 0;
         if (_tips is null || _stageEnd - _firstMissing <= leftMax) StartNextStage(replica, announced ?? Position.Empty);
 
-        // Announce the heads of the current stage (a portion of the history), plus the peer's own heads.
-        // The peer may be sending its history in stages too, and needs to see which of its entries have arrived here.
-        // Leave out the heads that the peer got from the current stage.
-        // These heads change with each entry that it receives, so this node would send a new announcement each time.
+        // Announce the heads of the current stage (a portion of the history).
+        // Also echo the peer's heads as a receipt, because the peer may be sending its own history in stages.
+        // Do not echo heads that belong to the current stage.
+        // They change with each entry that the peer receives, and each change would cause another announcement.
         return announced is null ? LimitToMessage(_tips!) : LimitToMessage(Position.Of([.. _tips!, .. announced.Where(tip => IsOutsideStage(tip, replica))]));
     }
 

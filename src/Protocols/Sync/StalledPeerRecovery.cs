@@ -6,19 +6,15 @@ namespace Hhs.Protocols.Sync;
 
 /// <summary>Recovers TypeScript peers that have stalled before they downloaded all announced entries.</summary>
 /// <remarks>
-/// <para>
-/// A TypeScript peer requests all missing entries from its first free peer, regardless of which peer announced them. After an empty response it retries
-/// immediately. So two such peers that connected to each other first can ask each other forever for entries that neither has.
-/// </para>
-/// <para>
-/// To break the loop, this node first withdraws its announcement, which stops the requests. It then announces random decoy hashes, one more in each
-/// attempt. Each decoy occupies one of the earlier peers, so that the request for the real entries reaches this node. The oldest missing entries are
-/// announced as heads too, because the peer searches for payloads from the heads downwards and stops at entries that it has.
-/// </para>
-/// <para>
-/// A decoy causes useless requests to other peers. It is therefore withdrawn when the peer asks this node, or after half a second.
-/// Unsuccessful attempts back off. Source: docs/protocol/original.md#originals-that-keep-each-other-busy.
-/// </para>
+/// <para>A TypeScript peer requests missing entries from its first free peer, regardless of who announced them.
+/// After an empty response it retries immediately. So two TypeScript peers can ask each other forever for entries that neither has.</para>
+/// <para>To break the loop, this node first withdraws its announcement, which stops the requests.
+/// It then announces random hashes (decoys), one more in each attempt. The stalled peer requests each decoy from one of its other peers.
+/// With those peers busy, it asks this node for the real entries.</para>
+/// <para>The oldest missing entries are announced as heads too.
+/// The peer needs that, because it searches for payloads from the heads downwards and stops at entries that it has.</para>
+/// <para>Decoys cause useless requests, so they are withdrawn when the peer asks this node, or after half a second.
+/// Unsuccessful attempts back off. Source: docs/protocol/original.md#originals-that-keep-each-other-busy.</para>
 /// </remarks>
 internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, SyncResponder server)
 {
@@ -45,8 +41,8 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
     }
 
     /// <summary>
-    /// Handles a header request from a stalled peer.
-    /// The made-up hashes (decoys) that were announced to steer its request to this node have done their job, so the real frontier replaces them.
+    /// Handles a header request from a stalled peer. The recovery announced made-up hashes (decoys) to steer this request to this node.
+    /// They are no longer needed, so the real frontier replaces them.
     /// </summary>
     public void OnHeaderRequest(SyncPeer peer)
     {
@@ -104,7 +100,8 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
         }
         else if (recovery.Attempts >= recovery.PauseAtAttempt)
         {
-            // Pause the recovery after a round of failed attempts. The peer may never accept the missing entries, even if it has requested them.
+            // A whole round of attempts has failed, so pause the recovery.
+            // More attempts may be useless, because a peer can request entries and still never accept them.
             EndRecovery(peer, recovery);
             recovery.StalledSince = recovery.StepEndsAt = context.Now + Backoff.After((recovery.PauseAtAttempt / AttemptsPerRound) - 1, PauseMin, PauseMax);
             recovery.PauseAtAttempt += AttemptsPerRound;
@@ -119,7 +116,7 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
     }
 
     // Stops announcing the missing entries for a while, because the peer accepts none of them.
-    // The TypeScript implementation at commit d3c0937 would otherwise request the entries that it refused again, several times a second.
+    // Otherwise the TypeScript implementation at commit d3c0937 would keep requesting and refusing them, several times a second.
     private void PauseAnnouncements(SyncPeer peer, RecoveryState recovery)
     {
         if (recovery.Pauses == 0) context.ReportIssue(peer, "it accepts none of the entries sent to it: it may follow another TypeScript version");
@@ -133,8 +130,8 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
     {
         if (recovery.Step == RecoveryStep.Waiting) return;
         recovery.Step = RecoveryStep.Waiting;
-        // Replace the made-up hashes (decoys) that the recovery may have announced.
-        // A blocked peer gets no normal announcements, so it is sent a frontier directly.
+        // The recovery may have announced made-up hashes (decoys), so announce a real frontier now.
+        // Normal announcements skip a blocked peer, so send its frontier directly.
         if (context.IsBlocked(peer)) gossip.SendFrontier(peer, Gossip.FrontierKnownTo(peer, context.Replica.Id));
         else gossip.AnnounceTo(peer);
     }
@@ -159,10 +156,9 @@ internal sealed class StalledPeerRecovery(SyncContext context, Gossip gossip, Sy
     private static readonly TimeSpan WithdrawalDuration = TimeSpan.FromMilliseconds(500);
 
     // After this many responses without progress, the peer is assumed to refuse the entries.
-    // A working peer needs fewer to download all that is announced at one time.
+    // A working peer downloads one announced portion of the history in fewer responses.
     private const int UselessResponsesMax = 24;
-    // Each recovery attempt diverts one more of the stalled peer's other connections.
-    // A TypeScript node syncs an object with at most 6 peers, so it asks at most 5 others before this node.
+    // A TypeScript node syncs an object with at most 6 peers, so it may ask 5 others before this node. Each recovery attempt keeps one more of those 5 busy.
     private const int AttemptsPerRound = 5;
     private const int OldestAnnouncedMax = 16;
 }

@@ -53,10 +53,7 @@ namespace Hhs.Protocols.Sync;
         /// <summary>The peer's authenticated key, or null if the caller does not need peers to be identified.</summary>
         internal KeyId? KeyId { get; init; }
 
-        /// <summary>
-        /// Whether the peer had only a partial copy when it was last active.
-        /// It is set only for a peer that was moved to the waiting list, because only a limited number of peers sync at a time.
-        /// </summary>
+        /// <summary>Whether the peer had only a partial copy when it was moved from the active peers to the waiting list. False for a new peer.</summary>
         internal bool IsPart { get; init; }
 
         /// <summary>Whether the peer had subscribed to signed snapshots before it was moved from the active peers to the waiting list.</summary>

@@ -59,9 +59,7 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The peer's pending requests for snapshot data.</summary>
     public PendingPartRequests PartRequests { get; } = new();
 
-    /// <summary>
-    /// The newest entries that were sent to the peer, together with all predecessors that it lacked. Sending does not prove that the peer kept them.
-    /// </summary>
+    /// <summary>The heads of the entries that were sent to the peer. Their missing predecessors were sent too. The peer may not have kept them.</summary>
     public Position SentHeads { get; set; } = Position.Empty;
 
     /// <summary>Whether a push of new entries is postponed until the earlier messages to the peer have been written to its socket.</summary>
@@ -146,7 +144,7 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     public bool NeedsReceipt { get; set; }
 
     /// <summary>
-    /// The time of the oldest immediate (not delayed) announcement that the peer has not answered with a request, or null if there is none.
+    /// The time since which this node has been waiting for the peer to request entries after an immediate announcement. Null if it is not waiting.
     /// </summary>
     public TimeSpan? PushedAt { get; set; }
 
@@ -183,7 +181,7 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     /// <summary>
     /// The earliest time for the next request to the peer.
-    /// The request waits for the back-off after a failure, and for any pause that the peer earned by causing too much useless work.
+    /// Two things can delay a request: the back-off after a failure, and the throttling of a peer that caused too much useless work.
     /// </summary>
     public TimeSpan NotBefore
     {
@@ -226,10 +224,7 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>The ids of recent requests to the peer that have ended. Late responses to them are not penalized.</summary>
     public BoundedSet<string> EndedRequests { get; } = new(64);
 
-    /// <summary>
-    /// The request ids in responses that arrived soon after the peer joined, but that match no request of this state machine.
-    /// Such responses are not penalized.
-    /// </summary>
+    /// <summary>Unknown request ids that the peer used in responses soon after it joined. Such responses are not penalized.</summary>
     /// <remarks>The object may have sent those requests before it was restarted, on this node or on another node of the cluster.</remarks>
     public HashSet<string> InheritedRequests { get; } = new(StringComparer.Ordinal);
 

@@ -104,23 +104,22 @@ internal sealed class SyncResponder(SyncContext context)
     {
         int max = Math.Min(request.MaxHeaders, _settings.HeadersPerResponseMax);
         foreach (var hash in request.Start) { if (peer.Kind == PeerKind.Original && !_replica.Contains(hash)) peer.Missed.Add(hash); }
-        // Also stop the traversal at entries that the peer is known to have: its earlier heads, and the entries already sent to it.
-        // The request's own stop hashes (`Limits`) are not enough.
-        // After concurrent writes this node may lack them, and would traverse the whole history.
-        // If the peer has dropped entries that were sent, it requests them by hash.
+        // The request says where to stop (`Limits`), but after concurrent writes this node may not know those hashes.
+        // It would then traverse the whole history. So also stop at the peer's known heads, and at the entries already sent to it.
+        // If the peer has dropped such entries, it requests them by hash.
         var knownToPeer = (request.Packed ? peer.KnownHeads.Concat(peer.SentHeads) : peer.KnownHeads).Except(request.Start);
         int steps = 0;
         var entries = peer.Kind == PeerKind.Original
             ? HistoryTraversal.BreadthFirst(context.ReplicaFor(peer), request.Start, [.. request.Limits, .. knownToPeer], max)
             : HistoryTraversal.Difference(context.ReplicaFor(peer), request.Start, request.Limits, knownToPeer, max, out steps);
-        // Charge the traversal to the peer's work budget now. A charge at the end of the response could be avoided by cancelling the request.
+        // Charge the traversal to the peer's work budget now. Otherwise the peer could avoid the charge by cancelling the request.
         peer.WastedWork.Spend(WastedWorkBudget.TraversalCost(Math.Max(steps, entries.Length)), context.Now);
         // A result with exactly the maximum number of entries counts as incomplete, as in the TypeScript implementation.
         bool complete = entries.Length < max;
         if (request.Packed)
         {
-            // If the result was cut off at the maximum, send only its count.
-            // It holds the newest entries, which the peer cannot validate without the older ones.
+            // If there are too many entries, send only their count.
+            // A truncated response would hold just the newest entries, and the peer cannot validate those without the older ones.
             if (complete) BeginEntries(peer, request.RequestId, entries, request.Start);
             else SendEntries(peer, request.RequestId, entries.Length, []);
             return;
@@ -145,8 +144,8 @@ internal sealed class SyncResponder(SyncContext context)
         else SendEntries(peer, requestId, 0, []);
     }
 
-    // Returns whether the response must pause. Beyond a small minimum, the unsent data may be only an eighth of the bytes written since the
-    // response began. This keeps the queue to a slow peer short: queued data cannot be taken back if the peer cancels and asks a faster node.
+    // Returns whether the response must pause. Queued data cannot be taken back if the peer cancels, so the queue to a slow peer must stay
+    // short. The limit starts small, and grows to an eighth of the bytes written since the response began.
     private static bool IsWindowFull(SyncPeer peer, Response.Packed response) =>
         peer.InFlight > Math.Max(InitialWindowBytes, (peer.DrainedBytes - response.DrainedBefore) / 8);
 
@@ -177,9 +176,8 @@ internal sealed class SyncResponder(SyncContext context)
     {
         var entries = new List<int>(request.Hashes.Count);
         foreach (var hash in request.Hashes.Distinct()) { if (context.ReplicaFor(peer).TryIndex(hash, out int index)) entries.Add(index); }
-        // A TypeScript peer is always promised as many payloads as it requested, even if this node lacks some.
-        // With any other count, that peer would fail the response and retry at once, in a loop.
-        // This way, it waits for the missing payloads until its timeout.
+        // Tell a TypeScript peer to expect every payload that it requested, even if this node lacks some.
+        // It then waits for the missing ones until its timeout. Any other count would make it reject the response and retry in a tight loop.
         if (request.Packed)
         {
             BeginEntries(peer, request.RequestId, [.. entries], []);
@@ -260,8 +258,8 @@ internal sealed class SyncResponder(SyncContext context)
     /// Resends the payloads of the last header request to a stalled TypeScript peer. Returns false if there are none, or a response is running.
     /// </summary>
     /// <remarks>
-    /// A busy peer can read the payloads together with the headers despite the pause. It then drops them and waits 30 seconds for the same messages.
-    /// A peer that lost only some payloads notices the wrong sequence number, and requests the rest.
+    /// A TypeScript peer drops payloads that arrive in the same socket read as their headers, which can happen when it is busy.
+    /// It then waits 30 seconds for those payloads. If it drops only some, it notices the gap in the sequence numbers and requests the rest itself.
     /// </remarks>
     public bool TryResendPayloads(SyncPeer peer)
     {

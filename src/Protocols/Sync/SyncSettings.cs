@@ -58,7 +58,7 @@ public sealed record SyncSettings
 
     /// <summary>
     /// The number of peers that get a delayed announcement in one round.
-    /// If a sixteenth of the peers that still await it is more, that number is used. The delay between rounds doubles each time.
+    /// When many peers are waiting, the number rises to a sixteenth of them. The delay between rounds doubles each time.
     /// </summary>
     public int LazyPeersMax { get; init; } = 3;
 
@@ -138,7 +138,8 @@ public sealed record SyncSettings
     public int RequestsQueuedMax { get; init; } = 32;
 
     /// <summary>
-    /// The maximum bytes of one object's buffered entries that cannot be validated until another object, such as its permissions, has more data.
+    /// The maximum bytes of deferred entries for one object.
+    /// An entry is deferred while its validation needs missing data of another object, such as its permissions.
     /// </summary>
     /// <remarks>At the limit, the entries of the peer that uses the most space are evicted, and only their hashes are remembered.</remarks>
     public int WaitingBytesMax { get; init; } = 8 << 20;

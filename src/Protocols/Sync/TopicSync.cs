@@ -106,8 +106,8 @@ namespace Hhs.Protocols.Sync;
             if (!Counts(peer)) continue;
             if (peer.Announced is not { } announced)
             {
-                // A peer without a known frontier is waited for only shortly after it joins.
-                // Later, it either never announces, or its frontier was discarded after a failed download.
+                // Wait for a peer's frontier only shortly after the peer has joined.
+                // A frontier that is still missing later was never sent, or was discarded after a failed download.
                 if (now - peer.JoinedAt < FirstFrontierTimeout) silentPeers++;
                 continue;
             }
@@ -229,7 +229,7 @@ namespace Hhs.Protocols.Sync;
         peer.WastedWork.Spend(WastedWorkBudget.ValidationCost + WastedWorkBudget.ParseCost(bytes), input.Now);
     }
 
-    // Downloads again the entries whose predecessor was waiting for another object and no longer is. Only their hashes were kept during the wait.
+    // Downloads entries again after their predecessor has stopped waiting for another object. During the wait, only their hashes were kept.
     private void RequestUnblocked()
     {
         if (_pending.Deferred.ForgetUnblocked()) _fetcher.OnDeferredReleased();
@@ -295,8 +295,8 @@ namespace Hhs.Protocols.Sync;
                 break;
             case SyncTimerKind.KeepAlive:
                 _pending.Deferred.EvictExpired(_context.Now);
-                // Validate the deferred entries again periodically.
-                // Some wait for entries of this same object, so no change of another object triggers their retry.
+                // Deferred entries are normally retried when another object changes.
+                // Some wait for entries of this same object, so retry them periodically too.
                 OfferDeferred();
                 _fetcher.ForgetOrphans();
                 _fetcher.OnAnnounced();

@@ -29,7 +29,7 @@ internal sealed class EntriesMessage
 
     /// <summary>In a response, the number of entries that will follow in later messages. In a batch of headers, the sequence number of the batch.</summary>
     /// <remarks>
-    /// A response with no entries and a positive number is an exception: nothing follows, because there are more entries than the request allowed.
+    /// If there are more entries than the request allowed, the response has a positive number but no entries, and no further message follows.
     /// </remarks>
     public int Number { get; }
 
@@ -185,9 +185,8 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    // Maps the entry numbers of a message to hashes.
-    // The message's own entries are numbered from 0, and the other entries that it mentions are -1, -2, and so on.
-    // The list holds the hashes in ascending order of those numbers.
+    // Maps the entry numbers of a message to hashes. Entries in the message are numbered 0, 1, 2, and entries outside it -1, -2, and so on.
+    // The list is sorted by number, so the outside entries come first.
     private readonly struct HashesByNumber(List<ContentHash> hashes, int outside)
     {
         public int Outside => outside;

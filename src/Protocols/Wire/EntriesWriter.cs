@@ -57,13 +57,13 @@ internal static class EntriesWriter
     }
 
     // Writes the predecessors of each entry, and the frontier if there is one.
-    // Returns the hashes that these refer to, except those of the message's own entries.
+    // Returns the hashes of the entries that are mentioned but not included in the message.
     private static List<ContentHash> WriteStructure(IReadOnlyList<EntryText> entries, Position? frontier, JsonBuffer to)
     {
         var numbers = new Dictionary<ContentHash, int>(entries.Count + 1);
         for (int i = 0; i < entries.Count; i++) numbers.Add(entries[i].Name, i);
-        // Hashes that belong to no entry of this message get the numbers -1, -2, and so on.
-        // The predecessor of entry 0 is then -1, so it fits the compact encoding for chains, in which entry n follows entry n - 1.
+        // Entries outside this message get the numbers -1, -2, and so on.
+        // The compact encoding for chains requires that entry n follows entry n - 1. With this numbering, that also works for entry 0.
         var outside = new List<ContentHash>();
         foreach (var entry in entries) AssignNumbers(entry.Prev);
         if (frontier is not null) AssignNumbers(frontier);
@@ -101,7 +101,7 @@ internal static class EntriesWriter
         if (entries.Count == 0) return;
         var texts = new TextPacker(outside.Count + entries.Count);
         // Allocate the buffer for all payloads and their marker bytes at once, because growing it in steps would allocate twice as much.
-        // With a single entry, such as a piece of an attachment, the buffer does not grow in steps.
+        // A single entry needs only one allocation anyway.
         if (entries.Count > 1) texts.Reserve(entries.Sum(entry => entry.Json.Length + 2));
         foreach (var name in outside) texts.RegisterHash(name);
         foreach (var entry in entries)

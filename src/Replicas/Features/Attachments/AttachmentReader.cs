@@ -33,13 +33,11 @@ internal sealed class AttachmentReader(IAttachmentHost host)
         }
     }
 
-    /// <summary>
-    /// Returns the decrypted bytes of one piece, and waits if it is still being downloaded.
-    /// The timeout restarts whenever an earlier piece arrives, or a piece of a file that is ahead in the download queue.
-    /// </summary>
+    /// <summary>Returns the decrypted bytes of one piece, and waits if it is still being downloaded.</summary>
     /// <remarks>
-    /// It polls instead of subscribing to the attachment's object.
-    /// A subscription needs the object to be stored already, and ends when the object moves within a cluster.
+    /// The timeout restarts when an earlier piece of this file arrives. Progress on a file that is ahead in the download queue restarts it too.
+    /// This method polls the attachment's object. A subscription would need the object to be stored already, and would end when the object
+    /// moves within a cluster.
     /// </remarks>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(Attachment attachment, int piece, CancellationToken cancel)
     {

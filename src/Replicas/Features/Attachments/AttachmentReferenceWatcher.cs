@@ -14,7 +14,7 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
 {
     private int _checkedCount = local.Replica.Log.Count;   // The number of entries that have been checked.
     private int _decrypted;   // The number of attachment references decrypted so far in a private object.
-    // The entry count at the last reference found, or null. The host is notified after each commit until that many entries are on disk.
+    // Notify the host after each commit until this many entries are on disk, which covers the last reference found. Null if no notification is due.
     private int? _notifyUntil;
     private bool? _isMember;
     private bool _isMarked;
@@ -49,9 +49,8 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
         if (local.Replica.Object is AttachmentObject) return false;
         if (local.Replica.Object is SealedObject)
         {
-            // Cache whether this device is a member of the encrypted object.
-            // Otherwise a relay, which is not a member, would query its store for each entry.
-            // A short-lived command-line process does not trust a cached "no", because nothing notifies it when the device becomes a member.
+            // Only members can decrypt references. Membership is cached, because a relay would otherwise query its store for each entry.
+            // A command-line process is not notified when the device becomes a member, so it does not trust a cached "no".
             if (_isMember is null || (setup.IsOffline && _isMember == false)) _isMember = local.HasJoined;
             return _isMember.Value && HasDecryptedMore();
         }
@@ -75,14 +74,14 @@ internal sealed class AttachmentReferenceWatcher(LocalObject local, ObjectMachin
         try
         {
             if (!_isMarked) ReferenceMarkers.Set(local.Journal, local.Replica.Id);
-            // Set the marker again next time if no entry of the object is stored yet.
-            // Until then, the attachment manager may take the object for deleted, and remove its marker.
+            // An object without stored entries looks deleted, so the attachment manager may remove its scan marker.
+            // So keep setting the marker until an entry is stored.
             _isMarked = local.Durable.Count > 0;
         }
         catch (JournalException)
         {
-            // Ignore the error, because the store will probably refuse the entries too.
-            // If it does store them, setting the marker is tried again afterwards, and also by the attachment manager.
+            // The scan marker could not be saved. Ignore that, because the store will probably refuse the entries too.
+            // If it accepts them, this class and the attachment manager both try to set the marker again.
         }
     }
 }

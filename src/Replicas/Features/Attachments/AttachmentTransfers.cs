@@ -82,9 +82,9 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         }
     }
 
-    // If the relay lacks the attachment, it waits a while for the file.
-    // That wait counts towards the relay's limit on objects in progress for this device, which normal syncing needs too.
-    // So this call returns only when the wait is over, and a series of reminders cannot exhaust the limit.
+    // A relay that lacks the attachment waits a while for the file.
+    // It allows each device only a limited number of such waits, and normal syncing needs some too.
+    // So this call returns only when the relay's wait is over, which keeps reminders from using up the limit.
     public async Task<bool> RemindAsync(ContentHash attachment, KeyId peer, CancellationToken cancel)
     {
         try

@@ -40,7 +40,7 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         await source.RequireEndAsync(cancel).ConfigureAwait(false);
         var create = AttachmentPayloads.Create(hashes);
         var attachment = Attachment.Create(Entry.Make(create, Position.Empty).Hash, source.Key, name, source.Size, type, preview);
-        // An empty file has no object of its own, because all empty files have the same id. So the cleanup after a failure must not delete its object.
+        // All empty files have the same id, so they share one object. The cleanup after a failure must not delete that shared object.
         bool hasOwnObject = source.Count > 0;
         try
         {

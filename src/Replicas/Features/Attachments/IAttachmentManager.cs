@@ -20,8 +20,9 @@ internal interface IAttachmentManager
     IDisposable RequestDownload(Attachment attachment);
 
     /// <summary>
-    /// Returns how long the download queue has made no progress on opened files, which may be ahead of this attachment.
-    /// A waiting reader uses it to extend its timeout. Returns <see cref="TimeSpan.MaxValue"/> if the attachment is not queued.
+    /// Returns the time since the last download progress on any opened file.
+    /// A reader uses it to extend its timeout while other files are ahead in the queue.
+    /// Returns <see cref="TimeSpan.MaxValue"/> if the attachment is not queued.
     /// </summary>
     Task<TimeSpan> QueueIdleTimeAsync(ContentHash id, CancellationToken cancel);
 

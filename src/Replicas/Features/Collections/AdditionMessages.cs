@@ -26,10 +26,9 @@ internal static class AdditionMessages
             {
                 var fields = ItemFields.Of(record, record.View(at), Key);
                 if (fields.Itself is null) return CommandHelpers.Refuse(NoSuchItem, out why);
-                // Refuse to add to an item whose whole value is null.
-                // It is stored as {"null": true}, so it looks like an item with properties.
-                // The exact check loads the items of the map, so it runs only if a property seems to be missing.
-                // Such a property may also just be stored in another letter case.
+                // A null item cannot be added to. It is stored as {"null": true}, so it looks like an item with properties.
+                // Detecting it requires loading the map's items, so check only if a property seems to be missing.
+                // A missing property alone proves nothing, because it may be stored in another letter case.
                 bool lacksProperty = Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent));
                 if (lacksProperty && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return CommandHelpers.Refuse(NoSuchItem, out why);
             }

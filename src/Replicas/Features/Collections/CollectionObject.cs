@@ -25,8 +25,8 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
     private ObjectHandle? _privateHandle;
 
     /// <summary>
-    /// Builds the error text for a refused join, given the number of local items that switching to the joined object would hide.
-    /// If this property is null, a default text is used.
+    /// A join is refused if it would hide local items. This function builds the error text from the number of those items.
+    /// If it is null, a default text is used.
     /// </summary>
     public Func<int, string>? DescribeHiddenData { get; init; }
 
@@ -111,8 +111,8 @@ internal sealed class CollectionObject(string name, string typeId, Func<string, 
         + "let the other node join this one, or call JoinWithItemsAsync, which copies your items into the joined collection";
 
     /// <summary>
-    /// Streams the collection's changes from now on.
-    /// If its object has not arrived yet, or is replaced by joining another, all data of the arriving object is reported as a change.
+    /// Streams the collection's changes from now on. The collection's object may arrive later, or be replaced by a join.
+    /// All data of the arriving object is then reported as a change.
     /// </summary>
     /// <param name="delta">Computes the reported change between two versions.</param>
     /// <param name="withAll">True to report all existing data first, as a change from the empty version.</param>

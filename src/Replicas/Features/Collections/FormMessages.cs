@@ -28,13 +28,13 @@ internal static class FormMessages
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
         {
             if (Delta.Between(target, before, after) is not { } change) return null;
-            // When a partial copy gets a new snapshot, `target` is only a temporary object for comparing the old and new data.
-            // No peer knows its entry hashes, so take the item versions from the real partial copy instead.
+            // When a partial copy gets a new snapshot, a temporary object (`target`) compares the old and new data.
+            // Peers do not know the entry hashes of that object. So take the item versions from the real partial copy.
             return target.Scope.ComparedCopy is { } part ? FillVersions(change, part, part.Scope.Log.FrontierVersion) : FillVersions(change, target, after);
         }
     }
 
-    /// <summary>Wraps a computation of changes, so that each change is paired with the object's version after it.</summary>
+    /// <summary>Pairs each reported change with the version of the object after that change.</summary>
     /// <remarks>The version is null if it has too many heads, or if a partial copy has received a new snapshot.</remarks>
     public sealed record Batches(IObjectDelta Delta) : IObjectDelta
     {
@@ -64,13 +64,13 @@ internal static class FormMessages
     }
 
     /// <summary>
-    /// Writes the properties that a user has edited in a form, as if they had been written when the form was opened.
-    /// Later writes by others to the same properties thus become conflicts.
+    /// Saves the properties that a user has edited in a form, as if they had been written when the form was opened.
+    /// If Bob changed the same property while Ann's form was open, saving creates a conflict.
     /// </summary>
     /// <remarks>
-    /// The new entry builds on all current entries, except those later writes and any removal of the item.
-    /// Usually there are none, and it is an ordinary write.
-    /// It cannot simply build on the item's old version, because the writer may have got write permission only after that version.
+    /// The new entry builds on all current entries, except competing writes such as Bob's and any removal of the item.
+    /// Usually nothing is left out, and the save is an ordinary write.
+    /// Building on the item's old version would be simpler, but Ann may have had no write permission at that version.
     /// </remarks>
     /// <param name="Edits">The item with only the changed properties.</param>
     /// <param name="Version">A version for which <see cref="Opened"/> has found the item.</param>
@@ -102,8 +102,8 @@ internal static class FormMessages
             var edited = Edits.Properties.Entries.ToArray().Select(property => property.Key).ToHashSet(StringComparer.Ordinal);
             var editedIgnoringCase = edited.ToHashSet(StringComparer.OrdinalIgnoreCase);
             edited.UnionWith(changed.Where(editedIgnoringCase.Contains));
-            // The field with the empty property name says whether the item exists, and every change rewrites it with the same value.
-            // So count the writes to that field as conflicting only if its value differs, which indicates a removal.
+            // The field named "" says whether the item exists. Every change rewrites it with the same value, which is no conflict.
+            // A different value indicates a removal, and only then do the writes to this field conflict.
             if (!Equals(AddedValue(record, then), AddedValue(record, now))) edited.Add("");
             var (log, counts) = (record.Scope.Log, record.Counts(now));
             return edited.SelectMany(property => log.EntriesBetween(then, now, TagFilter.Of(record.FieldTag(StoredItem.Field(Edits.Key, property)))))

@@ -23,7 +23,7 @@ internal interface INamedObjects
 
     /// <summary>
     /// Joins the object of an invitation, and waits until it has arrived.
-    /// Then copies into it the items of the object that is now called <paramref name="name"/>, and gives that name to the joined object.
+    /// Then copies the items of the local object <paramref name="name"/> into the joined object, which takes over the name.
     /// </summary>
     Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel);
 }

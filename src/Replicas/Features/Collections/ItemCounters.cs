@@ -52,8 +52,8 @@ internal sealed class ItemCounters<T> where T : notnull
             var storedProperties = seen.Properties;
             string[] stored = StoredNamesOf(name, storedProperties);
             string? matchingName = stored.FirstOrDefault(each => ItemNumber.TryRead(storedProperties[each], out decimal number) && number == oldValue);
-            // Set the counter instead of adding to it if the app saw a different number than the stored one, for example because its type
-            // clamps the value. Adding the difference would give a wrong result.
+            // The app may have seen a different number than the stored one, for example because its type clamps the value.
+            // Adding the difference would then give a wrong result, so set the counter instead.
             if (matchingName is null && stored.Length > 0) continue;
             written = written.With(written.Properties.Without(name)).Adding(matchingName ?? name, newValue - oldValue, start: oldValue);
         }
@@ -93,9 +93,9 @@ internal sealed class ItemCounters<T> where T : notnull
         return item;
     }
 
-    // Returns the names under which the stored item has a counter: its current name or former names, in any letter case.
-    // A renamed counter keeps its stored name, so that additions from before and after the renaming add up.
-    // A former name is skipped if another property has it now.
+    // Returns the names under which the item stores a counter.
+    // Additions from before and after a renaming must add up, so a renamed counter keeps its stored name.
+    // Both the current name and former names match, in any letter case. A former name is skipped if another property has it now.
     private string[] StoredNamesOf(string name, Literal.Map storedProperties) =>
         [.. _format.FormerNamesOf(name).Except(_format.Names).Prepend(name).SelectMany(each => SpellingsOf(each, storedProperties))];
 

@@ -51,7 +51,9 @@ internal readonly struct ItemFields
     /// <summary>Returns the item, or null if it does not exist.</summary>
     public StoredItem? Read() => Itself is null ? null : new(_key, Itself, Literal.Map.FromPairs([.. Names.Select(PropertyOf).Where(StoredItem.IsPresent)]));
 
-    /// <summary>Returns true if the properties that are about to be written still have the values that the writer has read.</summary>
+    /// <summary>
+    /// Returns true if the properties in <paramref name="written"/> have not changed since the writer read them as <paramref name="seen"/>.
+    /// </summary>
     public bool IsUnchangedSince(StoredItem seen, StoredItem written)
     {
         if (!seen.Itself!.Equals(Itself)) return false;
@@ -82,7 +84,7 @@ internal readonly struct ItemFields
     /// <param name="inlineCapacity">
     /// About how many characters of a new item's properties go into its main field. Every change rewrites that field, so the rest get separate fields.
     /// </param>
-    /// <returns>True if the item did not exist, or was a different plain value.</returns>
+    /// <returns>True if the item is new or is replaced as a whole, as when an item that is just a number changes.</returns>
     public bool Write(StoredItem item, List<(string, Literal)> fields, int inlineCapacity = 1024)
     {
         bool keepsOwnField = _added is not null && ItemLayout.WithoutProperties(_added).Equals(item.Itself), exists = keepsOwnField && Itself is not null;
@@ -90,8 +92,8 @@ internal readonly struct ItemFields
         var (first, added) = (fields.Count, new List<KeyValuePair<string, Literal>>());
         foreach (var (name, value) in item.Properties.Entries)
         {
-            // If a removed item with the same key left a field for this property, write the field even if the value is equal.
-            // That resolves any old conflict in the field.
+            // A removed item with the same key may have left a field for this property, possibly with a conflict.
+            // Overwrite that field even if the value is equal, which resolves the conflict.
             string field = StoredItem.Field(_key, name);
             bool isLeftOver = !exists && _candidatesOf(field).Count > 0;
             if (!isLeftOver && value.Equals(keepsOwnField ? ValueOf(name) : ItemJson.Absent)) continue;

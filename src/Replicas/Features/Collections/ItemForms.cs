@@ -5,12 +5,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>
-/// Saves an item that a user has edited in a form. The item is compared with its version from when the form was opened, and only the difference is written.
-/// </summary>
+/// <summary>Saves an item that a user has edited in a form. Only the changes since the form was opened are written.</summary>
 /// <remarks>
-/// The caller does the comparison, because only the caller knows the item's C# type.
-/// That type may fill in a default for a property that the old item lacks, which must not count as an edit. Source: docs/forms.md.
+/// For a typed item, the caller finds those changes, because only the caller knows the C# type.
+/// For example, the type may fill in a default for a missing property, and that is not an edit. Source: docs/forms.md.
 /// </remarks>
 internal static class ItemForms
 {

@@ -47,7 +47,7 @@ internal sealed class ItemSerializer<T> where T : notnull
         }
     }
 
-    // The type and its properties
+    // The following members describe the type and its properties.
 
     /// <summary>The type's <see cref="CounterAttribute"/> properties, which are validated on first use.</summary>
     /// <exception cref="HhsException">A marked property cannot be a counter. The message names the property.</exception>
@@ -111,7 +111,7 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <summary>Returns the names under which a property may be stored, the current name first.</summary>
     public IEnumerable<string> NamesOf(string property) => [property, .. _formerNames.GetValueOrDefault(property, [])];
 
-    // Writing and reading
+    // The following methods serialize and deserialize values.
 
     /// <summary>Serializes a value as one literal, and checks its size and that it reads back unchanged.</summary>
     public Literal Write(T value)
@@ -193,7 +193,7 @@ internal sealed class ItemSerializer<T> where T : notnull
 
     public T? ReadOrDefault(Literal literal) => TryRead(literal, out var value, out _) ? value : default;
 
-    // Item versions
+    // The following members support the item's version property.
 
     /// <summary>The JSON name of the <see cref="VersionAttribute"/> property, or null if the type has none.</summary>
     public string? VersionName => _version?.Name;
@@ -221,7 +221,7 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <exception cref="HhsException">The type has a version property.</exception>
     public ItemSerializer<T> RequireNoVersion() => _version is null ? this : throw _version.Refused("a list of a space cannot fill: take a map");
 
-    // Queries
+    // The following methods resolve the properties that queries refer to.
 
     /// <summary>
     /// Returns the stored property that a chain of members such as <c>item.Address.City</c> refers to. Returns null if no index can sort by that property.
@@ -255,12 +255,10 @@ internal sealed class ItemSerializer<T> where T : notnull
     }
 
     /// <summary>
-    /// Returns a description of where a property's value contains decimals or timestamps, which are compared by value (see
-    /// <see cref="ValuePatterns"/>). Returns null if there are none, or if the property has its own converter.
+    /// Locates the decimals and timestamps in a property's value, so that they can be compared by value (see <see cref="ValuePatterns"/>).
+    /// Returns null if there are none, or if the property has its own converter.
     /// </summary>
     public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
-
-    // Helpers
 
     private JsonTypeInfo<T> TypeForReading => field ??= InitializerDefaults.ForReading(_type);
 
@@ -307,8 +305,8 @@ internal sealed class ItemSerializer<T> where T : notnull
         return $"'{Model.Reject.Excerpt(value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText())}' is not a valid {type.Name}";
     }
 
-    // Returns the properties, with each value that is stored under a former name or in another letter case copied to its current name.
-    // Returns null if there is no such value.
+    // A value may be stored under a former property name, or in another letter case.
+    // This method copies each such value to its current name. Returns null if there is nothing to copy.
     private Literal.Map? WithCurrentNames(Literal.Map properties)
     {
         var renamed = properties;

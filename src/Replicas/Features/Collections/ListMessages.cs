@@ -106,8 +106,8 @@ internal static class ListMessages
             // Such an item can still exist if it was changed concurrently with its removal, and it then moves to the end of the list.
             if (splices.Exists(splice => splice.Removed > 0)) changedKeys.UnionWith(KeysOf(record, before).Except(KeysOf(record, after)));
             var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => changedKeys.Remove(each.Item.Key)).ToList();
-            // Report as removed only keys whose item changed and no longer exists.
-            // A key that was only inserted into the order, before its item has arrived, is not reported.
+            // Report a removal only if the item itself changed and no longer exists.
+            // A key can appear in the order before its item arrives, and that is not a removal.
             var removed = changed.Where(changedKeys.Contains).Select(key => new Placed(new(key, null, Literal.Map.Empty), -1));
             return (IReadOnlyList<Placed>)[.. removed, .. placed] is { Count: > 0 } all ? all : null;
         }

@@ -74,7 +74,7 @@ internal static class LiveQuery
     {
         try
         {
-            // Queue a notification only if none is waiting. The query for a waiting one has not run yet, so it will see this change too.
+            // One queued notification is enough. Its query has not run yet, so that query will see this change too.
             await foreach (object notification in notifications.ConfigureAwait(false)) if (pending.Reader.Count == 0) pending.Writer.TryWrite(notification);
             pending.Writer.Complete();
         }

@@ -20,8 +20,9 @@ internal static class AttachmentAudience
     {
         if (new AttachmentRecords(journal).Find(id) is { Referrers.Count: > 0 } record) return record.Referrers.Any(mayDownload) || !HasAllowLists(journal);
         // No object is known to refer to the attachment yet, so its allow list is unknown.
-        // Serve it only if this device chose the peer, or hosts the file as a relay, or has no allow lists at all.
-        // A relay is exempt because it cannot tell which object a hosted file belongs to.
+        // By default, serve it only to a peer that this device chose.
+        // A relay serves its hosted files to any peer, because it cannot tell which object they belong to.
+        // A device without allow lists serves any peer too.
         return isChosenPeer || journal.TryGetSetting(StoreKeys.Relay + id, out _) || !HasAllowLists(journal);
     }
 }

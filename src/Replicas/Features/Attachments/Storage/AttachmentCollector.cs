@@ -55,8 +55,8 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
     }
 
     /// <summary>
-    /// Adds a day to the count of days that each unreferenced attachment has been unused, and deletes those that reach <c>KeepDays</c>.
-    /// Call it after all objects that may contain references were scanned.
+    /// Counts one more unreferenced day for each attachment that has no reference.
+    /// An attachment is deleted when its count reaches <c>KeepDays</c>. Call this after all objects that may contain references were scanned.
     /// </summary>
     public async Task CollectDailyAsync(ScanThrottle throttle)
     {
@@ -82,8 +82,9 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         bool mayBeHeld = HasAdded || setup.IsShared;
         var unreferenced = UnreferencedRecords();
         List<ContentHash> fresh = [.. unreferenced.Where(record => mayBeHeld && IsFresh(record)).Select(record => record.Id)];
-        // Keep a recently added attachment if no entry has ever referred to it, because the app may be about to store its reference.
-        // That takes a search of the history, because scans miss a reference that is added and removed between two of them.
+        // The app may be about to store a reference to a recently added attachment.
+        // So keep such an attachment, unless the history shows that it was already referenced once.
+        // Scans cannot show that, because a reference may come and go between two scans.
         var held = fresh.Except(await queue.Resume(search.FindInHistoryAsync(fresh, throttle)));
         return await queue.Resume(DeleteUnreferencedAsync([.. unreferenced.Select(record => record.Id).Except(held)], throttle));
 
@@ -141,10 +142,9 @@ internal sealed class AttachmentCollector(AttachmentManagerSetup setup, SerialQu
         static long BytesOf(AttachmentRecord record) => (long)record.StoredPieces * PieceCodec.EncryptedBytes;
     }
 
-    // Returns whether an object that cannot be read in full, such as a damaged one, may refer to the attachment.
-    // It checks the objects that once referred to the attachment.
-    // If there are none, it checks all objects that may contain references, except partial copies.
-    // A partial copy can never be read in full, so it would block the deletion forever.
+    // Returns whether a reference to the attachment may be hidden in an object that cannot be read in full, such as a damaged one.
+    // Normally only the attachment's former referrers are checked. If it has none, every object that may contain references is checked.
+    // That search skips partial copies: they can never be read in full, and would block the deletion forever.
     private bool MayStillBeReferenced(AttachmentRecord record)
     {
         var damaged = Journal.Quarantine.Select(one => one.ObjectId).ToHashSet();

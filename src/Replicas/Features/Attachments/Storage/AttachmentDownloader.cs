@@ -89,9 +89,8 @@ internal sealed class AttachmentDownloader
         }
     }
 
-    // Returns whether `running` counts towards the concurrency limit when deciding whether `next` may start.
-    // A stalled download does not count. If both files are being read, neither does one over eight times as large, so that a photo need not
-    // wait for videos.
+    // Returns whether `running` takes up a download slot that `next` could use. A stalled download takes no slot.
+    // If the app is reading both files, `running` is also ignored when it is over eight times as large. That way, a photo need not wait for videos.
     private static bool Blocks(PendingDownload running, PendingDownload next) =>
         !running.IsStalled && !(running.IsOpen && next.IsOpen && running.Size > 8 * next.Size);
 
@@ -165,16 +164,15 @@ internal sealed class AttachmentDownloader
         }
         if (UpdateAndCheckDone(download, referrerIds, transfer.PeerHasAll ? peer : null)) return;
         if (transfer.Outcome == TransferOutcome.Silent) _timedOutPeers = [.. _timedOutPeers.Where(other => other != peer).TakeLast(TimedOutPeersMax), peer];
-        // The request was limited to the file size known at its start.
-        // If a reference with a larger size has turned up since, the limit may have caused the failure, so allow this peer to be asked again.
+        // A reference with a larger file size may have turned up during the request.
+        // The old size limit may then have caused the failure, so allow this peer to be asked again.
         if (PieceCodec.CountOf(download.Size) > pieces) download.AskedPeers.Remove(peer);
         (download.FailedRequests, download.Batch.FailedRequests, download.HasNewPeer) = (download.FailedRequests + 1, download.Batch.FailedRequests + 1, true);
     }
 
-    // Returns the peers to ask for the file, best first.
-    // Peers that have requested the file themselves come last, and within each group so do peers that timed out.
-    // A requesting peer may still have the file, because an upload offer looks like a request.
-    // If the download is only on behalf of peers, a peer is asked only if a different peer has requested the file.
+    // Returns the peers to ask for the file, best first. Peers that requested the file themselves come last.
+    // They may still have it, because an upload offer looks like a request. Among otherwise equal peers, those that timed out come last.
+    // If only one peer needs the file and this device does not, that peer is not asked.
     private List<KeyId> SourcesOf(PendingDownload download, List<KeyId> peers)
     {
         var requesters = peers.FindAll(peer => download.Requesters.Contains(DownloadQueue.TagOf(peer)));
@@ -266,9 +264,8 @@ internal sealed class AttachmentDownloader
     /// <summary>The maximum number of downloads that receive data at the same time.</summary>
     public const int ConcurrencyMax = 3;
 
-    // The maximum number of running downloads, including stalled ones.
-    // It stays below 16, the number of objects that a relay waits for on behalf of one device, because normal syncing and uploads need some
-    // of those too.
+    // The maximum number of running downloads, including stalled ones. A relay waits for at most 16 missing objects per device.
+    // This limit leaves some of the 16 for normal syncing and uploads.
     private const int RunningMax = 12;
     private const int TimedOutPeersMax = 256;
     private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(2), NextPeerAfter = TimeSpan.FromSeconds(5);

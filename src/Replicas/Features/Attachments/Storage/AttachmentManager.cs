@@ -60,7 +60,7 @@ internal sealed class AttachmentManager : IAttachmentManager
         setup.Peers.PeerJoined += _peerEvents.OnJoined;
     }
 
-    // Lifetime and settings
+    // The following members start, stop and configure the manager.
 
     /// <summary>Whether this manager does background work.</summary>
     public bool IsStarted => _role.IsStarted;
@@ -84,7 +84,7 @@ internal sealed class AttachmentManager : IAttachmentManager
         if (_scans.IsAwake) _scans.Rescan();
     });
 
-    // Events
+    // The following methods receive events from the host.
 
     /// <summary>Reports that an object has stored entries that may contain a reference to an attachment.</summary>
     public void OnObjectChanged(ContentHash id) => _scans.OnObjectChanged(id);
@@ -122,7 +122,7 @@ internal sealed class AttachmentManager : IAttachmentManager
         }
     });
 
-    // Adding and reading
+    // The following methods support adding and reading attachments.
 
     /// <inheritdoc/>
     public Task BeginAddAsync(ContentHash id) => _queue.RunAsync(async () =>
@@ -159,7 +159,7 @@ internal sealed class AttachmentManager : IAttachmentManager
     public Task<TimeSpan> QueueIdleTimeAsync(ContentHash id, CancellationToken cancel) =>
         _queue.RunAsync(() => Task.FromResult(_downloads.QueueIdleTime(id)), cancel);
 
-    // Queries
+    // The following methods report the status of attachments.
 
     /// <inheritdoc/>
     public Task<bool> HasRemoteCopyAsync(Attachment attachment, CancellationToken cancel) =>
@@ -186,7 +186,7 @@ internal sealed class AttachmentManager : IAttachmentManager
     public Task<PendingAttachments> PendingAsync(ContentHash? objectId, PeerWait? wait = null, CancellationToken cancel = default) =>
         _queue.RunAsync(() => _pending.CountAsync(objectId, wait), cancel);
 
-    // Checks before data is dropped
+    // The following methods check whether deleting data would lose the only copy of a file.
 
     /// <summary>
     /// Returns the attachments that would be lost if the object were deleted.
@@ -196,7 +196,7 @@ internal sealed class AttachmentManager : IAttachmentManager
         _queue.RunAsync(() => _lossChecks.LocalOnlyAsync(objectId), cancel);
 
     /// <summary>
-    /// Counts the object's locally complete attachments of which the peer has not confirmed a copy.
+    /// Counts the object's attachments that are complete here, but not confirmed by the peer.
     /// It also asks the peer again in the background, so that a later call sees the answers.
     /// </summary>
     /// <param name="objectId">The object.</param>
@@ -213,7 +213,10 @@ internal sealed class AttachmentManager : IAttachmentManager
     /// <summary>Counts the attachments that were added locally, that no entry has ever referred to, and that no peer has confirmed.</summary>
     public Task<int> CountUnreferencedAsync() => _queue.RunAsync(_lossChecks.CountUnreferencedAsync, CancellationToken.None);
 
-    /// <summary>Counts the attachments that two or more objects refer to, and of which no peer of those objects confirms a copy when asked now.</summary>
+    /// <summary>
+    /// Counts the shared attachments that may exist only on this device. An attachment is shared if two or more objects refer to it.
+    /// The peers of those objects are asked now whether they have a copy.
+    /// </summary>
     /// <param name="isCovered">
     /// Takes an object id and an attachment id. It returns true to leave the attachment out, because the caller checks it separately.
     /// It runs on the manager's queue.
@@ -221,7 +224,7 @@ internal sealed class AttachmentManager : IAttachmentManager
     public Task<int> CountSharedLocalOnlyAsync(Func<ContentHash, ContentHash, bool> isCovered) =>
         _queue.RunAsync(() => _lossChecks.CountSharedLocalOnlyAsync(isCovered), CancellationToken.None);
 
-    // Deleting
+    // The following methods delete unreferenced attachments.
 
     /// <summary>Deletes the unreferenced attachments now, without waiting for the daily scans.</summary>
     public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _queue.RunAsync(async () =>
@@ -235,7 +238,7 @@ internal sealed class AttachmentManager : IAttachmentManager
     /// <summary>Deletes the unreferenced attachments now, except those that were added in the last hour and have never been referenced.</summary>
     /// <remarks>
     /// The app may be about to store a reference to such an attachment.
-    /// That is true even for one added before this manager started: in a browser, a page keeps running when another tab takes over the store.
+    /// This includes attachments added before this manager started, because a web page keeps running when another tab takes over the store.
     /// </remarks>
     public Task<FreedAttachments> FreeForAppAsync(CancellationToken cancel)
     {

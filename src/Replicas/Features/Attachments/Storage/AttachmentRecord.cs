@@ -18,7 +18,7 @@ internal sealed record AttachmentRecord(ContentHash Id)
 
     /// <summary>
     /// The downloaded bytes that count towards the download quota of each object in <see cref="Referrers"/>.
-    /// Only files that are small enough for automatic download, or that were fetched for a peer, count.
+    /// A file counts only if it is small enough for automatic download, or was fetched for a peer.
     /// </summary>
     public long FetchedBytes { get; init; }
 
@@ -44,8 +44,8 @@ internal sealed record AttachmentRecord(ContentHash Id)
     public AttachmentRecord With(PeerAnswer answer) => this with { Peers = [.. Peers.Where(old => old.Peer != answer.Peer).TakeLast(PeersMax - 1), answer] };
 
     /// <summary>
-    /// Returns a copy of the record with the peer's answer to an upload offer.
-    /// Each refusal lengthens the wait before the next offer, unless it arrives while the previous wait is still running.
+    /// Returns a copy of the record with the peer's answer to an upload offer. Each refusal lengthens the back-off before the next offer.
+    /// A refusal during a running back-off is not counted.
     /// </summary>
     public AttachmentRecord With(PeerAnswer confirmation, TransferOutcome outcome)
     {
@@ -110,8 +110,9 @@ internal sealed record PeerAnswer(KeyId Peer, int Day, int Refusals = 0, bool Is
     public bool HasAll => Refusals == 0;
 
     /// <summary>
-    /// Returns whether this answer is too old, so that the peer must be asked again. Repeated refusals last 1, 2, 4 and at most 30 days.
-    /// A confirmation lasts until the attachment's next check day, which comes once every 30 days.
+    /// Returns whether this answer is too old, so that the peer must be asked again.
+    /// A refusal is valid for one day, and each repeated refusal doubles that, up to 30 days.
+    /// A confirmation expires on a fixed day of the attachment's 30-day cycle.
     /// </summary>
     public bool IsExpired(ContentHash attachment, int today)
     {
@@ -120,10 +121,12 @@ internal sealed record PeerAnswer(KeyId Peer, int Day, int Refusals = 0, bool Is
     }
 
     /// <summary>
-    /// Returns whether the attachment has a check day later than <paramref name="after"/> and no later than <paramref name="upTo"/>.
-    /// On a check day, peers are asked about the attachment again.
+    /// Returns whether a check of the attachment falls due after day <paramref name="after"/>, up to and including day <paramref name="upTo"/>.
     /// </summary>
-    /// <remarks>Each attachment has one check day in every 30, derived from its id, so that a store's requests are spread over the month.</remarks>
+    /// <remarks>
+    /// Peers are asked about each attachment again every 30 days.
+    /// The day is derived from the attachment's id, so that the requests are spread over the month.
+    /// </remarks>
     public static bool HasCheckDayBetween(ContentHash attachment, int after, int upTo)
     {
         int offset = BitConverter.ToUInt16(attachment.ToBytes()) % CheckPeriodDays;

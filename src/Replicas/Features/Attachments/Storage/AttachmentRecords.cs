@@ -53,7 +53,7 @@ internal sealed class AttachmentRecords(IJournal journal)
 
     /// <summary>
     /// Creates the answer "this peer has the whole attachment", dated <paramref name="day"/>.
-    /// It includes the peer's restart count, so that a later restart can invalidate it.
+    /// A peer may lose files in a restart, so the answer also records how often the peer has restarted so far.
     /// </summary>
     public PeerAnswer ConfirmationBy(KeyId peer, int day) => new(peer, day, Restarts: RestartsOf(peer));
 
@@ -64,8 +64,8 @@ internal sealed class AttachmentRecords(IJournal journal)
     public int RestartsOf(KeyId peer) => journal.TryGetSetting(StoreKeys.AttachmentsPeer + peer, out var stored) ? BitConverter.ToInt32(stored.Span) : 0;
 
     /// <summary>
-    /// Increments the peer's restart count if its instance id, which changes with each start, differs from the stored one.
-    /// A relay without a stored id also counts as restarted, because earlier releases stored its answers without its id.
+    /// Detects whether the peer has restarted, and if so increments its restart count. A restart shows as a new instance id.
+    /// A relay without a stored id counts as restarted too, because earlier releases stored its answers without the id.
     /// </summary>
     public void CountRestart(NearPeer peer)
     {

@@ -49,8 +49,8 @@ internal sealed class AttachmentUploader
     public void PlanAll(TimeSpan after) => _planTimer.Set(after);
 
     /// <summary>
-    /// Queues upload offers of the given attachments to the permanently connected peers, skipping peers whose earlier answer is still
-    /// valid. Returns the permanently connected peers.
+    /// Queues upload offers of the given attachments to the permanently connected peers, and returns those peers.
+    /// An offer is skipped while the peer's earlier answer is still valid.
     /// </summary>
     public async Task<IReadOnlyList<NearPeer>> PlanAsync(Func<IEnumerable<AttachmentRecord>> records)
     {
@@ -82,7 +82,8 @@ internal sealed class AttachmentUploader
     }
 
     /// <summary>
-    /// Asks the given peers now whether one of them has a complete copy. It asks every relay, and other peers until one confirms, up to eight peers in all.
+    /// Asks up to eight of the given peers now whether they have a complete copy. Relays are asked first.
+    /// Other peers are asked only until a copy is confirmed.
     /// </summary>
     /// <returns>The combined result. If a relay timed out or had no space, that is the outcome, even if another peer has a copy.</returns>
     public async Task<Transfer> ConfirmCopyAsync(AttachmentRecord record, IEnumerable<NearPeer> peers, bool isUrgent = true)
@@ -132,8 +133,7 @@ internal sealed class AttachmentUploader
         return answer.Task;
     }
 
-    // Starts queued uploads, up to the concurrency limit.
-    // Urgent ones have twice the limit, because they must not wait hours for three large uploads to finish.
+    // Starts queued uploads, up to the concurrency limit. Large uploads can fill all slots for hours, so urgent uploads may use twice the limit.
     private void StartDue()
     {
         while (_due.TryPeek(out var offer, out var order) && _running < (order.CanWait ? ConcurrencyMax : 2 * ConcurrencyMax))
@@ -173,10 +173,9 @@ internal sealed class AttachmentUploader
         PlanAll(TimeSpan.FromMinutes(Math.Min(timeouts, BackOffMinutesMax)));
     }
 
-    // Tells a peer to keep the files that are referenced here but not completely stored here.
-    // Complete files need no reminder, because offering them has the same effect.
-    // Only the date of the last run is stored for each peer, and nothing per file, because thousands of references may point to files that
-    // do not exist.
+    // Tells a peer to keep the referenced files that are incomplete on this device.
+    // Complete files need no reminder, because an upload offer has the same effect.
+    // Thousands of references may point to files that do not exist, so only one date is stored per peer, and nothing per file.
     private async Task RemindAsync(KeyId peer)
     {
         try
@@ -184,9 +183,9 @@ internal sealed class AttachmentUploader
             var (key, today) = (StoreKeys.AttachmentsReminded + peer, _setup.Today);
             int? last = _setup.Journal.TryGetSetting(key, out var day) && day.Length == sizeof(int) ? BitConverter.ToInt32(day.Span) : null;
             if (last == today || _references.All.All(obj => obj.References.Count == 0)) return;
-            // Select the files whose monthly check day has passed since the last reminders.
-            // The first time, select all files that are too large for automatic download, because no download will show the peer that they
-            // are still needed.
+            // Each file is due once a month. Select those that have come due since the last reminders.
+            // On the first run, select all files that are too large for automatic download.
+            // The peer sees no download of those files, so it cannot tell that they are needed.
             var due = _references.All.Where(obj => !IsDeniedTo(obj.Id, peer)).SelectMany(obj => obj.References)
                 .Where(file => last is { } before ? PeerAnswer.HasCheckDayBetween(file.Key, before, today) : file.Value > _setup.Settings.FetchMax);
             foreach (var id in due.Select(file => file.Key).Distinct().ToList().Where(id => _records.Find(id) is not { IsComplete: true }))

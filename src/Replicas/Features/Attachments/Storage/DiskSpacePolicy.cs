@@ -20,7 +20,9 @@ internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue 
     private TimeSpan? _pausedUntil;
     private Task _eviction = Task.CompletedTask;
 
-    /// <summary>Returns a predicate that tells whether an automatic download fits on the disk, in addition to the given bytes of running downloads.</summary>
+    /// <summary>
+    /// Returns a predicate that tells whether an automatic download fits on the disk. Running downloads are assumed to need the given number of bytes.
+    /// </summary>
     public Func<PendingDownload, bool> SpaceCheck(long inFlightBytes)
     {
         if (queue.Now < _pausedUntil) return _ => false;
@@ -46,8 +48,8 @@ internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue 
     }
 
     /// <summary>
-    /// Deletes attachments that a peer also has, until the free space is <paramref name="bytes"/> plus half of <c>FreeMin</c>.
-    /// Automatic downloads already stop at the full <c>FreeMin</c>. The gap keeps downloads and deletions from alternating.
+    /// Frees disk space by deleting attachments that a peer also has. The goal is <paramref name="bytes"/> plus half of <c>FreeMin</c>.
+    /// Automatic downloads need the full <c>FreeMin</c>, so downloads and deletions do not alternate.
     /// </summary>
     public Task MakeSpaceAsync(long bytes) => QueueEvictionAsync(() => setup.Settings.FreeMin / 2 + bytes - setup.FreeBytes() ?? 0);
 
@@ -71,9 +73,9 @@ internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue 
         if (left < initiallyNeeded) onEvicted();
     }
 
-    // Returns whether a peer has a copy of the file and will keep it.
-    // A peer keeps a file only while it sees a reference to it, so the peer must sync every local object that refers to the file.
-    // If no object does, only a relay qualifies, because a relay keeps unreferenced files longer than this device would.
+    // Returns whether a peer has a copy of the file and will keep it. A peer keeps a file only while it sees a reference.
+    // So the peer must sync every local object that refers to the file.
+    // For an unreferenced file only a relay qualifies, because a relay keeps such files longer than this device would.
     private async Task<bool> HasRetainedCopyAsync(AttachmentRecord record, List<NearPeer> peers)
     {
         var referrers = references.ReferrersOf(record);
@@ -84,7 +86,8 @@ internal sealed class DiskSpacePolicy(AttachmentManagerSetup setup, SerialQueue 
             holders = await queue.Resume(references.RetainingPeersAsync(obj, holders.IntersectBy(syncing, peer => peer.Key)));
         }
         if (downloads.IsOpen(record.Id) || !(await queue.Resume(uploader.ConfirmCopyAsync(record, holders))).PeerHasAll) return false;
-        // Scan again, because another object may have gained the reference while the peers were asked. The peer might not sync that object.
+        // While the peers were asked, another object may have gained a reference to the file.
+        // The confirming peer might not sync that object, so scan again and require the same referrers.
         await queue.Resume(references.TryScanOwnAsync());
         return references.ReferrersOf(record).SetEquals(referrers);
     }

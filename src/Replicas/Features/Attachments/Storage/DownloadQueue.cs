@@ -11,8 +11,8 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
 {
     private readonly Dictionary<ContentHash, PendingDownload> _downloads = [];
     private readonly Dictionary<ContentHash, int> _readers = [];
-    // When a piece last arrived for a file that is being read.
-    // It is updated only while more files are being read than can download at once, and lets the queued readers extend their timeouts.
+    // The last time that a piece arrived for any file that is being read. Queued readers use it to extend their timeouts.
+    // It is updated only while more files are being read than can download at once.
     private long? _lastProgress;
 
     public IReadOnlyCollection<PendingDownload> All => _downloads.Values;
@@ -62,8 +62,8 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
     /// Returns the download if this node now starts to fetch the file for that peer, and otherwise null.
     /// </summary>
     /// <remarks>
-    /// Normally the peer must ask twice within a short time.
-    /// One request proves nothing, because upload offers and reminders begin with the same message.
+    /// An upload offer or a reminder looks just like a request.
+    /// So normally the download starts only if the peer asks twice within a short time.
     /// If part of the file is stored here, one request is enough, because the peer then waits for the rest and does not ask again.
     /// </remarks>
     public PendingDownload? OnPeerRequested(ContentHash id, long peer)
@@ -105,7 +105,7 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
 
     /// <summary>
     /// Implements <see cref="IAttachmentManager.QueueIdleTimeAsync"/>.
-    /// If all peers have refused the attachment for about a minute, the result is <c>TimeSpan.MaxValue</c>, so that its reader times out.
+    /// A reader should time out after all peers have refused the attachment for about a minute. So the result is then <c>TimeSpan.MaxValue</c>.
     /// </summary>
     public TimeSpan QueueIdleTime(ContentHash id)
     {
@@ -163,8 +163,8 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
     }
 
     /// <summary>
-    /// Returns whether a file may be downloaded although no local reader has opened it. It must be small or requested by a peer.
-    /// It must also fit into the download quota of an object that refers to it. Locally added files do not use up a quota.
+    /// Returns whether a file may be downloaded without a local reader. The file must be small, or requested by a peer.
+    /// It must also fit into the download quota of a referring object, which counts only downloaded files.
     /// </summary>
     public bool IsAutomatic(PendingDownload download)
     {
@@ -184,7 +184,7 @@ internal sealed class DownloadQueue(AttachmentManagerSetup setup, AttachmentReco
 
     private const int RequestersMax = 16;
     private const int QueuedRoundsMax = 12;
-    // Two requests from a peer within this time show that a reader on that peer is waiting for the file.
-    // Such a peer asks again within 35 seconds, while background downloads soon wait 60 seconds or more.
+    // A peer with a waiting reader repeats its request within 35 seconds. A background download soon waits 60 seconds or more.
+    // So two requests within this time show that a reader is waiting.
     private static readonly TimeSpan RepeatWindow = TimeSpan.FromSeconds(45);
 }

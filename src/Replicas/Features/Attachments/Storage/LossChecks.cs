@@ -31,14 +31,14 @@ internal sealed class LossChecks(
     }
 
     /// <summary>
-    /// Counts the object's locally complete attachments of which the peer has not confirmed a copy.
+    /// Counts the object's attachments that are complete here, but not confirmed by the peer.
     /// It also asks the peer again in the background, so that a later call sees the answers.
     /// </summary>
     public async Task<int> CountUnconfirmedAsync(
         ContentHash objectId, KeyId peer, Dictionary<ContentHash, int> confirmed, IReadOnlySet<ContentHash> ignored, bool canAsk)
     {
         // Update the object's references, and ignore a failure (WhenAny does not throw).
-        // With a full store, the scan fails when it saves its records, but it has read the references by then.
+        // If the disk is full, the scan cannot save its records, but it still finds the references.
         await queue.Resume(Task.WhenAny(references.ScanChangesAsync(objectId)));
         // This call updates the peers' restart counts. A restarted peer may have been restored from a backup, so its earlier confirmations no longer count.
         await queue.Resume(uploader.PersistentPeersAsync());
@@ -69,7 +69,10 @@ internal sealed class LossChecks(
         return unreferenced.Except(referenced).Count();
     }
 
-    /// <summary>Counts the attachments that two or more objects refer to, and of which no peer of those objects confirms a copy when asked now.</summary>
+    /// <summary>
+    /// Counts the shared attachments that may exist only on this device. An attachment is shared if two or more objects refer to it.
+    /// The peers of those objects are asked now whether they have a copy.
+    /// </summary>
     /// <remarks><see cref="LocalOnlyAsync"/> misses these attachments, because dropping a single object would not lose them.</remarks>
     /// <param name="isCovered">Takes an object and an attachment. An attachment is not counted if this returns true for any of its objects.</param>
     public async Task<int> CountSharedLocalOnlyAsync(Func<ContentHash, ContentHash, bool> isCovered)

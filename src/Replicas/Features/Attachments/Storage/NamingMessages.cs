@@ -38,9 +38,9 @@ internal static class NamingMessages
             return Naming.Of(finder, isWhole, InFull) with { Version = log.PositionOf(at), IsAll = before is null };
         }
 
-        // Returns the version `Since` if only a few entries were added after it, so that only those changes are scanned.
-        // Otherwise returns null, for a scan of the current state.
-        // A long run of changes may contain many references that were removed again, whose files should not be downloaded.
+        // Returns the version to scan from, or null to scan the whole current state.
+        // `Since` is used only if few entries were added after it.
+        // A long run of changes may contain many references that were removed again, and their files should not be downloaded.
         private DagVersion? RecentBaseVersion(DagLog log, DagVersion at)
         {
             if (Since is null || !log.TryVersion(Since, out var before) || before.Tips.Length == 0 || !log.Includes(at, before)) return null;
@@ -57,8 +57,8 @@ internal static class NamingMessages
                 string name = collection.Name[(collection.Name.LastIndexOf('/') + 1)..];
                 if (name == StateCollection.Undescribed.Name) withoutState.Add(ContentHash.Parse(collection.Name.AsSpan(0, ContentHash.TextLength)));
                 else if (name == StateNames.Open) SearchTransactions(target.Scope, items, finder);
-                // Skip the member list of a space (a group of objects with shared transactions).
-                // It contains each member's initial value, which is searched with that member's own state instead.
+                // A space (a group of objects with shared transactions) lists its objects with their initial values.
+                // Skip that list, because each object's own state is searched anyway.
                 else if (name != StateNames.Members) finder.SearchItems(collection, items);
             }
             if (withoutState.Count > 0) SearchLog(target, before, at, finder, withoutState);
@@ -95,7 +95,7 @@ internal static class NamingMessages
     /// <param name="Work">The number of items or entries that were read.</param>
     public sealed record Naming(ContentHash[] Ids, long[] Sizes, ContentHash[] Met, bool IsWhole, int Work)
     {
-        /// <summary>The complete references if the query asked for them, or else an empty array.</summary>
+        /// <summary>The references with all their fields, not just id and size. Empty unless the query asked for them.</summary>
         public Literal.Map[] References { get; init; } = [];
 
         /// <summary>The version that was scanned, or null if the scan read the store directly instead of querying the object.</summary>

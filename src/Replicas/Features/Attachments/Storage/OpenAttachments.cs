@@ -55,7 +55,7 @@ internal sealed class OpenAttachments(
             if (download.Referrers.Count == 0 && role.IsStarted) scans.Search(isAwaited: true);
         }
         if (record is null || role.IsForwarding || (old is null && setup.IsHosted(id))) return;
-        // Update the time of last use only every ten minutes, because each update is a disk write.
+        // Update `LastUsed` only every ten minutes, because each update is a disk write.
         bool isOutdated = record != old || record.UnreferencedScans > 0 || Math.Abs(setup.UnixSeconds - record.LastUsed) >= LastUsedResolutionSeconds;
         if (isOutdated) records.Put(record with { UnreferencedScans = 0, LastUsed = setup.UnixSeconds });
     }

@@ -58,8 +58,8 @@ internal sealed class PendingDownload(ContentHash id, DownloadBatch batch)
     public CancellationTokenSource? Running { get; set; }
 
     /// <summary>
-    /// Describes the running request until its first data arrives, and is otherwise null.
-    /// <c>Since</c> is its start time, and <c>MayMoveOn</c> says whether it may be abandoned for the next peer.
+    /// Set while the running request has received no data yet, and otherwise null. <c>Since</c> is the request's start time.
+    /// If <c>MayMoveOn</c> is true, the request may be abandoned for the next peer.
     /// </summary>
     public (TimeSpan Since, bool MayMoveOn)? Unanswered { get; set; }
 
@@ -73,6 +73,6 @@ internal sealed class PendingDownload(ContentHash id, DownloadBatch batch)
 /// </summary>
 internal sealed class DownloadBatch
 {
-    /// <summary>Number of consecutive requests that completed no download of this group.</summary>
+    /// <summary>Number of consecutive failed requests for the downloads in this batch.</summary>
     public int FailedRequests { get; set; }
 }

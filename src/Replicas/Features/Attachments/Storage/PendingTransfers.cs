@@ -36,7 +36,7 @@ internal sealed class PendingTransfers(
         return pending with { IsReminding = wait is { Reminding.IsCompleted: false } && queue.Now < wait.GraceUntil };
     }
 
-    // Forgets which files the peers have confirmed if a server has newly connected or restarted, because that server may lack them.
+    // A server that has just connected or restarted may lack files. In that case, this method discards the answers collected so far.
     // The first call also starts the reminders to relays.
     private void UpdateWait(PeerWait wait, Dictionary<ContentHash, IReadOnlyList<NearPeer>> peers)
     {
@@ -46,7 +46,7 @@ internal sealed class PendingTransfers(
         if (wait.Reminding is null) queue.Start(wait.Reminding = RemindAsync());
 
         // Tells relays to keep the referenced files that this device does not download.
-        // It is done here, during a wait for sync, because a device that only runs short command-line syncs would otherwise never do it.
+        // Some devices only run short command-line syncs, so a wait for sync is their only chance to send these reminders.
         async Task RemindAsync()
         {
             foreach (var download in downloads.All.Where(download => !download.IsOpen && !downloads.IsAutomatic(download)).ToList())
@@ -69,8 +69,9 @@ internal sealed class PendingTransfers(
         return answer.Value.PeerHasAll ? pending : pending with { LocalOnly = pending.LocalOnly + 1 };
     }
 
-    // Returns whether the peers have a copy of an attachment, or null if that is not settled yet. Only relays accept uploads.
-    // Other peers download the file when they choose to, so their "no" is final only after a grace period without progress.
+    // Returns whether the peers have a copy of an attachment, or null if that is not settled yet.
+    // A peer that is not a relay accepts no uploads, but may soon download the file itself.
+    // So a "no" becomes final only after a grace period without progress.
     private Transfer? FinalAnswer(PeerWait wait, AttachmentRecord record, IReadOnlyList<NearPeer> peers, bool mayChange)
     {
         if (wait.Answers.TryGetValue(record.Id, out var last))
@@ -93,7 +94,7 @@ internal sealed class PendingTransfers(
     private PendingAttachments CountMissing(PendingAttachments pending, AttachmentRecord record, PeerWait? wait)
     {
         if (downloads.Find(record.Id) is not { } download || !(download.IsOpen || downloads.IsAutomatic(download))) return pending;
-        // Record in advance that a peer has this file. It is being downloaded, so once it is complete here, a peer evidently has it and need not be asked.
+        // Once this download completes, a peer evidently has the file. Record that answer in advance, so that no peer needs to be asked then.
         wait?.Answers[record.Id] = Task.FromResult(new Transfer(TransferOutcome.Whole, PeerHasAll: true));
         long bytes = Math.Max(0, download.Size - (long)record.StoredPieces * PieceCodec.Bytes);
         pending = pending with { ToFetch = pending.ToFetch + 1, BytesToFetch = pending.BytesToFetch + bytes };

@@ -7,7 +7,9 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Finder of attachment references in payloads and in the items of an object's state.</summary>
-/// <param name="searchedIds">Attachments that are about to be deleted. Their ids count in any text, such as JSON that an app has stored as a string.</param>
+/// <param name="searchedIds">
+/// The ids of attachments that are about to be deleted. They are searched for in all text, because an app may store a reference inside a string.
+/// </param>
 internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> searchedIds)
 {
     private readonly IdMatcher _searchedIds = new(searchedIds);
@@ -64,10 +66,9 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> searchedI
         {
             // Skip the properties of a removed map item. They stay in the state only in case a concurrent change restores the item.
             if (isRemoved(ItemLayout.Field(key, ""))) return;
-            // Detect whether the item was removed concurrently with a write.
-            // Normally, initial property values that were overwritten are ignored below.
-            // After such a removal, the overwriting value may belong to the removed item, and the initial value may still matter in a
-            // conflict. So all values are searched.
+            // Overwritten initial values are normally ignored below. That is unsafe if the item was removed concurrently with a write.
+            // The newer value may then belong to the removed item, and the initial value may still appear in a conflict.
+            // So in that case, search all values.
             bool hasConcurrentRemoval = value is Literal.Array candidates && candidates.Items.Length > Values(value).Count();
             if (property.Length == 0 && !hasConcurrentRemoval && Values(value).Distinct().ToList() is [Literal.Map added])
                 value = WithoutChanged(added, key, find);

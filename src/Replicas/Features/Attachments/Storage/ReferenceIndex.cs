@@ -57,7 +57,7 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
 
     /// <summary>
     /// Scans this device's changed objects for attachment references, and ignores failures.
-    /// With a full store, saving the results fails, but the in-memory index is still updated.
+    /// If the disk is full, the results cannot be saved, but the in-memory index is still updated.
     /// </summary>
     public Task TryScanOwnAsync() => Task.WhenAny(ScanIfChangedAsync(OwnMarked, new(queue, isAwaited: true)));
 
@@ -142,8 +142,8 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
             if (record is { IsComplete: true } or { Pieces: null }) continue;
             downloads.AddReference(obj, id, size, batch);
         }
-        // Save the records last, because that throws if the store is full, and the in-memory index must be updated anyway.
-        // Clear the scanned version first, so that after such a failure the next scan reads the whole object.
+        // Saving the records throws if the disk is full, so it comes after the update of the in-memory index.
+        // The version is null during the save, so that a failure makes the next scan read the whole object.
         obj.Version = null;
         foreach (var record in referenced) records.Put(record with { UnreferencedScans = 0, Referrers = [.. record.Referrers.Union([obj.Id])] });
         (obj.Version, obj.IsFullyRead) = (scanResult.Version, scanResult.IsWhole);
@@ -157,9 +157,8 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         return sizes;
     }
 
-    // Picks a size when two references to one file disagree.
-    // It takes the larger if that is still within the limit for automatic downloads, and otherwise the smaller.
-    // So a reference with a false size cannot prevent the download.
+    // Two references to one file can claim different sizes, and a false size must not prevent the download.
+    // So pick the larger size if it still allows an automatic download, and otherwise the smaller.
     private long ChooseSize(long one, long other) => Math.Max(one, other) <= setup.Settings.FetchMax ? Math.Max(one, other) : Math.Min(one, other);
 
     private async Task<NamingMessages.Naming> ReadAsync(ContentHash id, NamingMessages.GetNamed get)
@@ -188,8 +187,8 @@ internal sealed class ReferenceIndex(AttachmentManagerSetup setup, SerialQueue q
         return NamingMessages.Naming.Of(finder, isWhole, get.InFull);
     }
 
-    // Returns false if the store records that this device's invitation to an encrypted object was refused.
-    // Reading such an object fails with an error other than `NoReadAccess`, so it needs this separate check.
+    // Returns false if this device's invitation to the encrypted object was refused.
+    // Such an object is unreadable too, but it does not fail with `NoReadAccess`.
     private bool IsReadable(ContentHash id) => !setup.Journal.TryGetSetting(StoreKeys.LinkRefused + id, out _);
 
     private static void SearchPartialCopy(StoredPart part, ReferenceFinder finder)

@@ -180,8 +180,8 @@ internal sealed class ScanScheduler
     }
 
     /// <summary>
-    /// The delay before the next background run, for each item that a run processes.
-    /// It is about ten times the time that an item takes, which limits the CPU load.
+    /// Each item that a background run processes delays the next run by this time.
+    /// The delay is about ten times the processing time, which limits the CPU load.
     /// </summary>
     public static readonly TimeSpan PausePerItem = TimeSpan.FromMicroseconds(50);
 

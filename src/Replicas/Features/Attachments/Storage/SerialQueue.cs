@@ -57,8 +57,8 @@ internal sealed class SerialQueue(AttachmentManagerSetup setup)
             }
         }
 
-        // Passes the result to the caller, who must resume outside the current work item.
-        // On the event-loop host, a write that the caller made inside a work item would be acknowledged before it is stored.
+        // Passes the result to the caller. The caller must not resume inside the current work item.
+        // Otherwise, on the event-loop host, its next write would be acknowledged before it is stored.
         void Complete(Task<T> ended)
         {
             ending.Unregister();

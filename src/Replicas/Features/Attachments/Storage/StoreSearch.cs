@@ -61,8 +61,8 @@ internal sealed class StoreSearch(AttachmentManagerSetup setup, SerialQueue queu
     }
 
     /// <summary>
-    /// Flags for scanning each object whose history contains an attachment reference, or one of the given ids.
-    /// Returns false if a damaged object could not be searched.
+    /// Searches the history of every object for attachment references and for the given ids.
+    /// An object with a match is flagged for scanning. Returns false if a damaged object could not be searched.
     /// </summary>
     /// <param name="searchedIds">The ids to search for.</param>
     /// <param name="withTexts">
